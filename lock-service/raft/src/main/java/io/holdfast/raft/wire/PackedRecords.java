@@ -1,18 +1,26 @@
 package io.holdfast.raft.wire;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.TreeMap;
 
 /**
  * Records of bytes, numbered without gaps; the oldest or the newest one can be dropped. Hundreds of
  * them share one array. So a hundred thousand records are some hundred objects for the garbage
- * collector, and none of these is long: moving a long one would stop the process for a while.
+ * collector, and none of these is long: moving a long one would stop the process for a while. An
+ * array whose records were dropped is used again: it is too old for the collector's short pauses.
  */
 public final class PackedRecords {
   private static final int PACK_BYTES = 1 << 15;
 
+  private static final int SPARES_MAX = 128;
+
   /** By the number of the first record of each. */
   private final TreeMap<Long, Pack> packs = new TreeMap<>();
+
+  /** Packs of the usual length that hold nothing now. */
+  private final Deque<Pack> spares = new ArrayDeque<>();
 
   private long firstNumber;
   private long nextNumber;
@@ -20,16 +28,15 @@ public final class PackedRecords {
 
   /** Neighbouring records in one array. */
   private static final class Pack {
-    final long firstNumber;
     final byte[] bytes;
+    long firstNumber;
 
     /** Where each record ends. */
     int[] ends = new int[64];
 
     int count;
 
-    Pack(long firstNumber, int length) {
-      this.firstNumber = firstNumber;
+    Pack(int length) {
       this.bytes = new byte[length];
     }
 
@@ -82,12 +89,29 @@ public final class PackedRecords {
   public void add(byte[] record) {
     Pack pack = packs.isEmpty() ? null : packs.lastEntry().getValue();
     if (pack == null || !pack.hasRoom(record.length)) {
-      pack = new Pack(nextNumber, Math.max(PACK_BYTES, record.length));
+      pack = emptyPack(record.length);
+      pack.firstNumber = nextNumber;
       packs.put(nextNumber, pack);
     }
     pack.add(record);
     nextNumber++;
     bytes += record.length;
+  }
+
+  private Pack emptyPack(int length) {
+    if (length > PACK_BYTES) {
+      return new Pack(length);
+    }
+    Pack spare = spares.pollLast();
+    return spare == null ? new Pack(PACK_BYTES) : spare;
+  }
+
+  private void drop(Pack pack) {
+    packs.remove(pack.firstNumber);
+    pack.count = 0;
+    if (pack.bytes.length == PACK_BYTES && spares.size() < SPARES_MAX) {
+      spares.addLast(pack);
+    }
   }
 
   /**
@@ -116,7 +140,7 @@ public final class PackedRecords {
       bytes += pack.startOf((int) (firstNumber - pack.firstNumber));
       firstNumber = end;
       if (end == endOfPack) {
-        packs.remove(pack.firstNumber);
+        drop(pack);
       }
     }
   }
@@ -127,7 +151,7 @@ public final class PackedRecords {
     nextNumber--;
     pack.count--;
     if (nextNumber == Math.max(firstNumber, pack.firstNumber)) {
-      packs.remove(pack.firstNumber);
+      drop(pack);
     }
   }
 

@@ -3,6 +3,8 @@ package io.holdfast.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
@@ -51,6 +53,26 @@ class PackedRecordsTest {
       bytes += record.length;
     }
     assertThat(records.bytes()).isEqualTo(bytes);
+  }
+
+  @Test
+  void aWindowThatMovesOnUsesItsMemoryAgain() {
+    PackedRecords records = new PackedRecords(0);
+    byte[] record = new byte[3_000];
+    move(records, record, 1_000);
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+    move(records, record, 10_000);
+    assertThat(threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before)
+        .as("bytes allocated for 30 MB of records")
+        .isLessThan(3_000_000);
+  }
+
+  private static void move(PackedRecords records, byte[] record, int count) {
+    for (int i = 0; i < count; i++) {
+      records.add(record);
+      records.removeBefore(records.nextNumber() - 100);
+    }
   }
 
   @Test
