@@ -25,7 +25,8 @@ class ClusterFilesTest {
   @Test
   void aFurtherPeerHasACertificateThatTheOthersExpect() throws Exception {
     make("orders", "lock-1.example", "lock-2.example", "lock-3.example");
-    make("--add", "orders", "lock-4.example");
+    assertThat(make("--add", "orders", "lock-4.example"))
+        .contains("holdfast member add 4 lock-4.example:7800 lock-4.example:7070");
 
     Properties fourth = properties("orders/peer-4/holdfast.properties");
     assertThat(fourth)
@@ -54,20 +55,36 @@ class ClusterFilesTest {
     assertThat(folder).isEmptyDirectory();
   }
 
-  private void make(String... arguments) throws IOException, InterruptedException {
+  @Test
+  void anInterruptedRunLeavesNothingInTheWayOfTheNextAttempt() throws Exception {
+    Path openssl = Files.createDirectory(folder.resolve("bin")).resolve("openssl");
+    Files.writeString(openssl, "#!/bin/sh\nkill -TERM $PPID\n");
+    assertThat(openssl.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder builder = script("orders", "127.0.0.1");
+    builder.environment().merge("PATH", openssl.getParent() + ":", (old, bin) -> bin + old);
+    assertThat(builder.start().waitFor()).isEqualTo(2);
+    assertThat(folder.resolve("orders")).doesNotExist();
+  }
+
+  private String make(String... arguments) throws IOException, InterruptedException {
     Process process = started(arguments);
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isZero();
+    return said;
   }
 
   private Process started(String... arguments) throws IOException {
+    return script(arguments).start();
+  }
+
+  private ProcessBuilder script(String... arguments) {
     List<String> command = new ArrayList<>(List.of("sh"));
     command.add(Path.of("bin", "holdfast-cluster").toAbsolutePath().toString());
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    return builder.start();
+    return builder;
   }
 
   private Properties properties(String file) throws IOException {
