@@ -29,7 +29,7 @@ final class ClusterStatus {
    *
    * @param cluster how the peer sees the cluster; empty if it did not tell
    * @param ready whether it serves
-   * @param state what it is doing, or why it does not serve or answer
+   * @param state that it is ready, or why it does not serve or answer
    */
   record Answer(URI endpoint, Optional<JsonNode> cluster, boolean ready, String state) {
     Optional<String> peer() {
@@ -104,7 +104,8 @@ final class ClusterStatus {
       boolean ready = true;
       String state;
       try {
-        state = get(endpoint, "/health/ready").path("detail").asText();
+        JsonNode shortage = get(endpoint, "/health/ready").path("shortage");
+        state = shortage.isMissingNode() ? "ready" : "ready, but " + shortage.asText();
       } catch (Problem notReady) {
         if (notReady.kind() == Problem.Kind.OUTCOME_UNKNOWN) {
           return new Answer(endpoint, Optional.empty(), false, notReady.detail());
@@ -206,8 +207,7 @@ final class ClusterStatus {
           its ->
               others.removeIf(
                   it ->
-                      it.equals(its)
-                          || (it.peer().isPresent() && it.peer().equals(its.peer()))
+                      (it.peer().isPresent() && it.peer().equals(its.peer()))
                           || isSame(it.endpoint(), its.endpoint())));
     }
     others.forEach(other -> rows.add(new Row(Optional.empty(), Optional.of(other))));

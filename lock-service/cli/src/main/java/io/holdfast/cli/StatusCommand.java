@@ -7,7 +7,6 @@ import io.holdfast.cli.ClusterStatus.Answer;
 import io.holdfast.cli.ClusterStatus.Row;
 import io.holdfast.cli.http.HttpApi;
 import java.io.PrintWriter;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,12 +99,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private static String stateOf(Row row) {
-    Optional<Answer> answer = row.answer();
-    if (answer.isEmpty()) {
-      return "cannot be asked: its address is not known";
-    }
-    boolean isWell = answer.get().ready() && answer.get().cluster().isPresent();
-    return isWell ? "ready" : answer.get().state();
+    return row.answer().map(Answer::state).orElse("cannot be asked: its address is not known");
   }
 
   private static void printJson(PrintWriter out, ClusterStatus status) {

@@ -32,6 +32,7 @@ class StatusTest {
     private final HttpServer server;
     private final String name;
     private String obstacle = "";
+    private String shortage = "";
     private boolean member = true;
     private boolean knowsLeader = true;
     private long applied = 100;
@@ -47,7 +48,7 @@ class StatusTest {
                   exchange,
                   obstacle.isEmpty() ? 200 : 503,
                   obstacle.isEmpty()
-                      ? "{'status':'up','detail':'follows peer-1'}"
+                      ? "{'status':'up','detail':'follows peer-1'" + shortage + "}"
                       : "{'code':'unavailable','detail':'" + obstacle + "'}"));
       server.createContext("/v1/cluster", exchange -> answer(exchange, 200, cluster()));
       server.start();
@@ -117,6 +118,13 @@ class StatusTest {
     assertThat(lineOf("peer-1")).matches("peer-1 .* leader +4 +100 +100 +0 +ready");
     assertThat(lineOf("peer-3")).matches("peer-3 .* follower +4 +100 +100 +0 +ready");
     assertThat(out.toString()).contains("leader: peer-1");
+  }
+
+  @Test
+  void aPeerThatRunsShortIsReadyAndSaysWhatIsMissing() {
+    peers.get(0).shortage = ",'shortage':'the disk is nearly full'";
+    assertThat(askSecondPeer()).isEqualTo(ExitCodes.OK);
+    assertThat(lineOf("peer-1")).endsWith(" ready, but the disk is nearly full");
   }
 
   @Test

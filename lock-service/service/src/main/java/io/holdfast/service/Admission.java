@@ -121,13 +121,13 @@ final class Admission {
       return new PeerState(true, false, "waits for its disk" + (what == null ? "" : ": " + what));
     }
     if (context.isReady()) {
-      return new PeerState(true, true, "leads");
+      return new PeerState(true, true, "leads", Optional.ofNullable(shortage));
     }
     if (context.leader() == null || context.isSelf(context.leader())) {
       Optional<String> waitsFor = context.node().status().waitsFor();
       return new PeerState(
           true, false, waitsFor.map(it -> "takes no part yet: " + it).orElse("knows no leader"));
     }
-    return new PeerState(true, true, "follows " + context.leader());
+    return new PeerState(true, true, "follows " + context.leader(), Optional.ofNullable(shortage));
   }
 }

@@ -45,6 +45,7 @@ class ShortageTest {
 
     assertThat(cluster.settledLeader()).isSameAs(leader);
     assertThat(leader.node().status().term()).isEqualTo(term);
+    assertThat(leader.service().state()).isEqualTo(new PeerState(true, true, "leads", FULL));
     cluster.peers().forEach(peer -> peer.service().refuseGrowth(Optional.empty()));
     cluster.client(leader).openSession("there is room again", 60_000);
   }

@@ -84,19 +84,23 @@ final class StatusPages {
 
   void live(HttpCall call) {
     PeerState state = parts.peer().state();
-    health(call, state.live(), state.detail());
+    health(call, state.live(), state.detail(), state.shortage());
   }
 
   void ready(HttpCall call, boolean stopping) {
     PeerState state = parts.peer().state();
-    health(call, state.ready() && !stopping, stopping ? "stopping" : state.detail());
+    health(
+        call, state.ready() && !stopping, stopping ? "stopping" : state.detail(), state.shortage());
   }
 
-  private static void health(HttpCall call, boolean good, String detail) {
+  private static void health(
+      HttpCall call, boolean good, String detail, Optional<String> shortage) {
     if (!good) {
       throw HttpProblem.of(503, ErrorCode.UNAVAILABLE, detail);
     }
-    call.end(200, JSON, Buffer.buffer("{\"status\":\"up\",\"detail\":" + quoted(detail) + "}"));
+    String more = shortage.map(what -> ",\"shortage\":" + quoted(what)).orElse("");
+    call.end(
+        200, JSON, Buffer.buffer("{\"status\":\"up\",\"detail\":" + quoted(detail) + more + "}"));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.holdfast.service.PeerState;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,9 @@ class HttpRoutesTest {
   void healthSaysHowThePeerIs() throws Exception {
     assertThat(harness.get("/health/live").statusCode()).isEqualTo(200);
     assertThat(harness.get("/health/ready").body()).contains("\"status\":\"up\"", "leader");
+    harness.peer.health(new PeerState(true, true, "leads", Optional.of("the disk is full")));
+    assertThat(harness.get("/health/ready").body())
+        .isEqualTo("{\"status\":\"up\",\"detail\":\"leads\",\"shortage\":\"the disk is full\"}");
     harness.peer.health(new PeerState(true, false, "no leader is known"));
     assertThat(harness.get("/health/live").statusCode()).isEqualTo(200);
     HttpResponse<String> notReady = harness.get("/health/ready");

@@ -9,12 +9,14 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.server.DocumentedPage;
+import io.holdfast.service.PeerState;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -147,6 +149,7 @@ class OpenApiTest {
         assertDocumented(endpoint, send(endpoint, sampleBody(endpoint).toString()));
       }
     }
+    harness.peer.health(new PeerState(true, true, "leads", Optional.of("the disk is full")));
     assertDocumented(Endpoint.HEALTH_LIVE, harness.get("/health/live"));
     assertDocumented(Endpoint.HEALTH_READY, harness.get("/health/ready"));
     assertThat(GatewayHarness.json(harness.get("/v1/whoami")).path("permissions")).hasSize(1);
