@@ -43,6 +43,7 @@ final class ClassTraining {
   }
 
   private static void train() throws Exception {
+    HeadStart.ofPeer(); // as the launcher's peers do
     Path directory = Files.createTempDirectory("holdfast-classes");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory), "delete"));
     ClusterPlan plan =

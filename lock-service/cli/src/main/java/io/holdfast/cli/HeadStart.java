@@ -1,24 +1,29 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.http.HttpApi;
 import io.holdfast.raft.PeerId;
 import io.holdfast.server.log.Logging;
 import java.security.SecureRandom;
 import java.security.Security;
 
 /**
- * Sets up what a peer needs of Java, while its configuration is still being read. What the
- * configuration says of the log is put in force later, and is then quick.
+ * Sets up what a peer or a command needs of Java, while its configuration or its options are still
+ * being read. What the configuration says of the log is put in force later, and is then quick.
  */
 final class HeadStart {
   private static final Thread LOG = thread(HeadStart::prepareLog);
 
   private HeadStart() {}
 
-  static void begin() {
+  static void ofPeer() {
     Logging.withoutSearch();
     // A client could have a peer compute new keys all day. Must be set before TLS is used.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     LOG.start();
+  }
+
+  static void ofCommand() {
+    thread(HttpApi::prepare).start();
   }
 
   private static void prepareLog() {

@@ -57,13 +57,14 @@ import picocli.CommandLine.ParseResult;
     })
 public final class Main {
   private static final String OUR_PACKAGE = "io.holdfast.";
+  private static final List<String> PEER_COMMANDS = List.of("server", "pod");
 
   private Main() {}
 
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT); // else some languages' digits, which scripts cannot read
-    if (arguments.length > 0 && List.of("server", "pod").contains(arguments[0])) {
-      HeadStart.begin();
+    if (arguments.length > 0 && PEER_COMMANDS.contains(arguments[0])) {
+      HeadStart.ofPeer();
     }
     boolean asService =
         arguments.length == 3
@@ -86,11 +87,16 @@ public final class Main {
 
   /** Runs a command by itself: to describe all of them takes longer than most of them run. */
   static int run(String... arguments) {
+    // Else the library looks for Groovy in every jar, which takes a seventh of a short command.
+    System.setProperty("picocli.disable.closures", "true");
     if (arguments.length > 0) {
       for (Class<?> command : Main.class.getAnnotation(Command.class).subcommands()) {
         String name = command.getAnnotation(Command.class).name();
         // The commands of the library itself, such as 'help', speak about all others.
         if (name.equals(arguments[0]) && command.getName().startsWith(OUR_PACKAGE)) {
+          if (!PEER_COMMANDS.contains(name)) {
+            HeadStart.ofCommand();
+          }
           CommandLine alone = prepared(new CommandLine(command));
           alone.getCommandSpec().mixinStandardHelpOptions(true);
           return alone
