@@ -79,6 +79,9 @@ final class Reconfiguration {
       return Plan.refuse(String.valueOf(contradiction.getMessage()));
     }
     for (PeerId newcomer : change.promoted()) {
+      if (!target.voters().contains(newcomer)) {
+        return Plan.refuse("the change gives " + newcomer + " a vote and takes it away again");
+      }
       PeerTracker tracker = trackers.get(newcomer);
       String behind = whyNotCaughtUp(newcomer, tracker);
       if (behind != null || tracker == null) {

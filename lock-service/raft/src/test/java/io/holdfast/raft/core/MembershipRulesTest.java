@@ -54,6 +54,13 @@ class MembershipRulesTest {
   }
 
   @Test
+  void aChangeThatPromotesAndRemovesOnePeerIsRefused() {
+    MembershipChange both =
+        MembershipChange.promote(CoreBench.id(4)).and(MembershipChange.remove(CoreBench.id(4)));
+    assertThat(reason(change(withLearner(), both))).contains("takes it away again");
+  }
+
+  @Test
   @DisplayName("S120 no change before an entry of the own term is committed")
   void noChangeBeforeAnOwnEntryIsCommitted() {
     CoreBench bench = new CoreBench(3, ReplicationLimits.DEFAULT);
