@@ -222,6 +222,9 @@ public final class PeerNetwork {
     private @Nullable Listener listener;
     private boolean closed;
 
+    /** As on a real network, a peer reaches only those whose address it has. */
+    private List<PeerId> contacts = List.of();
+
     private Port(PeerId self, FrameCodec codec) {
       this.self = self;
       this.codec = codec;
@@ -233,7 +236,9 @@ public final class PeerNetwork {
     }
 
     @Override
-    public void connect(Collection<Member> peers) {}
+    public void connect(Collection<Member> peers) {
+      contacts = peers.stream().map(Member::id).toList();
+    }
 
     @Override
     public void send(Sender from, List<PeerId> receivers, Message message) {
@@ -249,7 +254,11 @@ public final class PeerNetwork {
         carried = read.message();
       }
       for (PeerId to : receivers) {
-        transmit(this, sender, to, carried);
+        if (contacts.contains(to)) {
+          transmit(this, sender, to, carried);
+        } else {
+          world.coverage().mark("network: no address of the receiver");
+        }
       }
     }
 

@@ -176,12 +176,8 @@ class LostStoreScenarioTest {
   void aLoneFounderOfAGrownClusterFoundsNothing() {
     RaftCluster cluster = new RaftCluster(1, 1);
     cluster.agree("alone", 1);
-    for (int id = 2; id <= 3; id++) {
-      cluster.join(id);
-      cluster.reconfigure(MembershipChange.addLearner(RaftCluster.member(id)));
-      cluster.agree("a learner has it", id);
-      cluster.reconfigure(MembershipChange.promote(new PeerId(id)));
-    }
+    cluster.addVoter(2, 2);
+    cluster.addVoter(3, 3);
     RaftPeer founder = cluster.peer(1);
     cluster.peer(3).crash();
     wipe(founder);

@@ -184,6 +184,14 @@ final class RaftCluster {
     return settings.withSnapshots(new SnapshotPolicy(entries, 1L << 30, retained, 1 << 10, 2));
   }
 
+  /** A new peer joins, catches up and votes; with it, {@code running} peers are up. */
+  void addVoter(int id, int running) {
+    join(id);
+    reconfigure(MembershipChange.addLearner(member(id)));
+    agree("a learner has it", running);
+    reconfigure(MembershipChange.promote(new PeerId(id)));
+  }
+
   long now() {
     return world.now();
   }

@@ -35,6 +35,7 @@ class RandomFaultsTest {
   /**
    * Besides the first ones, seeds of mended faults. 556, 1036, 1479: the only copy of the entry
    * that ends a joint configuration lay on a peer that was no voter by it and did not campaign.
+   * Among the first ones, 32: one change promoted and removed a peer, and the leader stepped aside.
    */
   static List<Long> membershipSeeds() {
     List<Long> seeds = new ArrayList<>(seeds());

@@ -39,6 +39,9 @@ final class Founding {
   /** A member of a cluster without a leader campaigns in each timeout, so it is heard by then. */
   private static final int TIMEOUTS_WITHOUT_CLUSTER = 3;
 
+  /** Each voter that misses a peer introduces itself within this time, whatever its role. */
+  private static final int HEARTBEATS_UNTIL_HEARD = 6;
+
   private final RaftState state;
   private final Configuration founders;
   private final boolean withoutSilentOnes;
@@ -68,7 +71,24 @@ final class Founding {
     this.founders = founders;
     this.withoutSilentOnes = withoutSilentOnes;
     ask();
-    listensUntilNanos = state.now() + state.timing.electionTimeoutMaxNanos();
+    listen(0);
+  }
+
+  /**
+   * Members of a cluster can reach this peer from now on.
+   *
+   * @param handshakeNanos how long their first message may take. Only a peer without other founders
+   *     waits for that: any other has shaken hands before it has its answers.
+   */
+  void listen(long handshakeNanos) {
+    long nanos =
+        Math.max(
+            state.timing.electionTimeoutMinNanos(),
+            HEARTBEATS_UNTIL_HEARD * state.timing.heartbeatNanos());
+    listensUntilNanos =
+        state.now()
+            + Math.min(nanos, state.timing.electionTimeoutMaxNanos())
+            + (founders.voters().size() == 1 ? handshakeNanos : 0);
   }
 
   /** Begins a round of questions. */

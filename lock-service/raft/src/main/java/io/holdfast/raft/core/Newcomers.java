@@ -26,12 +26,6 @@ final class Newcomers {
   /** At most this many peers outside the configuration are remembered and answered. */
   private static final int STRANGERS_MAX = 8;
 
-  /**
-   * The number of a question that wants no answer: it tells who the members are. A peer that lost
-   * its store knows the founders only, and the leader may have come later.
-   */
-  private static final long NEWS = 0;
-
   private final RaftState state;
 
   /** Oldest first. */
@@ -95,6 +89,12 @@ final class Newcomers {
         : Optional.of(founding.obstacle());
   }
 
+  void portOpened(long handshakeNanos) {
+    if (founding != null) {
+      founding.listen(handshakeNanos);
+    }
+  }
+
   /** A message arrived; members of a cluster say which one. */
   void heard(Sender sender) {
     if (founding != null && sender.founding() != 0) {
@@ -109,10 +109,8 @@ final class Newcomers {
   }
 
   void onRequest(PeerId from, FoundingRequest request) {
-    if (request.question() == NEWS) {
-      if (!belongsToCluster()) {
-        request.founders().members().values().forEach(this::remember);
-      }
+    if (request.isIntroduction()) {
+      request.founders().members().values().forEach(this::remember);
       return;
     }
     Member asker = request.founders().members().get(from);
@@ -128,7 +126,16 @@ final class Newcomers {
     state.sendWhenDurable(from, new FoundingReply(request.question(), answer));
     Set<PeerId> known = request.founders().members().keySet();
     if (!isUnfounded && isMember && !known.containsAll(configuration.members().keySet())) {
-      state.sendWhenDurable(from, new FoundingRequest(NEWS, configuration, false));
+      state.sendWhenDurable(from, FoundingRequest.introducing(configuration));
+    }
+  }
+
+  /** Until a cluster has an identity, a member may run a version that cannot read the message. */
+  void introduceTo(PeerId peer) {
+    Optional<Member> self = state.configurations().lastKnown(state.self);
+    if (self.isPresent() && state.sender().founding() != 0) {
+      state.outbox.send(
+          peer, FoundingRequest.introducing(Configuration.ofVoters(List.of(self.get()))));
     }
   }
 
@@ -138,6 +145,7 @@ final class Newcomers {
     if (isKnown || strangers.contains(stranger) || stranger.id().equals(state.self)) {
       return;
     }
+    strangers.removeIf(moved -> moved.id().equals(stranger.id()));
     if (strangers.size() == STRANGERS_MAX) {
       strangers.removeFirst();
     }

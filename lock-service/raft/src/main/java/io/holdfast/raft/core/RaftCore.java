@@ -127,6 +127,23 @@ public final class RaftCore {
     }
   }
 
+  /**
+   * A peer that should send something does not. It may have missed that this one became a member,
+   * or have lost its store, so it is told this peer's address.
+   */
+  public void peerSilent(PeerId peer) {
+    newcomers.introduceTo(peer);
+  }
+
+  /**
+   * Messages can arrive from now on. The silence before says nothing about other peers.
+   *
+   * @param handshakeNanos how long the first message of a peer may take to arrive
+   */
+  public void portOpened(long handshakeNanos) {
+    newcomers.portOpened(handshakeNanos);
+  }
+
   public Proposed propose(byte[] command) {
     return roles.leading == null
         ? new Proposed.NotLeader(leaderHint())
@@ -422,9 +439,9 @@ public final class RaftCore {
   }
 
   /**
-   * The peers this one may talk to: the members, recently removed peers, and peers that asked
-   * whether there is a cluster. A leader that removes itself is one until another leads: it needs
-   * the others' answers to commit its removal (thesis §4.2.2).
+   * The peers this one may talk to: the members, recently removed peers, and peers that introduced
+   * themselves or asked whether there is a cluster. A leader that removes itself is one until
+   * another leads: it needs the others' answers to commit its removal (thesis §4.2.2).
    */
   public Collection<Member> contacts() {
     List<Member> contacts = new ArrayList<>(state.configuration().members().values());

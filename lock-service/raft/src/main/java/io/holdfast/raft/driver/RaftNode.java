@@ -46,6 +46,7 @@ public final class RaftNode<R> implements EventLoop {
   private @Nullable NodeParts<R> joined;
   private long nowNanos;
   private long nextWakeNanos;
+  private boolean hasTurned;
   private long stallNanos;
   private boolean closing;
   private long closeDeadlineNanos;
@@ -115,6 +116,10 @@ public final class RaftNode<R> implements EventLoop {
       noteStall(turnNanos);
       nowNanos = turnNanos;
       parts.core().observeTime(turnNanos);
+      if (!hasTurned) {
+        hasTurned = true;
+        parts.core().portOpened(transport.handshakeNanosMax());
+      }
       openLetters(parts);
       if (parts.core().degradedReason().isPresent()) {
         nextWakeNanos =
@@ -223,7 +228,7 @@ public final class RaftNode<R> implements EventLoop {
         }
         return;
       }
-      parts.silence().heard(received.from().peer(), nowNanos);
+      parts.silence().heard(received.from().peer(), received.message(), nowNanos);
       if (received.message() instanceof ApplicationMessage application) {
         listener.applicationMessage(received.from().peer(), application.payload());
       } else {

@@ -4,6 +4,8 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.core.Timing;
+import io.holdfast.raft.message.Message;
+import io.holdfast.raft.message.Message.FoundingRequest;
 import io.holdfast.raft.spi.Transport;
 import io.holdfast.raft.tracker.PeerTracker;
 import java.util.ArrayList;
@@ -13,12 +15,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Drops the connection to a peer that should send something and does not, so that the next message
+ * Looks after peers that should send something and do not. First this peer introduces itself,
+ * because the other may lack its address. Then it drops the connection, so that the next message
  * reconnects. Without this, a stuck connection can outlive a partition by many seconds. Peers that
  * need not speak to each other, such as two followers, keep their connection.
  */
 final class SilenceWatch {
   private static final long SILENCE_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int HEARTBEATS_UNTIL_INTRODUCTION = 2;
 
   private final RaftCore core;
   private final Transport transport;
@@ -35,8 +40,11 @@ final class SilenceWatch {
     this.nextCheckNanos = nowNanos;
   }
 
-  void heard(PeerId peer, long nowNanos) {
-    quietSince.replace(peer, nowNanos);
+  /** An introduction does not count: it says that the sender hears nothing of this peer. */
+  void heard(PeerId peer, Message message, long nowNanos) {
+    if (!(message instanceof FoundingRequest request && request.isIntroduction())) {
+      quietSince.replace(peer, nowNanos);
+    }
   }
 
   void check(long nowNanos) {
@@ -47,10 +55,13 @@ final class SilenceWatch {
     List<PeerId> expected = expected();
     quietSince.keySet().retainAll(expected);
     for (PeerId peer : expected) {
-      Long since = quietSince.putIfAbsent(peer, nowNanos);
-      if (since != null && nowNanos - since >= silenceNanos) {
+      long quietNanos = nowNanos - quietSince.computeIfAbsent(peer, unused -> nowNanos);
+      if (quietNanos >= silenceNanos) {
         transport.drop(peer);
         quietSince.put(peer, nowNanos);
+      }
+      if (quietNanos >= HEARTBEATS_UNTIL_INTRODUCTION * checkNanos) {
+        core.peerSilent(peer);
       }
     }
   }
@@ -60,7 +71,11 @@ final class SilenceWatch {
       return core.trackers().stream().map(PeerTracker::peer).toList();
     }
     List<PeerId> expected = new ArrayList<>();
-    if (core.role() == Role.FOLLOWER) {
+    boolean awaitsElection =
+        core.leader().isEmpty()
+            && core.belongsToCluster()
+            && core.configuration().isVoter(core.self());
+    if (core.role() == Role.FOLLOWER && !awaitsElection) {
       core.leader().ifPresent(expected::add);
     } else {
       for (PeerId member : core.configuration().members().keySet()) {

@@ -171,6 +171,15 @@ public sealed interface Message {
    * @param founds whether the sender founds it when all have answered that they hold nothing
    */
   record FoundingRequest(long question, Configuration founders, boolean founds) implements Message {
+    /** Asks nothing: it tells where members are, so that the receiver can answer them. */
+    public static FoundingRequest introducing(Configuration members) {
+      return new FoundingRequest(0, members, false);
+    }
+
+    public boolean isIntroduction() {
+      return question == 0;
+    }
+
     @Override
     public Kind kind() {
       return Kind.FOUNDING_REQUEST;

@@ -37,6 +37,11 @@ public interface Transport extends AutoCloseable {
    */
   void send(Sender from, List<PeerId> receivers, Message message);
 
+  /** How long a peer that has just started may need to accept its first connection. */
+  default long handshakeNanosMax() {
+    return 0;
+  }
+
   /** Closes the connection to a silent peer without writing to it; the next send reconnects. */
   void drop(PeerId peer);
 

@@ -23,6 +23,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftNodeTest {
   private static final PeerId SELF = new PeerId(1);
@@ -76,6 +78,22 @@ class RaftNodeTest {
     transport.deliver(new Sender(new PeerId(2), 1, founding + 1, 7), new Heartbeat(0, 0, 0));
     node.turn(node.nextWakeNanos());
     assertThat(heard).singleElement().asString().contains("peer-2 belongs to another cluster");
+    node.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5_000})
+  void aLoneFounderListensFromWhenOthersCanReachIt(long handshakeMillis) {
+    SilentTransport transport = new SilentTransport();
+    transport.handshakeNanos = handshakeMillis * 1_000_000;
+    RaftNode<Long> node = node(new ArrayList<>(), transport);
+    node.start(0);
+    long openMillis = 2_000; // a slow start
+    long millis = openMillis - 1;
+    while (!node.core().hasFoundedAlone()) {
+      node.turn(++millis * 1_000_000);
+    }
+    assertThat(millis).isEqualTo(openMillis + handshakeMillis + 300);
     node.close();
   }
 
@@ -149,6 +167,12 @@ class RaftNodeTest {
 
   private static final class SilentTransport implements Transport {
     private @Nullable Listener listener;
+    private long handshakeNanos;
+
+    @Override
+    public long handshakeNanosMax() {
+      return handshakeNanos;
+    }
 
     void deliver(Sender from, Message message) {
       Objects.requireNonNull(listener).received(from, message);

@@ -215,6 +215,11 @@ public final class JGroupsTransport implements Transport {
   }
 
   @Override
+  public long handshakeNanosMax() {
+    return settings.tls().isPresent() ? PeerLink.HANDSHAKE_NANOS_MAX : 0;
+  }
+
+  @Override
   public void drop(PeerId peer) {
     PeerLink link = links.get(peer);
     if (link != null) {

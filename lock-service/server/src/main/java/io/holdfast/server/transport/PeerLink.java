@@ -40,7 +40,7 @@ final class PeerLink {
   private static final long CONNECT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** Dropping the link ends a handshake only if it has taken longer than this. */
-  private static final long HANDSHAKE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  static final long HANDSHAKE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   /** Makes connections, unopened. */
   @FunctionalInterface

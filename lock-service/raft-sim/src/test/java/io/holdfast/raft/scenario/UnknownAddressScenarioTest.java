@@ -1,0 +1,77 @@
+package io.holdfast.raft.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.raft.EntryId;
+import java.util.ArrayList;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A peer must answer a member that neither its log nor its configuration file names. */
+class UnknownAddressScenarioTest {
+  @Test
+  void aPeerThatWasDownFollowsALeaderThatJoinedMeanwhile() {
+    RaftCluster cluster = grownWhileTheThirdWasDown();
+    handOver(cluster, cluster.peer(4));
+    cluster.peer(3).start();
+    cluster.agree("all five", 5);
+    assertThat(cluster.peer(4).isLeader()).isTrue();
+  }
+
+  @Test
+  void aPeerThatWasDownVotesForACandidateThatJoinedMeanwhile() {
+    RaftCluster cluster = grownWhileTheThirdWasDown();
+    cluster.peer(1).crash();
+    cluster.peer(2).crash();
+    cluster.peer(3).start();
+    cluster.agree("three of five", 3);
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 20);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLoneFounderHearsAMemberThatHasNotCampaignedYet(long seed) {
+    RaftCluster cluster = new RaftCluster(1, seed);
+    cluster.agree("alone", 1);
+    cluster.addVoter(2, 2);
+    RaftPeer founder = cluster.peer(1);
+    cluster.isolate(founder); // so no closed connection tells of its end
+    founder.crash();
+    founder.loseStore();
+    cluster.reconnect(founder);
+    founder.start();
+    if (seed % 2 == 0) {
+      cluster.peer(2).crash(); // and then it misses no leader
+      cluster.peer(2).start();
+    }
+    cluster.runMillis(5_000);
+    assertThat(founder.core().lastEntry()).isEqualTo(EntryId.NONE);
+  }
+
+  private static RaftCluster grownWhileTheThirdWasDown() {
+    RaftCluster cluster = new RaftCluster(3, 1);
+    cluster.agree("the founders", 3);
+    cluster.peer(3).crash();
+    cluster.addVoter(4, 3);
+    cluster.addVoter(5, 4);
+    cluster.agree("without the third", 4);
+    return cluster;
+  }
+
+  private static void handOver(RaftCluster cluster, RaftPeer target) {
+    RaftPeer leader = cluster.awaitLeader();
+    leader
+        .node()
+        .execute(
+            () ->
+                leader
+                    .node()
+                    .transferLeadership(target.id(), Recording.transfer(new ArrayList<>())));
+    cluster.runUntil(target.id() + " leads", 2_000, target::isLeader);
+  }
+}
