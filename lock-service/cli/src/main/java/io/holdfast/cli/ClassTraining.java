@@ -6,6 +6,7 @@ import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigSources;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,7 @@ final class ClassTraining {
         client.lock("classes/three").acquire().close();
       }
     }
+    URI.create("http://" + plan.clientAddresses().get(0) + "/metrics").toURL().openStream().close();
     run("locks", "-e", peers);
     run("sessions", "-e", peers);
     run("member", "list", "-e", peers);

@@ -19,6 +19,9 @@ final class HeadStart {
     Logging.withoutSearch();
     // A client could have a peer compute new keys all day. Must be set before TLS is used.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    // Unused, and slow to load: the gateway looks up one name, and records no events of Netty.
+    System.setProperty("vertx.disableDnsResolver", "true");
+    System.setProperty("io.netty.jfr.enabled", "false");
     LOG.start();
   }
 

@@ -33,7 +33,7 @@ public final class HoldfastServer implements AutoCloseable {
 
   private final Peer peer;
   private final Gateway gateway;
-  private final ServerMetrics metrics;
+  private final MetricsPage metrics;
   private final CompletableFuture<String> failure;
   private final Secrets secrets;
   private final Upkeep upkeep;
@@ -42,7 +42,7 @@ public final class HoldfastServer implements AutoCloseable {
   private HoldfastServer(
       Peer peer,
       Gateway gateway,
-      ServerMetrics metrics,
+      MetricsPage metrics,
       CompletableFuture<String> failure,
       Secrets secrets,
       Upkeep upkeep,
@@ -99,12 +99,13 @@ public final class HoldfastServer implements AutoCloseable {
                     spans.<Traces>map(Function.identity()).orElse(Traces.NONE)),
             Gateway::visit,
             broken -> failure.complete("the event loop failed: " + broken));
-    ServerMetrics metrics = metrics(config, peer);
+    CompletableFuture<Gateway> opened = new CompletableFuture<>();
+    MetricsPage metrics = new MetricsPage(() -> metrics(config, peer, opened.join()));
     try {
       Optional<Supplier<String>> page =
-          config.get(ConfigKeys.METRICS_ENABLED) ? Optional.of(metrics::scrape) : Optional.empty();
+          config.get(ConfigKeys.METRICS_ENABLED) ? Optional.of(metrics::text) : Optional.empty();
       Gateway gateway = Gateway.open(GatewaySettings.from(config, gatekeeper), peer, page);
-      metrics.bindGateway(gateway.metrics());
+      opened.complete(gateway);
       Secrets secrets = new Secrets(config, principals, gateway, peer);
       IdleHeap heap =
           new IdleHeap(
@@ -115,16 +116,18 @@ public final class HoldfastServer implements AutoCloseable {
       Upkeep upkeep = new Upkeep(secrets, new Shortages(config), heap, peer::refuseGrowth);
       return new HoldfastServer(peer, gateway, metrics, failure, secrets, upkeep, spans);
     } catch (GatewayException | RuntimeException e) {
+      opened.completeExceptionally(e);
       peer.close();
       metrics.close();
       throw e;
     }
   }
 
-  private static ServerMetrics metrics(Config config, Peer peer) {
+  private static ServerMetrics metrics(Config config, Peer peer, Gateway gateway) {
     PeerId self = new PeerId(config.get(ConfigKeys.PEER_ID));
     ServerMetrics metrics = new ServerMetrics(self.toString(), Version.current());
     metrics.bindPeer(peer.metrics(), () -> peer.state().ready());
+    metrics.bindGateway(gateway.metrics());
     metrics.bindTransport(
         config.get(ConfigKeys.CLUSTER_PEERS).byId().keySet().stream()
             .map(PeerId::new)
