@@ -311,6 +311,17 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
     return 2 * holding > voters.size();
   }
 
+  /** The durable term of a peer, or that of the named store if it is lost and was ahead. */
+  private long termOf(SimPeer peer, long store) {
+    long term = peer.image().hardState().currentTerm();
+    for (DiskImage image : lost.getOrDefault(peer.id(), List.of())) {
+      if (image.hardState().store() == store) {
+        term = Math.max(term, image.hardState().currentTerm());
+      }
+    }
+    return term;
+  }
+
   private void checkTrackers(SimPeer peer) {
     RaftCore core = peer.core();
     for (PeerTracker tracker : core.trackers()) {
@@ -324,7 +335,7 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
       }
       // A leader that was deposed and does not know it yet may remember entries that were replaced
       // since.
-      boolean follows = follower.image().hardState().currentTerm() <= core.currentTerm();
+      boolean follows = termOf(follower, tracker.store()) <= core.currentTerm();
       long term = core.termAt(match);
       if (follows && match > 0 && term > 0 && !holds(follower, new EntryId(term, match))) {
         violate(
