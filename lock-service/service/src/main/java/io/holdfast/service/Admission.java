@@ -126,7 +126,7 @@ final class Admission {
     if (context.leader() == null || context.isSelf(context.leader())) {
       Optional<String> waitsFor = context.node().status().waitsFor();
       return new PeerState(
-          true, false, waitsFor.map(it -> "takes no part yet: " + it).orElse("knows no leader"));
+          true, false, waitsFor.map(it -> "takes no part: " + it).orElse("knows no leader"));
     }
     return new PeerState(true, true, "follows " + context.leader(), Optional.ofNullable(shortage));
   }

@@ -3,13 +3,17 @@ package io.holdfast.raft.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.raft.EntryId;
+import io.holdfast.raft.PeerId;
+import io.holdfast.raft.membership.MembershipChange;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A peer must answer a member that neither its log nor its configuration file names. */
+/** The members have changed, and neither the log nor the configuration file of a peer says so. */
 class UnknownAddressScenarioTest {
   @Test
   void aPeerThatWasDownFollowsALeaderThatJoinedMeanwhile() {
@@ -51,6 +55,47 @@ class UnknownAddressScenarioTest {
     }
     cluster.runMillis(5_000);
     assertThat(founder.core().lastEntry()).isEqualTo(EntryId.NONE);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void removedFoundersBeginNoClusterWithAMemberThatLostItsStore(long seed) {
+    RaftCluster cluster = new RaftCluster(3, seed);
+    cluster.agree("the founders", 3);
+    cluster.addVoter(4, 4);
+    cluster.addVoter(5, 5);
+    handOver(cluster, cluster.peer(4));
+    cluster.reconfigure(
+        MembershipChange.remove(new PeerId(1)).and(MembershipChange.remove(new PeerId(3))));
+    cluster.runMillis(10_000);
+    // The member hears its leader, but gets nothing to store.
+    cluster.network().cutOneWay(new PeerId(2), new PeerId(4));
+    for (int id : List.of(1, 3, 2)) {
+      cluster.peer(id).crash();
+      cluster.peer(id).loseStore();
+    }
+    for (int id : List.of(1, 3, 2)) {
+      cluster.peer(id).start();
+      cluster.runMillis(cluster.random().nextInt(500));
+    }
+    cluster.runMillis(5_000);
+    assertThat(cluster.peer(1).core().lastEntry()).isEqualTo(EntryId.NONE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPeerThatWasDownIsToldOfItsRemoval(boolean storeLost) {
+    RaftCluster cluster = grownWhileTheThirdWasDown();
+    RaftPeer removed = cluster.peer(3);
+    cluster.reconfigure(MembershipChange.remove(removed.id()));
+    handOver(cluster, cluster.peer(4));
+    if (storeLost) {
+      removed.loseStore();
+    }
+    removed.start();
+    cluster.runMillis(2_000);
+    assertThat(removed.core().waitsFor()).get().asString().contains("it was removed");
+    assertThat(cluster.peer(4).isLeader()).isTrue();
   }
 
   private static RaftCluster grownWhileTheThirdWasDown() {

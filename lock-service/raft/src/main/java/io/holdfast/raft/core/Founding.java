@@ -115,8 +115,7 @@ final class Founding {
   }
 
   long deadlineNanos() {
-    boolean listens = state.now() - listensUntilNanos < 0;
-    return listens && listensUntilNanos - nextRequestNanos < 0
+    return listens() && listensUntilNanos - nextRequestNanos < 0
         ? listensUntilNanos
         : nextRequestNanos;
   }
@@ -155,7 +154,7 @@ final class Founding {
   }
 
   private boolean isAnswered() {
-    if (!others.isEmpty() || state.leader() != null || state.now() - listensUntilNanos < 0) {
+    if (!others.isEmpty() || state.leader() != null || listens()) {
       return false;
     }
     int answered = emptyStores.size() + 1;
@@ -173,20 +172,36 @@ final class Founding {
     return first.withStore(state.self, state.store());
   }
 
-  /** Another founder asks what this peer holds; it holds nothing, or a backup. */
-  Holding answer(PeerId from, FoundingRequest request) {
+  /**
+   * Another founder asks what this peer holds; it holds nothing, or a backup. The asker may have
+   * been removed from a cluster that only this peer still hears.
+   *
+   * @return null while this peer has not listened long enough to tell
+   */
+  @Nullable Holding answer(PeerId from, FoundingRequest request) {
     if (state.isRestored()) {
       return Holding.BACKUP;
     }
     if (!request.founders().equals(founders)) {
       return Holding.OTHER_FOUNDERS;
     }
+    if (hearsCluster()) {
+      return Holding.CLUSTER_WITH_ASKER;
+    }
     if (request.founds()) {
       founder = from;
       founderAwaitedNanos =
           state.now() + TIMEOUTS_BETWEEN_QUESTIONS * state.timing.electionTimeoutMaxNanos();
     }
-    return Holding.NOTHING;
+    return listens() ? null : Holding.NOTHING;
+  }
+
+  private boolean listens() {
+    return state.now() - listensUntilNanos < 0;
+  }
+
+  private boolean hearsCluster() {
+    return heardMember != null && listens();
   }
 
   void onReply(Sender from, FoundingReply reply) {
@@ -209,13 +224,12 @@ final class Founding {
     if (!founders.isVoter(state.self) || found.contains(Holding.CLUSTER_WITHOUT_ASKER)) {
       return "it waits to be added to a cluster that has begun without it: 'holdfast member add'";
     }
-    boolean hearsCluster = heardMember != null && state.now() - listensUntilNanos < 0;
-    if (hearsCluster && state.isRestored()) {
+    if (hearsCluster() && state.isRestored()) {
       return heardMember
           + " still runs in the cluster that the backup is of; stop it before the backup takes its"
           + " place";
     }
-    if (hearsCluster || found.contains(Holding.CLUSTER_WITH_ASKER)) {
+    if (hearsCluster() || found.contains(Holding.CLUSTER_WITH_ASKER)) {
       return "its store is empty, and the cluster has begun; it waits until the leader brings it up"
           + " to date. If a majority of the stores is lost, restore a backup";
     }

@@ -34,6 +34,9 @@ final class Newcomers {
   /** Set while this peer belongs to no cluster. */
   private @Nullable Founding founding;
 
+  /** Only people act on it: the log alone decides what this peer may do. */
+  private boolean toldOfRemoval;
+
   Newcomers(RaftState state, CoreSettings settings) {
     this.state = state;
     if (state.isUnfounded()) {
@@ -84,6 +87,10 @@ final class Newcomers {
 
   /** Why this peer takes part in no cluster yet, for people; empty when it follows a leader. */
   Optional<String> waitsFor() {
+    if (toldOfRemoval && state.leader() == null) {
+      return Optional.of(
+          "it was removed from the cluster, and its number is never used again; stop it for good");
+    }
     return founding == null || belongsToCluster() || state.leader() != null
         ? Optional.empty()
         : Optional.of(founding.obstacle());
@@ -97,6 +104,7 @@ final class Newcomers {
 
   /** A message arrived; members of a cluster say which one. */
   void heard(Sender sender) {
+    toldOfRemoval &= state.leader() == null;
     if (founding != null && sender.founding() != 0) {
       founding.clusterHeard(sender.peer());
     }
@@ -110,7 +118,7 @@ final class Newcomers {
 
   void onRequest(PeerId from, FoundingRequest request) {
     if (request.isIntroduction()) {
-      request.founders().members().values().forEach(this::remember);
+      onIntroduction(from, request.founders());
       return;
     }
     Member asker = request.founders().members().get(from);
@@ -123,10 +131,30 @@ final class Newcomers {
     Holding begun = isMember ? Holding.CLUSTER_WITH_ASKER : Holding.CLUSTER_WITHOUT_ASKER;
     boolean isUnfounded = founding != null && state.isUnfounded();
     Holding answer = isUnfounded ? founding.answer(from, request) : begun;
-    state.sendWhenDurable(from, new FoundingReply(request.question(), answer));
+    if (answer != null) {
+      state.sendWhenDurable(from, new FoundingReply(request.question(), answer));
+    }
+    tellIfRemoved(from);
     Set<PeerId> known = request.founders().members().keySet();
     if (!isUnfounded && isMember && !known.containsAll(configuration.members().keySet())) {
       state.sendWhenDurable(from, FoundingRequest.introducing(configuration));
+    }
+  }
+
+  private void onIntroduction(PeerId from, Configuration told) {
+    if (told.retired().contains(state.self)) {
+      toldOfRemoval = true;
+    } else {
+      told.members().values().forEach(this::remember);
+      tellIfRemoved(from);
+    }
+  }
+
+  /** A peer that was down when it was removed gets no log any more that would say so. */
+  private void tellIfRemoved(PeerId peer) {
+    Configuration committed = state.configurations().at(state.commitIndex()).configuration();
+    if (committed.retired().contains(peer)) {
+      state.outbox.send(peer, FoundingRequest.introducing(committed));
     }
   }
 

@@ -213,7 +213,10 @@ public sealed interface Message {
     NOTHING(1),
     /** Its store is empty, and it was told of other founders. */
     OTHER_FOUNDERS(2),
-    /** It belongs to a cluster with the asker as a member. The asker will be brought up to date. */
+    /**
+     * It belongs to a cluster with the asker as a member. The asker will be brought up to date.
+     * Also said by an empty peer that hears a cluster, and cannot tell its members yet.
+     */
     CLUSTER_WITH_ASKER(3),
     /** It belongs to a cluster without the asker, which has to be added. */
     CLUSTER_WITHOUT_ASKER(4),

@@ -114,7 +114,7 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
   @Override
   public void waiting(String why) {
     super.waiting(why);
-    LOG.warn("this peer takes no part yet: {}", why);
+    LOG.warn("this peer takes no part: {}", why);
   }
 
   @Override
