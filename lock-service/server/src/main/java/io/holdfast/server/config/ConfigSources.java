@@ -91,12 +91,19 @@ public record ConfigSources(
         .forEach(
             (name, value) -> {
               if (name.startsWith(ConfigKey.ENVIRONMENT_PREFIX)
-                  && !NOT_CONFIGURATION.contains(name)) {
+                  && !NOT_CONFIGURATION.contains(name)
+                  && !isOfKubernetes(name, value)) {
                 assignments.add(
                     new Assignment(name, value.strip(), "environment variable " + name));
               }
             });
     return assignments;
+  }
+
+  /** Kubernetes sets these in every pod, for each Service whose name begins with ours. */
+  private static boolean isOfKubernetes(String name, String value) {
+    return name.matches(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_\\d+_.+)")
+        || (name.endsWith("_PORT") && value.contains("://"));
   }
 
   /** The assignments of the flags, in order; a later one wins. */

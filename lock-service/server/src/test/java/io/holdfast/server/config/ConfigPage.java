@@ -38,6 +38,7 @@ public final class ConfigPage {
       ```
 
       The variables %s belong to other commands, and a peer ignores them.
+      It also ignores those that Kubernetes sets for a Service, such as `HOLDFAST_SERVICE_HOST`.
 
       Durations are whole numbers of milliseconds, sizes whole numbers of bytes. The unit is part of the
       name.

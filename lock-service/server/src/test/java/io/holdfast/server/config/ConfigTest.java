@@ -2,6 +2,7 @@ package io.holdfast.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.holdfast.server.DocumentedPage;
@@ -35,6 +36,22 @@ class ConfigTest {
     assertThat(config.get(ConfigKeys.RAFT_HEARTBEAT_MILLIS)).isEqualTo(50);
     assertThat(config.sourceOf(ConfigKeys.RAFT_HEARTBEAT_MILLIS)).isEqualTo("default");
     assertThat(config.find(ConfigKeys.CLIENT_BIND_HOST)).isEmpty();
+  }
+
+  @Test
+  void theVariablesOfAKubernetesServiceAreIgnored() throws Exception {
+    file("");
+    environment.put("HOLDFAST_SERVICE_HOST", "10.96.0.12");
+    environment.put("HOLDFAST_SERVICE_PORT", "7070");
+    environment.put("HOLDFAST_PEERS_SERVICE_PORT_CLIENTS", "7070");
+    environment.put("HOLDFAST_PORT", "tcp://10.96.0.12:7070");
+    environment.put("HOLDFAST_PORT_7070_TCP_ADDR", "10.96.0.12");
+    load();
+
+    environment.put("HOLDFAST_PORT", "7070");
+    assertThatThrownBy(this::load)
+        .as("a person's mistake")
+        .hasMessageContaining("unknown key HOLDFAST_PORT");
   }
 
   @Test
