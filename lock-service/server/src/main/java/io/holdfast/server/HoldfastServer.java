@@ -128,12 +128,7 @@ public final class HoldfastServer implements AutoCloseable {
     ServerMetrics metrics = new ServerMetrics(self.toString(), Version.current());
     metrics.bindPeer(peer.metrics(), () -> peer.state().ready());
     metrics.bindGateway(gateway.metrics());
-    metrics.bindTransport(
-        config.get(ConfigKeys.CLUSTER_PEERS).byId().keySet().stream()
-            .map(PeerId::new)
-            .filter(other -> !other.equals(self))
-            .toList(),
-        peer::transportMetrics);
+    metrics.bindTransport(peer::transportMetrics);
     metrics.bindStorage(
         peer::storageCommits, peer.storageCommitTimes(), config.get(ConfigKeys.DATA_DIR));
     return metrics;

@@ -19,6 +19,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
@@ -32,9 +33,9 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -59,6 +60,8 @@ public final class ServerMetrics implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
   private final String peer;
+  private Runnable beforeScrape = () -> {};
+  private Set<PeerId> linked = Set.of();
 
   /** Keeps the sources of the counters: the registry itself refers to them only weakly. */
   private final List<Object> sources = new ArrayList<>();
@@ -118,13 +121,23 @@ public final class ServerMetrics implements AutoCloseable {
         metrics::requestsInFlight);
   }
 
-  /**
-   * Adds what the transport counts.
-   *
-   * @param others the other peers of the cluster
-   */
-  public void bindTransport(Collection<PeerId> others, Supplier<TransportMetrics> metrics) {
-    sources.add(metrics);
+  /** Adds what the transport counts, for the peers that it talks to when it is asked. */
+  public void bindTransport(Supplier<TransportMetrics> metrics) {
+    beforeScrape = () -> followLinks(metrics);
+    for (TransportMeter meter : TransportMeter.values()) {
+      if (!meter.isPerPeer()) {
+        register(meter, Tags.empty(), metrics, meter::of);
+      }
+    }
+  }
+
+  private void followLinks(Supplier<TransportMetrics> metrics) {
+    Set<PeerId> others = metrics.get().peers().keySet();
+    if (others.equals(linked)) {
+      return;
+    }
+    linked = others;
+    Search.in(registry).tagKeys("to").meters().forEach(registry::remove);
     for (TransportMeter meter : TransportMeter.values()) {
       if (meter.isPerPeer()) {
         for (PeerId other : others) {
@@ -134,8 +147,6 @@ public final class ServerMetrics implements AutoCloseable {
               metrics,
               snapshot -> ofLink(meter, snapshot, other));
         }
-      } else {
-        register(meter, Tags.empty(), metrics, meter::of);
       }
     }
   }
@@ -149,8 +160,9 @@ public final class ServerMetrics implements AutoCloseable {
     measure("storage.disk.size.bytes", DISK_SIZE, disk::getTotalSpace);
   }
 
-  /** The text of /metrics. Any thread. */
+  /** The text of /metrics. One thread at a time. */
   public String scrape() {
+    beforeScrape.run();
     return registry.scrape();
   }
 

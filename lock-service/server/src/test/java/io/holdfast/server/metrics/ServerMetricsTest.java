@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -76,11 +77,18 @@ class ServerMetricsTest {
     }
   }
 
-  private static ServerMetrics full() {
-    ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3");
-    metrics.bindPeer(new PeerMetrics(), () -> true);
-    GatewayMetrics gateway = GatewayMetricsFixture.fresh();
-    metrics.bindGateway(gateway);
+  @Test
+  void theSeriesOfTheTransportFollowTheMembers() {
+    try (ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3")) {
+      AtomicReference<PeerId> other = new AtomicReference<>(OTHER);
+      metrics.bindTransport(() -> linkedTo(other.get()));
+      assertThat(metrics.scrape()).contains("to=\"peer-2\"} 11.0");
+      other.set(new PeerId(4));
+      assertThat(metrics.scrape()).contains("to=\"peer-4\"} 11.0").doesNotContain("peer-2");
+    }
+  }
+
+  private static TransportMetrics linkedTo(PeerId other) {
     TransportMetrics.Peer link =
         new TransportMetrics.Peer(
             new TransportMetrics.Sent(11, 12, 13),
@@ -88,9 +96,15 @@ class ServerMetricsTest {
             new TransportMetrics.Received(21, 22),
             new TransportMetrics.Connections(1, 0, 0),
             9);
-    TransportMetrics transport =
-        new TransportMetrics(Map.of(OTHER, link), Map.of(), 0, 0, 0, 0, 0, 0);
-    metrics.bindTransport(List.of(OTHER), () -> transport);
+    return new TransportMetrics(Map.of(other, link), Map.of(), 0, 0, 0, 0, 0, 0);
+  }
+
+  private static ServerMetrics full() {
+    ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3");
+    metrics.bindPeer(new PeerMetrics(), () -> true);
+    GatewayMetrics gateway = GatewayMetricsFixture.fresh();
+    metrics.bindGateway(gateway);
+    metrics.bindTransport(() -> linkedTo(OTHER));
     TimeHistogram commits = new TimeHistogram(0.001, 0.1);
     commits.record(1_000_000);
     commits.record(30_000_000);
