@@ -408,9 +408,7 @@ final class StoreFile implements Closeable {
             + ": "
             + what
             + ". Stored data is damaged and was left as it is; this peer must not take part."
-            + " Next step: check the disk, then either restore a copy of the data directory taken"
-            + " while this peer was stopped and nothing was written since, or remove this peer"
-            + " from the cluster and add it again under a new peer id with an empty directory";
+            + " Next step: check the disk, move the data directory aside, and start this peer with an empty one: the leader brings it up to date. If the other peers are no majority, restore a backup instead";
     return cause == null ? new StorageException(message) : new StorageException(message, cause);
   }
 
