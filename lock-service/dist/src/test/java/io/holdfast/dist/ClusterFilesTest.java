@@ -28,6 +28,9 @@ class ClusterFilesTest {
     assertThat(make("--add", "orders", "lock-4.example"))
         .contains("holdfast member add 4 lock-4.example:7800 lock-4.example:7070");
 
+    assertThat(folder.resolve("orders/client/operator.sh"))
+        .content()
+        .contains("lock-3.example:7070,lock-4.example:7070\n");
     Properties fourth = properties("orders/peer-4/holdfast.properties");
     assertThat(fourth)
         .containsEntry("peer.id", "4")
