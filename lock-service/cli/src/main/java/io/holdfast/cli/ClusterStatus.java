@@ -72,6 +72,14 @@ final class ClusterStatus {
     return silentMillis >= 0 && silentMillis <= SILENT_MILLIS_MAX;
   }
 
+  /**
+   * How far a member is behind; a new leader cannot tell until the member has said what it holds.
+   */
+  static String lagOf(JsonNode member) {
+    boolean isKnown = isHeard(member) && member.path("matchIndex").asLong() > 0;
+    return isKnown ? member.path("lag").asText() : "?";
+  }
+
   /** Asks the endpoints, and the members that they name. */
   static ClusterStatus ask(HttpApi http) throws InterruptedException {
     ClusterStatus status = new ClusterStatus(http);
@@ -212,6 +220,31 @@ final class ClusterStatus {
     }
     others.forEach(other -> rows.add(new Row(Optional.empty(), Optional.of(other))));
     return rows;
+  }
+
+  /** Whether two peers serve, each under a leader that is no member for the other. */
+  boolean isSplit() {
+    List<JsonNode> views =
+        answers.stream()
+            .filter(Answer::ready)
+            .flatMap(it -> it.cluster().stream())
+            .filter(view -> view.hasNonNull("leader"))
+            .toList();
+    return views.stream()
+        .anyMatch(
+            one ->
+                views.stream()
+                    .anyMatch(
+                        other ->
+                            !one.path("leader").equals(other.path("leader"))
+                                && !knowsLeaderOf(one, other)
+                                && !knowsLeaderOf(other, one)));
+  }
+
+  private static boolean knowsLeaderOf(JsonNode view, JsonNode other) {
+    return view.path("peers")
+        .findValues("clientAddress")
+        .contains(other.path("leader").path("clientAddress"));
   }
 
   /** Whether any peer has told who the members are. */

@@ -45,7 +45,9 @@ final class Job {
 
   /**
    * Ends every process that has the mark: SIGTERM, then SIGKILL. It looks again when it has found
-   * none, because a process that was just being started has no environment yet.
+   * none, because a process that was just being started has no environment yet. The command itself
+   * needs no mark: the guard stands in its folder of {@code /proc}, which no later process of that
+   * number inherits. If this process dies meanwhile, the grace ends before the lease does.
    *
    * <p>A shell cannot read with a time limit. So a clock writes the time into the same pipe. A time
    * after the limit then proves that no later limit was written before it, however slowly the shell
@@ -54,25 +56,28 @@ final class Job {
   private static final String GUARD =
       """
       trap '' HUP INT QUIT TERM TSTP
-      mark=$1 grace=$2 limit=$5 told=' ' empty=0
+      mark=$1 grace=$2 limit=$5 told=' ' empty=0 command=
       while sleep "$4" && read -r now _ </proc/uptime && echo "now ${now%.*}${now#*.}" >"/proc/$$/fd/0"; do
         :
       done &
       clock=$!
-      while read -r word time; do
+      while read -r word value; do
         case $word in
-          until) limit=$time ;;
-          now) [ "$time" -lt "$limit" ] || break ;;
+          command) cd "/proc/$value" && command=$value ;;
+          until) limit=$value ;;
+          now) [ "$value" -lt "$limit" ] || break ;;
           *) break ;;
         esac
       done
       kill -KILL $clock
       case $word in done) exit 0 ;; end) grace=$3 ;; now) grace=0 ;; esac
       deadline=$(($(date +%s) + grace))
-      while [ $empty -lt 3 ]; do
+      while :; do
         empty=$((empty + 1))
         now=$(date +%s)
-        for file in $(grep -ls "$mark" /proc/[0-9]*/environ); do
+        [ -e "/proc/$PPID/cwd" ] || [ "$deadline" -le $((now + $2)) ] || deadline=$((now + $2))
+        [ -e cwd ] || command=
+        for file in $command $(grep -ls "$mark" /proc/[0-9]*/environ); do
           empty=0 process=${file#/proc/} process=${process%/environ}
           if [ "$now" -ge "$deadline" ]; then
             kill -KILL "$process"
@@ -81,9 +86,13 @@ final class Job {
             told="$told$process "
           fi
         done
+        [ $empty -lt 3 ] || break
         sleep 0.1
       done
       """;
+
+  /** Runs its arguments where no signal to this process's group reaches them. */
+  private static final String APART = "command -v setsid && exec setsid \"$@\"; exec \"$@\"";
 
   private final Process command;
   private final Optional<Guard> guard;
@@ -137,7 +146,9 @@ final class Job {
     builder.environment().putAll(variables);
     builder.environment().merge(MARK, mark, (outer, own) -> outer + " " + own);
     try {
-      return new Job(builder.start(), guard, terms.grace());
+      Process started = builder.start();
+      guard.ifPresent(it -> it.tell("command " + started.pid()));
+      return new Job(started, guard, terms.grace());
     } catch (IOException notStarted) {
       guard.ifPresent(it -> it.tellLast("done"));
       throw notStarted;
@@ -166,11 +177,6 @@ final class Job {
     return command.waitFor();
   }
 
-  /** The command has ended as it should. What it left in the background goes on. */
-  void release() {
-    guard.ifPresent(it -> it.tellLast("done"));
-  }
-
   /** Ends the command and all that it started, and waits until they are gone. */
   void end() throws InterruptedException {
     if (guard.isPresent()) {
@@ -192,6 +198,10 @@ final class Job {
     static Guard start(String mark, Terms terms) throws IOException {
       Process process =
           new ProcessBuilder(
+                  "sh",
+                  "-c",
+                  APART,
+                  "apart",
                   "sh",
                   "-c",
                   GUARD,
@@ -216,14 +226,22 @@ final class Job {
 
     void tellLimit() {
       try {
-        words.write("until " + limit(terms) + "\n");
+        tell("until " + limit(terms));
+      } catch (IOException noClock) {
+        // The former limit stays.
+      }
+    }
+
+    void tell(String line) {
+      try {
+        words.write(line + "\n");
         words.flush();
       } catch (IOException gone) {
         // It was told its last word, or has ended.
       }
     }
 
-    void tellLast(String word) {
+    synchronized void tellLast(String word) {
       try (words) {
         words.write(word + "\n");
       } catch (IOException gone) {

@@ -30,9 +30,9 @@ import picocli.CommandLine.Spec;
       "The command finds its fencing token in HOLDFAST_TOKEN, the lock's name in HOLDFAST_LOCK and"
           + " the session in HOLDFAST_SESSION. Give the token to whatever it writes to. When the"
           + " lease is lost, the command and all that it started get SIGTERM, and SIGKILL after"
-          + " --grace. On Linux they also end, before the lock is free, when 'holdfast lock' itself is"
+          + " --grace. On Linux they also end, before the lock is free, when the command exits or 'holdfast lock' itself is"
           + " killed, and by SIGKILL when it is stopped until the lease runs out. Only those that run"
-          + " as another user, or cleared their environment, are not found. If the whole machine is"
+          + " as another user, or that the command starts without the variable HOLDFAST_JOB, are not found; so 'env -u HOLDFAST_JOB' starts a daemon that stays. If the whole machine is"
           + " stopped, they end just after it wakes; until then only the token protects.",
       "",
       "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the lease was"
@@ -137,19 +137,20 @@ final class LockCommand implements Callable<Integer> {
     Thread onExit = new Thread(() -> end(job, lease), "end-command");
     Runtime.getRuntime().addShutdownHook(onExit);
     int exitCode = job.awaitEnd();
+    boolean heldToTheEnd = lease.isValid();
+    job.end(); // what it left in the background
     try {
       Runtime.getRuntime().removeShutdownHook(onExit);
     } catch (IllegalStateException alreadyExiting) {
+      onExit.join();
       return exitCode;
     }
-    if (!lease.isValid() && !lost.getAndSet(true)) {
+    if (!heldToTheEnd && !lost.getAndSet(true)) {
       say("the lease on " + lock + " was lost before the end of the command was seen");
     }
     if (lost.get()) {
-      job.end();
       return ExitCodes.LEASE_LOST;
     }
-    job.release();
     release(lease);
     return exitCode;
   }

@@ -23,7 +23,6 @@ import picocli.CommandLine.ParseResult;
     name = "holdfast",
     description = "A distributed lock and lease service with fencing tokens.",
     mixinStandardHelpOptions = true,
-    versionProvider = Main.ProgramVersion.class,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       DemoCommand.class,
@@ -117,11 +116,17 @@ public final class Main {
   }
 
   private static CommandLine prepared(CommandLine commandLine) {
+    giveVersion(commandLine);
     return commandLine
         .registerConverter(Duration.class, new Durations())
         .setExecutionExceptionHandler(new Failures())
         .setParameterExceptionHandler(new Mistakes())
         .setUsageHelpAutoWidth(true);
+  }
+
+  private static void giveVersion(CommandLine command) {
+    command.getCommandSpec().versionProvider(new ProgramVersion());
+    command.getSubcommands().values().forEach(Main::giveVersion);
   }
 
   /** Reads the version only when it is asked for. */

@@ -46,7 +46,7 @@ final class MemberCommand {
             member.path("leader").asBoolean() ? "yes" : "",
             member.path("peerAddress").asText(),
             member.path("clientAddress").asText(),
-            member.path("lag").asLong(),
+            ClusterStatus.lagOf(member),
             silentMillis < 0 ? "never heard" : silentMillis + " ms");
       }
       table.print(out);

@@ -1,6 +1,5 @@
 package io.holdfast.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.ClusterStatus.Answer;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "LAG counts log entries; '?' means that the leader has not heard the peer lately.",
-      "Exit codes: 0 there is a leader, 1 peers answer but none leads, 2 usage, 4 no peer answers.",
+      "Exit codes: 0 there is a leader, 1 peers answer but name no leader, or are of two clusters, 2 usage, 4 no peer answers.",
       "",
       "Example:",
       "  holdfast status --endpoints localhost:7070"
@@ -50,7 +49,7 @@ final class StatusCommand implements Callable<Integer> {
     if (!status.isAnswered()) {
       return ExitCodes.UNAVAILABLE;
     }
-    return status.leader().isPresent() ? ExitCodes.OK : ExitCodes.REFUSED;
+    return status.leader().isPresent() && !status.isSplit() ? ExitCodes.OK : ExitCodes.REFUSED;
   }
 
   private static void printText(PrintWriter out, ClusterStatus status) {
@@ -66,18 +65,27 @@ final class StatusCommand implements Callable<Integer> {
           number(row, "term"),
           number(row, "commitIndex"),
           number(row, "appliedIndex"),
-          isLed ? row.member().map(StatusCommand::lagOf).orElse(UNKNOWN) : UNKNOWN,
+          isLed ? row.member().map(ClusterStatus::lagOf).orElse(UNKNOWN) : UNKNOWN,
           stateOf(row));
     }
     table.print(out);
-    out.println(
-        status
-            .leader()
-            .map(leader -> "leader: " + leader)
-            .orElse(
-                status.isAnswered()
-                    ? "no leader: nothing can be acquired until a majority is up with its data"
-                    : "no peer answers"));
+    out.println(summaryOf(status));
+  }
+
+  private static String summaryOf(ClusterStatus status) {
+    if (!status.isAnswered()) {
+      return "no peer answers";
+    }
+    if (!status.knowsMembers()) {
+      return "no peer told who leads; STATE says why";
+    }
+    if (status.isSplit()) {
+      return "two clusters answer, and each grants every lock: stop the peers of the one without your data, or correct --endpoints";
+    }
+    return status
+        .leader()
+        .map(leader -> "leader: " + leader)
+        .orElse("no leader: nothing can be acquired until a majority is up with its data");
   }
 
   private static String addressOf(Row row) {
@@ -94,10 +102,6 @@ final class StatusCommand implements Callable<Integer> {
         .orElse(UNKNOWN);
   }
 
-  private static String lagOf(JsonNode member) {
-    return ClusterStatus.isHeard(member) ? member.path("lag").asText() : UNKNOWN;
-  }
-
   private static String stateOf(Row row) {
     return row.answer().map(Answer::state).orElse("cannot be asked: its address is not known");
   }
@@ -105,6 +109,7 @@ final class StatusCommand implements Callable<Integer> {
   private static void printJson(PrintWriter out, ClusterStatus status) {
     ObjectNode root = HttpApi.object();
     root.put("leader", status.leader().orElse(null));
+    root.put("split", status.isSplit());
     ArrayNode peers = root.putArray("peers");
     for (Row row : status.rows()) {
       ObjectNode entry = peers.addObject();

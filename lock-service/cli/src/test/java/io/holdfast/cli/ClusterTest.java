@@ -179,27 +179,52 @@ class ClusterTest {
   void jobIsGoneBeforeTheLockOfItsSilentWrapperIsFree(Silencing signal) throws Exception {
     String lock = "jobs/" + signal;
     Path pids = folder.resolve("pids-" + signal);
+    // A child in another group that ignores SIGTERM, and a command that drops its environment.
     String job =
         "(trap '' TERM; "
             + append("$(exec sh -c 'echo $PPID')", pids)
-            + "; sleep 300; sleep 300) & "
+            + "; exec setsid sh -c 'sleep 300; sleep 300') & "
             + append("$$", pids)
-            + "; wait";
-    Process wrapper = process("lock", "--ttl=6s", lock, "--", "sh", "-c", job).inheritIO().start();
+            + "; exec env -i sleep 300";
+    String grace = signal == Silencing.TERM ? "--grace=2s" : "--grace=1m";
+    ProcessBuilder command = process("lock", "--ttl=6s", grace, lock, "--", "sh", "-c", job);
+    command.command().add(0, "setsid");
+    Process wrapper = command.inheritIO().start();
+    long target = signal.toGroup ? -wrapper.pid() : wrapper.pid();
     try (HoldfastClient other = clients(Duration.ofSeconds(20)).get()) {
       long deadline = System.nanoTime() + PATIENCE.toNanos();
       while (!Files.exists(pids) || Files.readAllLines(pids).size() < 2) {
         assertThat(other.reads().lock(lock)).isNotNull();
         assertThat(System.nanoTime()).isLessThan(deadline);
       }
-      signal(signal.name(), wrapper);
+      if (signal == Silencing.KILL_WITHIN_GRACE) {
+        signal("TERM", target);
+        while (Files.readAllLines(pids).stream().allMatch(ClusterTest::runs)) {
+          assertThat(System.nanoTime()).isLessThan(deadline);
+        }
+      }
+      signal(signal.sent, target);
       other.lock(lock).acquire(PATIENCE);
       assertThat(Files.readAllLines(pids)).noneMatch(ClusterTest::runs);
-      signal("CONT", wrapper);
+      signal("CONT", target);
       assertThat(wrapper.waitFor()).isEqualTo(signal.exitCode);
     } finally {
       wrapper.destroyForcibly();
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void whatACommandLeavesInTheBackgroundEndsWithItUnlessItDroppedTheMark() throws Exception {
+    Path left = folder.resolve("left");
+    Path daemon = folder.resolve("daemon");
+    String job = "sleep 300 & " + append("$!", left) + "; env -u HOLDFAST_JOB sh -c \"$0\"";
+    String start = "sleep 300 >/dev/null 2>&1 & " + append("$!", daemon);
+    assertThat(run("lock", "jobs/left", "--", "sh", "-c", job, start)).isZero();
+    assertThat(runs(Files.readString(left).strip())).isFalse();
+    String stays = Files.readString(daemon).strip();
+    assertThat(runs(stays)).isTrue();
+    signal("KILL", Long.parseLong(stays));
   }
 
   @Test
@@ -213,7 +238,7 @@ class ClusterTest {
       while (!progress.readLine().endsWith("pairs/s")) {
         // Its first second is not over.
       }
-      signal("INT", bench);
+      signal("INT", bench.pid());
 
       assertThat(bench.inputReader().readLine()).contains("\"pairsPerSecond\"");
       assertThat(bench.waitFor()).isZero();
@@ -221,18 +246,26 @@ class ClusterTest {
   }
 
   private enum Silencing {
-    KILL(128 + 9),
-    STOP(ExitCodes.LEASE_LOST);
+    TERM("TERM", false, 128 + 15),
+    KILL("KILL", false, 128 + 9),
+    KILL_WITHIN_GRACE("KILL", false, 128 + 9),
+    KILL_GROUP("KILL", true, 128 + 9),
+    STOP("STOP", false, ExitCodes.LEASE_LOST),
+    STOP_GROUP("STOP", true, ExitCodes.LEASE_LOST);
 
+    private final String sent;
+    private final boolean toGroup;
     private final int exitCode;
 
-    Silencing(int exitCode) {
+    Silencing(String sent, boolean toGroup, int exitCode) {
+      this.sent = sent;
+      this.toGroup = toGroup;
       this.exitCode = exitCode;
     }
   }
 
-  private static void signal(String name, Process process) throws Exception {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+  private static void signal(String name, long target) throws Exception {
+    new ProcessBuilder("kill", "-s", name, "--", Long.toString(target)).start().waitFor();
   }
 
   /** A command in a process of its own. */

@@ -39,6 +39,13 @@ class CommandLineTest {
     assertThat(err.toString()).contains("--endpoints");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--version", "server --version", "lock -V", "member add -V"})
+  void everyCommandTellsTheVersion(String line) {
+    assertThat(run(line.split(" "))).isEqualTo(ExitCodes.OK);
+    assertThat(out.toString()).matches("holdfast \\S+\\s+");
+  }
+
   @Test
   void unknownOptionSuggestsTheNearest() {
     assertThat(run("lock", "a", "--wiat", "1s", "--", "true")).isEqualTo(ExitCodes.USAGE);

@@ -36,6 +36,9 @@ class StatusTest {
     private boolean member = true;
     private boolean knowsLeader = true;
     private long applied = 100;
+    private long matchIndex = 1;
+    private boolean alone;
+    private boolean refuses;
     private long silentMillis = HEARD;
 
     Peer(int number) throws IOException {
@@ -50,7 +53,13 @@ class StatusTest {
                   obstacle.isEmpty()
                       ? "{'status':'up','detail':'follows peer-1'" + shortage + "}"
                       : "{'code':'unavailable','detail':'" + obstacle + "'}"));
-      server.createContext("/v1/cluster", exchange -> answer(exchange, 200, cluster()));
+      server.createContext(
+          "/v1/cluster",
+          exchange ->
+              answer(
+                  exchange,
+                  refuses ? 401 : 200,
+                  refuses ? "{'code':'unauthorized','detail':'wrong token'}" : cluster()));
       server.start();
     }
 
@@ -59,25 +68,27 @@ class StatusTest {
     }
 
     private String cluster() {
+      Peer leads = alone ? this : peers.get(0);
       String leader =
-          "'leader':{'peer':'peer-1','clientAddress':'" + peers.get(0).address() + "'},";
+          "'leader':{'peer':'%s','clientAddress':'%s'},".formatted(leads.name, leads.address());
       return "{'peer':'%s',%s'term':4,'commitIndex':100,'appliedIndex':%d,'peers':[%s]}"
           .formatted(
               name,
               knowsLeader ? leader : "",
               applied,
               peers.stream()
-                  .filter(it -> it.member)
+                  .filter(it -> alone ? it == this : it.member)
                   .map(Peer::row)
                   .collect(Collectors.joining(",")));
     }
 
     private String row() {
-      return "{'peer':'%s','clientAddress':'%s','role':'%s','matchIndex':0,'lag':%d,'silentMillis':%d}"
+      return "{'peer':'%s','clientAddress':'%s','role':'%s','matchIndex':%d,'lag':%d,'silentMillis':%d}"
           .formatted(
               name,
               address(),
               name.equals("peer-1") ? "leader" : "follower",
+              matchIndex,
               100 - applied,
               silentMillis);
     }
@@ -103,9 +114,13 @@ class StatusTest {
   }
 
   private int askSecondPeer() {
+    return ask(peers.get(1).address());
+  }
+
+  private int ask(String endpoints) {
     return Main.commandLine()
         .setOut(new PrintWriter(out, true))
-        .execute("status", "--timeout=5s", "--endpoints=" + peers.get(1).address());
+        .execute("status", "--timeout=5s", "--endpoints=" + endpoints);
   }
 
   private String lineOf(String peer) {
@@ -125,6 +140,31 @@ class StatusTest {
     peers.get(0).shortage = ",'shortage':'the disk is nearly full'";
     assertThat(askSecondPeer()).isEqualTo(ExitCodes.OK);
     assertThat(lineOf("peer-1")).endsWith(" ready, but the disk is nearly full");
+  }
+
+  @Test
+  void lagIsUnknownUntilANewLeaderHasHeardWhatThePeerHolds() {
+    peers.get(2).matchIndex = 0;
+    askSecondPeer();
+    assertThat(lineOf("peer-3")).matches(".* 100 +\\? +ready");
+  }
+
+  @Test
+  void aWrongTokenIsNoOutage() {
+    peers.get(1).refuses = true;
+    assertThat(askSecondPeer()).isEqualTo(ExitCodes.REFUSED);
+    assertThat(out.toString())
+        .contains("wrong token", "no peer told who leads")
+        .doesNotContain("no leader");
+  }
+
+  @Test
+  void twoClustersAreNotShownAsOneThatIsWell() {
+    peers.get(2).alone = true;
+    peers.get(2).member = false;
+    assertThat(ask(peers.get(1).address() + "," + peers.get(2).address()))
+        .isEqualTo(ExitCodes.REFUSED);
+    assertThat(out.toString()).contains("two clusters answer");
   }
 
   @Test

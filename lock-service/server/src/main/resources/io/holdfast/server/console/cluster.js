@@ -50,6 +50,11 @@ function rows({ cluster, members }) {
   return cluster.peers.map((row) => ({ ...row, leader: row.role === "leader", down: false, known: row.role !== "unknown" }));
 }
 
+/** A new leader cannot tell how far a peer is behind until that has said what it holds. */
+function hasLag(row) {
+  return row.known && !row.down && row.matchIndex > 0;
+}
+
 /** What is wrong, worst first, each with the next step. */
 export function troubles(seen) {
   const { cluster } = seen;
@@ -76,10 +81,10 @@ export function troubles(seen) {
       text: `Locks work. ${spare > 0 ? `The cluster can lose ${some(spare, "more peer")}.` : "If one more peer fails, nothing can be acquired."} Start it again, with an empty data directory if its disk is lost. If its machine is gone, remove it and add a new peer.`,
     });
   }
-  for (const row of peers.filter((each) => !each.down && each.lag > BEHIND_ENTRIES)) {
+  for (const row of peers.filter((each) => hasLag(each) && each.lag > BEHIND_ENTRIES)) {
     found.push({ kind: "warn", title: `${row.peer} is ${count(row.lag)} entries behind.`, text: "It is catching up. If the number does not fall, look at its disk and its network." });
   }
-  for (const row of peers.filter((each) => each.role === "learner" && !each.down && each.known && each.lag <= BEHIND_ENTRIES)) {
+  for (const row of peers.filter((each) => each.role === "learner" && hasLag(each) && each.lag <= BEHIND_ENTRIES)) {
     found.push({ kind: "warn", title: `${row.peer} does not vote yet.`, text: `It has the log. Let it vote with: holdfast member promote ${row.peer}` });
   }
   return found;
@@ -123,7 +128,7 @@ export function open(app) {
         key: row.peer,
         cells: [
           h("div", { class: "inline" }, name(row.peer), row.peer === seen.cluster.peer ? h("span", { class: "quiet" }, "serves this page") : null),
-          row.leader ? h("strong", null, "leader") : row.role, stateOf(row), row.known ? count(row.lag) : "", row.clientAddress ?? "",
+          row.leader ? h("strong", null, "leader") : row.role, stateOf(row), hasLag(row) ? count(row.lag) : "", row.clientAddress ?? "",
           ...seen.members === null ? [] : [memberActions(app, row, shown.refresh)],
         ],
       }))));
