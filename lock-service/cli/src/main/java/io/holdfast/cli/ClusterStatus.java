@@ -222,23 +222,29 @@ final class ClusterStatus {
     return rows;
   }
 
-  /** Whether two peers serve, each under a leader that is no member for the other. */
-  boolean isSplit() {
+  /** The addresses of leaders that serve although neither is a member for the other. */
+  List<String> rivalLeaders() {
     List<JsonNode> views =
         answers.stream()
             .filter(Answer::ready)
             .flatMap(it -> it.cluster().stream())
-            .filter(view -> view.hasNonNull("leader"))
+            .filter(view -> view.path("leader").hasNonNull("clientAddress"))
             .toList();
     return views.stream()
-        .anyMatch(
-            one ->
-                views.stream()
-                    .anyMatch(
-                        other ->
-                            !one.path("leader").equals(other.path("leader"))
-                                && !knowsLeaderOf(one, other)
-                                && !knowsLeaderOf(other, one)));
+        .filter(one -> views.stream().anyMatch(other -> areRivals(one, other)))
+        .map(view -> view.path("leader").path("clientAddress").asText())
+        .distinct()
+        .toList();
+  }
+
+  boolean isSplit() {
+    return !rivalLeaders().isEmpty();
+  }
+
+  private static boolean areRivals(JsonNode one, JsonNode other) {
+    return !one.path("leader").equals(other.path("leader"))
+        && !knowsLeaderOf(one, other)
+        && !knowsLeaderOf(other, one);
   }
 
   private static boolean knowsLeaderOf(JsonNode view, JsonNode other) {

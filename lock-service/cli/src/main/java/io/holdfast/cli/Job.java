@@ -47,7 +47,8 @@ final class Job {
    * Ends every process that has the mark: SIGTERM, then SIGKILL. It looks again when it has found
    * none, because a process that was just being started has no environment yet. The command itself
    * needs no mark: the guard stands in its folder of {@code /proc}, which no later process of that
-   * number inherits. If this process dies meanwhile, the grace ends before the lease does.
+   * number inherits. It reads on during the grace, because this process may be killed or stopped
+   * meanwhile.
    *
    * <p>A shell cannot read with a time limit. So a clock writes the time into the same pipe. A time
    * after the limit then proves that no later limit was written before it, however slowly the shell
@@ -56,7 +57,26 @@ final class Job {
   private static final String GUARD =
       """
       trap '' HUP INT QUIT TERM TSTP
-      mark=$1 grace=$2 limit=$5 told=' ' empty=0 command=
+      mark=$1 limit=$5 command= ending=
+      end_within() {
+        deadline=$(($(date +%s) + $1)) told=' ' empty=0
+        while :; do
+          empty=$((empty + 1))
+          now=$(date +%s)
+          [ -e cwd ] || command=
+          for file in $command $(grep -ls "$mark" /proc/[0-9]*/environ); do
+            empty=0 process=${file#/proc/} process=${process%/environ}
+            if [ "$now" -ge "$deadline" ]; then
+              kill -KILL "$process"
+            elif [ "${told#* $process }" = "$told" ]; then
+              kill -TERM "$process"
+              told="$told$process "
+            fi
+          done
+          [ $empty -lt 3 ] || break
+          sleep 0.1
+        done
+      }
       while sleep "$4" && read -r now _ </proc/uptime && echo "now ${now%.*}${now#*.}" >"/proc/$$/fd/0"; do
         :
       done &
@@ -66,29 +86,16 @@ final class Job {
           command) cd "/proc/$value" && command=$value ;;
           until) limit=$value ;;
           now) [ "$value" -lt "$limit" ] || break ;;
+          end)
+            [ "$ending" ] || { end_within "$3"; echo done >"/proc/$$/fd/0"; } &
+            ending=yes
+            ;;
           *) break ;;
         esac
       done
       kill -KILL $clock
-      case $word in done) exit 0 ;; end) grace=$3 ;; now) grace=0 ;; esac
-      deadline=$(($(date +%s) + grace))
-      while :; do
-        empty=$((empty + 1))
-        now=$(date +%s)
-        [ -e "/proc/$PPID/cwd" ] || [ "$deadline" -le $((now + $2)) ] || deadline=$((now + $2))
-        [ -e cwd ] || command=
-        for file in $command $(grep -ls "$mark" /proc/[0-9]*/environ); do
-          empty=0 process=${file#/proc/} process=${process%/environ}
-          if [ "$now" -ge "$deadline" ]; then
-            kill -KILL "$process"
-          elif [ "${told#* $process }" = "$told" ]; then
-            kill -TERM "$process"
-            told="$told$process "
-          fi
-        done
-        [ $empty -lt 3 ] || break
-        sleep 0.1
-      done
+      case $word in done) ;; now) end_within 0 ;; *) end_within "$2" ;; esac
+      wait
       """;
 
   /** Runs its arguments where no signal to this process's group reaches them. */
@@ -150,7 +157,7 @@ final class Job {
       guard.ifPresent(it -> it.tell("command " + started.pid()));
       return new Job(started, guard, terms.grace());
     } catch (IOException notStarted) {
-      guard.ifPresent(it -> it.tellLast("done"));
+      guard.ifPresent(it -> it.tell("done"));
       throw notStarted;
     }
   }
@@ -170,9 +177,7 @@ final class Job {
   /** Waits until the command has ended by itself or was ended, and returns its exit code. */
   int awaitEnd() throws InterruptedException {
     if (guard.isPresent()) {
-      while (!command.waitFor(guard.get().terms.wordMillis(), TimeUnit.MILLISECONDS)) {
-        guard.get().tellLimit();
-      }
+      guard.get().tellLimitsWhile(command);
     }
     return command.waitFor();
   }
@@ -180,8 +185,8 @@ final class Job {
   /** Ends the command and all that it started, and waits until they are gone. */
   void end() throws InterruptedException {
     if (guard.isPresent()) {
-      guard.get().tellLast("end");
-      guard.get().process.waitFor();
+      guard.get().tell("end");
+      guard.get().tellLimitsWhile(guard.get().process);
     } else {
       List<ProcessHandle> all =
           Stream.concat(command.descendants(), Stream.of(command.toHandle())).toList();
@@ -224,11 +229,13 @@ final class Job {
       return Long.toString(now + terms.silenceMillis() / 10);
     }
 
-    void tellLimit() {
-      try {
-        tell("until " + limit(terms));
-      } catch (IOException noClock) {
-        // The former limit stays.
+    void tellLimitsWhile(Process running) throws InterruptedException {
+      while (!running.waitFor(terms.wordMillis(), TimeUnit.MILLISECONDS)) {
+        try {
+          tell("until " + limit(terms));
+        } catch (IOException noClock) {
+          // The former limit stays.
+        }
       }
     }
 
@@ -237,15 +244,7 @@ final class Job {
         words.write(line + "\n");
         words.flush();
       } catch (IOException gone) {
-        // It was told its last word, or has ended.
-      }
-    }
-
-    synchronized void tellLast(String word) {
-      try (words) {
-        words.write(word + "\n");
-      } catch (IOException gone) {
-        // It has ended: it was told before.
+        // It has ended.
       }
     }
   }

@@ -80,7 +80,9 @@ final class StatusCommand implements Callable<Integer> {
       return "no peer told who leads; STATE says why";
     }
     if (status.isSplit()) {
-      return "two clusters answer, and each grants every lock: stop the peers of the one without your data, or correct --endpoints";
+      return "two clusters answer, led at "
+          + String.join(" and ", status.rivalLeaders())
+          + ". Ask each address alone for its members. Unless you meant to have two, stop the one without your data";
     }
     return status
         .leader()

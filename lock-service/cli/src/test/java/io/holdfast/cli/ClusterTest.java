@@ -197,7 +197,7 @@ class ClusterTest {
         assertThat(other.reads().lock(lock)).isNotNull();
         assertThat(System.nanoTime()).isLessThan(deadline);
       }
-      if (signal == Silencing.KILL_WITHIN_GRACE) {
+      if (signal == Silencing.KILL_WITHIN_GRACE || signal == Silencing.STOP_WITHIN_GRACE) {
         signal("TERM", target);
         while (Files.readAllLines(pids).stream().allMatch(ClusterTest::runs)) {
           assertThat(System.nanoTime()).isLessThan(deadline);
@@ -251,6 +251,7 @@ class ClusterTest {
     KILL_WITHIN_GRACE("KILL", false, 128 + 9),
     KILL_GROUP("KILL", true, 128 + 9),
     STOP("STOP", false, ExitCodes.LEASE_LOST),
+    STOP_WITHIN_GRACE("STOP", false, 128 + 15),
     STOP_GROUP("STOP", true, ExitCodes.LEASE_LOST);
 
     private final String sent;

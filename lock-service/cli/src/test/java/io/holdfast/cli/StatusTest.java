@@ -164,7 +164,12 @@ class StatusTest {
     peers.get(2).member = false;
     assertThat(ask(peers.get(1).address() + "," + peers.get(2).address()))
         .isEqualTo(ExitCodes.REFUSED);
-    assertThat(out.toString()).contains("two clusters answer");
+    assertThat(out.toString())
+        .contains(
+            "two clusters answer, led at "
+                + peers.get(0).address()
+                + " and "
+                + peers.get(2).address());
   }
 
   @Test
