@@ -98,6 +98,20 @@ class UnknownAddressScenarioTest {
     assertThat(cluster.peer(4).isLeader()).isTrue();
   }
 
+  @Test
+  void aLearnerThatWasDownIsToldOfItsRemoval() {
+    RaftCluster cluster = new RaftCluster(3, 1);
+    RaftPeer learner = cluster.join(4);
+    cluster.reconfigure(MembershipChange.addLearner(RaftCluster.member(4)));
+    cluster.agree("with the learner", 4);
+    learner.crash();
+    cluster.reconfigure(MembershipChange.remove(learner.id()));
+    handOver(cluster, cluster.others(cluster.awaitLeader()).get(0));
+    learner.start();
+    cluster.runMillis(2_000);
+    assertThat(learner.core().waitsFor()).get().asString().contains("it was removed");
+  }
+
   private static RaftCluster grownWhileTheThirdWasDown() {
     RaftCluster cluster = new RaftCluster(3, 1);
     cluster.agree("the founders", 3);

@@ -74,7 +74,7 @@ final class SilenceWatch {
     boolean awaitsElection =
         core.leader().isEmpty()
             && core.belongsToCluster()
-            && core.configuration().isVoter(core.self());
+            && core.configuration().members().containsKey(core.self());
     if (core.role() == Role.FOLLOWER && !awaitsElection) {
       core.leader().ifPresent(expected::add);
     } else {
