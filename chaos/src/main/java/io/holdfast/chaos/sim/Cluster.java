@@ -426,11 +426,17 @@ final class Cluster {
     return configurations.stream().anyMatch(it -> it.members().containsKey(peer.id()));
   }
 
-  /** Those of them that are members now. The others need not be up to date. */
+  /**
+   * Those of them that are members now. The others need not be up to date. If a late change has
+   * removed them all, the leader stands for them.
+   */
   Set<ServicePeer> members(Set<ServicePeer> some) {
     Configuration now = configuration();
     Set<ServicePeer> members = new LinkedHashSet<>(some);
     members.removeIf(peer -> !now.members().containsKey(peer.id()));
+    if (members.isEmpty()) {
+      leader().ifPresent(members::add);
+    }
     return members;
   }
 

@@ -192,7 +192,8 @@ final class VolumeDisk implements DiskBackend {
     undecided = new ArrayList<>(group);
     SimulatedDisk[] left = new SimulatedDisk[1];
     if (core != null && !group.isEmpty()) {
-      int[] until = {choices.nextInt(WRITES_BEFORE_CUT_MAX)};
+      // Most commits are one write and its force, and only a cut between the two tears a record.
+      int[] until = {choices.nextInt(4) == 0 ? choices.nextInt(WRITES_BEFORE_CUT_MAX) : 1};
       volume.observe(
           operation -> {
             if (until[0]-- == 0) {
