@@ -30,10 +30,12 @@ import picocli.CommandLine.Spec;
       "The command finds its fencing token in HOLDFAST_TOKEN, the lock's name in HOLDFAST_LOCK and"
           + " the session in HOLDFAST_SESSION. Give the token to whatever it writes to. When the"
           + " lease is lost, the command and all that it started get SIGTERM, and SIGKILL after"
-          + " --grace. On Linux they also end, before the lock is free, when the command exits or 'holdfast lock' itself is"
-          + " killed, and by SIGKILL when it is stopped until the lease runs out. Only those that run"
-          + " as another user, or that the command starts without the variable HOLDFAST_JOB, are not found; so 'env -u HOLDFAST_JOB' starts a daemon that stays. If the whole machine is"
-          + " stopped, they end just after it wakes; until then only the token protects.",
+          + " --grace. On Linux they also end, before the lock is free, when the command exits"
+          + " or 'holdfast lock' itself is killed, and by SIGKILL when it is stopped until the"
+          + " lease runs out. Only those that run as another user, or that the command starts"
+          + " without the variable HOLDFAST_JOB, are not found; so 'env -u HOLDFAST_JOB' starts"
+          + " a daemon that stays. If the whole machine is stopped, they end just after it"
+          + " wakes; until then only the token protects.",
       "",
       "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the lease was"
           + " lost while the command ran, 127 the command could not be started; before the command"

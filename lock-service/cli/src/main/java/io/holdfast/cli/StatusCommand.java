@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "LAG counts log entries; '?' means that the leader has not heard the peer lately.",
-      "Exit codes: 0 there is a leader, 1 peers answer but name no leader, or are of two clusters, 2 usage, 4 no peer answers.",
+      "Exit codes: 0 there is a leader, 1 peers answer but name no leader, or are of"
+          + " two clusters, 2 usage, 4 no peer answers.",
       "",
       "Example:",
       "  holdfast status --endpoints localhost:7070"
@@ -82,7 +83,8 @@ final class StatusCommand implements Callable<Integer> {
     if (status.isSplit()) {
       return "two clusters answer, led at "
           + String.join(" and ", status.rivalLeaders())
-          + ". Ask each address alone for its members. Unless you meant to have two, stop the one without your data";
+          + ". Ask each address alone for its members. Unless you meant to have two, stop the"
+          + " one without your data";
     }
     return status
         .leader()
