@@ -257,6 +257,7 @@ public final class PeerNetwork {
         if (contacts.contains(to)) {
           transmit(this, sender, to, carried);
         } else {
+          watcher.leaving(self, to, carried);
           world.coverage().mark("network: no address of the receiver");
         }
       }

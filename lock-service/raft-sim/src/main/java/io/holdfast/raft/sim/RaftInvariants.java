@@ -423,6 +423,7 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
     SimPeer sender = peer(from);
     if (message instanceof VoteReply reply && reply.granted()) {
       noteVote(sender, reply.term(), to);
+      timing.voteLeaves(from);
     } else if (message instanceof VoteRequest request) {
       noteVote(sender, request.term(), from);
       if (request.leadershipTransfer()) {

@@ -49,9 +49,7 @@ public final class TimingRules {
     private boolean leaderSpoke;
     private boolean askedForVote;
     private boolean founded;
-
-    /** The last term in which the timer restarted because the vote was on disk and was sent. */
-    private long voteLeftTerm;
+    private boolean voteLeft;
   }
 
   public TimingRules(SimWorld world, long electionTimeoutMaxNanos) {
@@ -98,6 +96,7 @@ public final class TimingRules {
     before.deadlineNanos = core.nextDeadlineNanos();
     before.leaderSpoke = false;
     before.askedForVote = false;
+    before.voteLeft = false;
     before.founded = core.belongsToCluster();
   }
 
@@ -148,7 +147,7 @@ public final class TimingRules {
     }
     if (before.leaderSpoke) {
       noteTimeout(peer, deadline - now);
-    } else if (!before.askedForVote && now < before.deadlineNanos && !voteLeaves(core, before)) {
+    } else if (!before.askedForVote && now < before.deadlineNanos && !before.voteLeft) {
       world.violate(
           "S011",
           peer.id()
@@ -162,11 +161,11 @@ public final class TimingRules {
    * A candidate learns of a vote only when the voter's disk has it, so the voter waits from then
    * on.
    */
-  private static boolean voteLeaves(RaftCore core, Seen before) {
-    boolean gaveVote = core.votedFor().filter(it -> !it.equals(core.self())).isPresent();
-    boolean first = before.voteLeftTerm != core.currentTerm();
-    before.voteLeftTerm = core.currentTerm();
-    return gaveVote && first;
+  void voteLeaves(PeerId voter) {
+    Seen known = seen.get(voter);
+    if (known != null) {
+      known.voteLeft = true;
+    }
   }
 
   private void noteTimeout(SimPeer peer, long timeoutNanos) {
