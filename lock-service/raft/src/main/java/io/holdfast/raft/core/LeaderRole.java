@@ -49,6 +49,7 @@ final class LeaderRole {
   private final Reconfiguration reconfiguration;
   private final SortedMap<PeerId, PeerTracker> trackers = new TreeMap<>();
   private final SortedMap<PeerId, Long> shortages = new TreeMap<>();
+  private final SortedMap<PeerId, Long> replacedStores = new TreeMap<>();
   private long firstOwnIndex;
   private long unappliedBytes;
   private long nextHeartbeatNanos;
@@ -278,7 +279,7 @@ final class LeaderRole {
   /** Takes an answer of the current term; answers of other peers than the members are ignored. */
   void onAnswer(Sender from, Message message) {
     PeerTracker known = trackers.get(from.peer());
-    if (known == null) {
+    if (known == null || isFromReplacedStore(from, known)) {
       return;
     }
     PeerTracker tracker = known.store() == from.store() ? known : anotherStore(from);
@@ -295,6 +296,17 @@ final class LeaderRole {
     }
   }
 
+  /**
+   * A delayed answer of a lost store must not take the vote from its successor, which the cluster
+   * may need now. If the old disk is really back, the successor falls silent.
+   */
+  private boolean isFromReplacedStore(Sender from, PeerTracker known) {
+    return from.store() != known.store()
+        && from.store() == replacedStores.getOrDefault(from.peer(), known.store())
+        && state.configuration().names(from.peer(), known.store())
+        && state.now() - known.lastHeardNanos() < state.timing.electionTimeoutMinNanos();
+  }
+
   /** The peer speaks with another store than before, and nothing is known about the new one. */
   private PeerTracker anotherStore(Sender from) {
     PeerTracker fresh =
@@ -305,7 +317,10 @@ final class LeaderRole {
             state.now(),
             state.limits.inflightMessagesMax(),
             state.limits.inflightBytesMax());
-    trackers.put(from.peer(), fresh);
+    PeerTracker former = trackers.put(from.peer(), fresh);
+    if (former != null && state.configuration().names(from.peer(), former.store())) {
+      replacedStores.put(from.peer(), former.store());
+    }
     return fresh;
   }
 
