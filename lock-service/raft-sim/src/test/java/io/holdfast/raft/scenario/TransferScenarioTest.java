@@ -131,6 +131,7 @@ class TransferScenarioTest {
         .dropWhen(
             (to, message) -> {
               if (message instanceof InstallSnapshot && to.equals(behind.id())) {
+                late.add(() -> cluster.invariants().arrived(leader.id(), to, message));
                 late.add(
                     () ->
                         behind
