@@ -96,7 +96,13 @@ public final class Logging {
     throttle.setContext(context);
     throttle.start();
     context.addTurboFilter(throttle);
-    OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>();
+    OutputStreamAppender<ILoggingEvent> appender =
+        new OutputStreamAppender<>() {
+          @Override
+          protected void closeOutputStream() {
+            // The stream is the process's: a pod sets its log up again when it becomes a peer.
+          }
+        };
     appender.setContext(context);
     appender.setName("process");
     appender.setEncoder(encoder(format, peer, context));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.server.config.LogFormat;
 import io.holdfast.server.config.LogLevel;
 import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,15 @@ class LoggingTest {
         .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z INFO  peer-3 .*")
         .endsWith("test - first | second");
     assertThat(lines().get(1)).contains("ERROR peer-3", "IllegalStateException", "LoggingTest");
+  }
+
+  @Test
+  void aLogThatIsSetUpAgainGoesOn() {
+    PrintStream error = new PrintStream(written, true, StandardCharsets.UTF_8);
+    Logging.configure(LogFormat.TEXT, LogLevel.INFO, "locks-0", error);
+    Logging.configure(LogFormat.TEXT, LogLevel.INFO, "peer-1", error);
+    LOG.info("still there");
+    assertThat(lines()).singleElement().asString().contains("peer-1", "still there");
   }
 
   @Test
