@@ -14,7 +14,8 @@ import java.util.TreeMap;
 public final class PackedRecords {
   private static final int PACK_BYTES = 1 << 15;
 
-  private static final int SPARES_MAX = 128;
+  /** 8 MiB: what a snapshot frees of a log of small entries. */
+  private static final int SPARES_MAX = 256;
 
   /** By the number of the first record of each. */
   private final TreeMap<Long, Pack> packs = new TreeMap<>();

@@ -108,21 +108,20 @@ final class EntryLocations {
     return run + 1 < to ? firstIndexes[run + 1] - 1 : lastIndex;
   }
 
+  /** Keeps the arrays if it can: they are so old that only a full collection would free them. */
   private void makeRoom() {
     if (to < firstIndexes.length) {
       return;
     }
     int used = to - from;
-    int capacity = Math.max(RUNS_AT_START, used + used / 2);
-    long[] newFirstIndexes = new long[capacity];
-    long[] newSegments = new long[capacity];
-    int[] newRecords = new int[capacity];
-    System.arraycopy(firstIndexes, from, newFirstIndexes, 0, used);
-    System.arraycopy(segments, from, newSegments, 0, used);
-    System.arraycopy(records, from, newRecords, 0, used);
-    firstIndexes = newFirstIndexes;
-    segments = newSegments;
-    records = newRecords;
+    if (from < used / 8) {
+      firstIndexes = Arrays.copyOf(firstIndexes, 2 * used);
+      segments = Arrays.copyOf(segments, 2 * used);
+      records = Arrays.copyOf(records, 2 * used);
+    }
+    System.arraycopy(firstIndexes, from, firstIndexes, 0, used);
+    System.arraycopy(segments, from, segments, 0, used);
+    System.arraycopy(records, from, records, 0, used);
     from = 0;
     to = used;
   }

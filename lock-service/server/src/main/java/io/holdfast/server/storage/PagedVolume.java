@@ -48,7 +48,7 @@ final class PagedVolume extends Volume {
 
   private final DiskFile file;
   private final int preallocateBytes;
-  private final int keptSlices;
+  private final SliceMemory memory;
   private final List<byte @Nullable []> slices = new ArrayList<>();
   private final BitSet dirtyPages = new BitSet();
   private int loadedSlices;
@@ -65,12 +65,11 @@ final class PagedVolume extends Volume {
   /**
    * @param preallocateBytes the file grows by this many zeros at a time; 0 for growth by what is
    *     written
-   * @param keptSlices unchanged slices beyond this number are dropped at a flush
    */
-  PagedVolume(DiskFile file, int preallocateBytes, int keptSlices) throws IOException {
+  PagedVolume(DiskFile file, int preallocateBytes, SliceMemory memory) throws IOException {
     this.file = file;
     this.preallocateBytes = preallocateBytes;
-    this.keptSlices = keptSlices;
+    this.memory = memory;
     this.fileBytes = file.size();
     this.capacityBytes = roundUp(fileBytes, SLICE_BYTES);
   }
@@ -118,7 +117,7 @@ final class PagedVolume extends Volume {
       first = dirtyPages.nextSetBit(end);
     }
     dirtyPages.clear(from, Math.max(from, dirtyPages.length()));
-    if (loadedSlices > keptSlices) {
+    if (loadedSlices > memory.slicesKept()) {
       dropSlices();
     }
   }
@@ -153,10 +152,17 @@ final class PagedVolume extends Volume {
       int firstPage = number * PAGES_PER_SLICE;
       boolean changed = !dirtyPages.get(firstPage, firstPage + PAGES_PER_SLICE).isEmpty();
       if (number > 0 && !changed) {
-        slices.set(number, null);
+        drop(number);
       } else if (slices.get(number) != null) {
         loadedSlices++;
       }
+    }
+  }
+
+  private void drop(int number) {
+    byte[] slice = slices.set(number, null);
+    if (slice != null) {
+      memory.giveBack(slice);
     }
   }
 
@@ -173,10 +179,10 @@ final class PagedVolume extends Volume {
   }
 
   private byte[] load(int number) {
-    if (loadedSlices > keptSlices && dirtyPages.isEmpty()) {
+    if (loadedSlices > memory.slicesKept() && dirtyPages.isEmpty()) {
       dropSlices();
     }
-    byte[] slice = new byte[SLICE_BYTES];
+    byte[] slice = memory.take();
     long offset = (long) number * SLICE_BYTES;
     if (offset < fileBytes) {
       try {
@@ -306,7 +312,9 @@ final class PagedVolume extends Volume {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      slices.clear();
+      for (int number = 0; number < slices.size(); number++) {
+        drop(number);
+      }
       try {
         file.close();
       } catch (IOException e) {

@@ -26,9 +26,8 @@ final class SegmentedLog {
   static final long RECORD_BYTES_MAX = 256L << 20;
 
   /**
-   * Slices of the current segment that stay in memory. Full slices are not needed again, and memory
-   * that is released early costs the garbage collector nothing. The few slices still in use are
-   * read again.
+   * Slices of the current segment that stay in memory. Full slices are not needed again. The few
+   * slices still in use are read again.
    */
   private static final int SLICES_KEPT = 16;
 
@@ -40,6 +39,7 @@ final class SegmentedLog {
   private final DiskFiles disk;
   private final StorageIdentity identity;
   private final StorageLimits limits;
+  private final SliceMemory memory = new SliceMemory(SLICES_KEPT);
   private final SortedSet<Long> segments = new TreeSet<>();
   private HardState hardState;
   private volatile EntryLocations locations;
@@ -216,11 +216,7 @@ final class SegmentedLog {
     String temporary = FileNames.temporary(name);
     StoreFile file =
         StoreFile.create(
-            disk,
-            temporary,
-            name,
-            number,
-            new StoreFile.Growth(limits.preallocateBytes(), SLICES_KEPT));
+            disk, temporary, name, number, new StoreFile.Growth(limits.preallocateBytes(), memory));
     // Programs without identities may still read the files of an old store, never those of a new.
     int format = LogCodec.formatFor(newestSegment == 0 || hardState.store() != 0);
     file.put(

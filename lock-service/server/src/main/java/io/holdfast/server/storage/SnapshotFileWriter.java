@@ -54,7 +54,11 @@ public final class SnapshotFileWriter {
     this.draft = draft;
     this.file =
         StoreFile.create(
-            disk, temporary, name, draft.last().index(), new StoreFile.Growth(0, KEPT_SLICES));
+            disk,
+            temporary,
+            name,
+            draft.last().index(),
+            new StoreFile.Growth(0, new SliceMemory(KEPT_SLICES)));
     file.put(snapshots.header(draft));
   }
 

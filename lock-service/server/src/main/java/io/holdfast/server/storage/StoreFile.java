@@ -69,9 +69,9 @@ final class StoreFile implements Closeable {
    * How a new file grows.
    *
    * @param preallocateBytes by how many zeros at a time; 0 for growth by what is written
-   * @param keptSlices unchanged slices of 64 KiB beyond this number are dropped from memory
+   * @param memory for the parts of the file that are in use
    */
-  record Growth(int preallocateBytes, int keptSlices) {}
+  record Growth(int preallocateBytes, SliceMemory memory) {}
 
   private StoreFile(
       String description, long number, PagedVolume volume, boolean exists, long records) {
@@ -112,8 +112,7 @@ final class StoreFile implements Closeable {
         "creation",
         () -> {
           PagedVolume volume =
-              new PagedVolume(
-                  disk.create(temporary), growth.preallocateBytes(), growth.keptSlices());
+              new PagedVolume(disk.create(temporary), growth.preallocateBytes(), growth.memory());
           StoreFile file = new StoreFile(description, number, volume, false, 0);
           volume.startSyncing();
           return file;
@@ -134,7 +133,7 @@ final class StoreFile implements Closeable {
       throws IOException {
     DiskFile file = disk.open(name);
     try {
-      PagedVolume volume = new PagedVolume(file, 0, KEPT_SLICES_OF_READER);
+      PagedVolume volume = new PagedVolume(file, 0, new SliceMemory(KEPT_SLICES_OF_READER));
       return new StoreFile(disk.describe(name), number, volume, true, 0);
     } catch (UncheckedIOException e) {
       file.close();

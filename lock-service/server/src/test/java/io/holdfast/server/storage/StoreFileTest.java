@@ -24,7 +24,9 @@ class StoreFileTest {
 
   private StoreFile begun() {
     sizes.clear();
-    StoreFile file = StoreFile.create(disk, NAME, NAME, NUMBER, new StoreFile.Growth(1 << 20, 16));
+    StoreFile file =
+        StoreFile.create(
+            disk, NAME, NAME, NUMBER, new StoreFile.Growth(1 << 20, new SliceMemory(16)));
     put(file, 160);
     file.commit();
     return file;
