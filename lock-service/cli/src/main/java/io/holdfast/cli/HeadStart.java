@@ -34,7 +34,6 @@ final class HeadStart {
     Security.setProperty("networkaddress.cache.ttl", "5");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     Logging.prepare();
-    thread(HeadStart::useSlowOnes).start();
   }
 
   /** The first use of each in a process takes long. */
@@ -45,6 +44,7 @@ final class HeadStart {
 
   /** Waits until the log is ready, if it has begun. */
   static void await() {
+    useSlowOnes(); // instead of idling
     try {
       LOG.join();
     } catch (InterruptedException e) {
