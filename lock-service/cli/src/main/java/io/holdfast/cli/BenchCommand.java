@@ -207,12 +207,14 @@ final class BenchCommand implements Callable<Integer> {
   private static final class Costs implements Load.Progress {
     private final ClusterCosts cluster;
     private final @Nullable PrintWriter err;
-    private Optional<ClusterCosts.Spent> before = Optional.empty();
+    private Optional<ClusterCosts.Spent> before;
     private Optional<ClusterCosts.Spent> after = Optional.empty();
 
-    Costs(ClusterCosts cluster, @Nullable PrintWriter err) {
+    Costs(ClusterCosts cluster, @Nullable PrintWriter err) throws InterruptedException {
       this.cluster = cluster;
       this.err = err;
+      // A peer sets its metrics up for the first reader. That must not fall into the counted time.
+      this.before = cluster.spent();
     }
 
     @Override
