@@ -4,6 +4,7 @@ import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.Folders;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
+import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.ClusterInfo;
 import io.holdfast.client.HoldfastClient;
@@ -14,7 +15,6 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -67,7 +67,7 @@ final class DemoCommand implements Callable<Integer> {
             ? Files.createTempDirectory("holdfast-demo")
             : Files.createDirectories(directory.toAbsolutePath());
     ClusterPlan plan = ClusterPlan.onFreePorts("demo", folder, PEERS);
-    LocalCluster cluster = new LocalCluster(plan, List.of());
+    LocalCluster cluster = new LocalCluster(plan, RunningJava.peerOptions());
     Thread onExit = new Thread(() -> cleanUp(cluster, folder), "clean-up");
     Runtime.getRuntime().addShutdownHook(onExit);
     try {

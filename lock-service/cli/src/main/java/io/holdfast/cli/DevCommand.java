@@ -4,6 +4,7 @@ import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
+import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ final class DevCommand implements Callable<Integer> {
               + ". Stop it, or choose others with --client-port and --peer-port");
     }
     PrintWriter out = spec.commandLine().getOut();
-    try (LocalCluster cluster = new LocalCluster(plan, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(plan, RunningJava.peerOptions())) {
       CountDownLatch stopping = new CountDownLatch(1);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(cluster, stopping, out)));
       long started = System.nanoTime();

@@ -32,6 +32,17 @@ class LauncherTest {
   }
 
   @Test
+  void localPeersHaveTheOptionsOfAnyPeer() throws IOException {
+    String server = String.join(" ", options("server", ""));
+    String ofPeer = server.substring(server.indexOf("-Xmx"), server.indexOf(" -cp"));
+
+    for (String command : List.of("dev", "demo")) {
+      assertThat(String.join(" ", options(command, "-Xmx64m")))
+          .contains("-Dholdfast.peer-options=" + ofPeer + " -cp");
+    }
+  }
+
+  @Test
   void aPeerHasMemoryFromTheStartUnlessItsOperatorSizesTheHeap() throws IOException {
     assertThat(options("server", ""))
         .contains("-XX:+AlwaysPreTouch")
