@@ -94,7 +94,8 @@ final class Chart {
       if (millis >= 0) {
         double part = (Math.log10(Math.max(0.1, millis)) + 1) / decades;
         svg.append(pen ? "L" : "M").append(number(x(at))).append(' ');
-        svg.append(number(TOP + PLOT_HEIGHT * (1 - Math.min(1, part)))).append(' ');
+        svg.append(number(TOP + PLOT_HEIGHT * (1 - Math.min(1, part))));
+        svg.append(pen ? " " : "h0 "); // A value between two gaps is a dot.
       }
       pen = millis >= 0;
       at += slices.sliceMillis();

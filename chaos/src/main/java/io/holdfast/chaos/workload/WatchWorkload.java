@@ -28,7 +28,7 @@ record WatchWorkload() implements Workload {
   @Override
   public String description() {
     return "Watchers learn of every grant once and in order, across reconnections and changes of"
-        + "  leader, or learn that they missed something.";
+        + " leader, or learn that they missed something.";
   }
 
   @Override

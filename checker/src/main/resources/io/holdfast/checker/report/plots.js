@@ -12,10 +12,10 @@ class Plots {
     const latency = document.getElementById("latency");
     const rate = document.getElementById("rate");
     // The greatest first: where quantiles are equal, the line of the smaller one lies on top.
-    const style = { max: colour("bad"), p99: colour("warn"), p50: colour("accent") };
+    const style = { max: colour("muted"), p99: colour("mark"), p50: colour("accent") };
     this.chart(latency, "latency", Object.keys(style).map((name) => ({
       name, values: this.data[name], colour: style[name],
-    })), true, (value) => formatSpan(value, this.timed));
+    })), true, (value) => axisFormat(0, value, value, this.timed)(value));
     const perSlice = this.timed ? 1e9 / this.data.slice : 1;
     const outcomes = { ok: colour("accent"), fail: colour("muted"), unknown: colour("warn") };
     this.chart(rate, this.timed ? "operations per second" : "operations per slice",
@@ -40,10 +40,10 @@ class Plots {
     }
     if (most <= 0) most = 1;
     if (!Number.isFinite(least)) least = most / 10;
-    const floor = logarithmic ? Math.log10(least) : 0;
-    const ceiling = logarithmic ? Math.max(Math.log10(most), floor + 0.3) : most * 1.05;
+    const floor = logarithmic ? Math.floor(Math.log10(least)) : 0;
+    const ceiling = logarithmic ? Math.max(Math.ceil(Math.log10(most)), floor + 1) : most * 1.05;
     const y = (value) => {
-      const position = logarithmic ? Math.log10(Math.max(value, least)) : value;
+      const position = logarithmic ? Math.max(Math.log10(value), floor) : value;
       return area.bottom - ((position - floor) / (ceiling - floor)) * (area.bottom - area.top);
     };
     const slices = series[0].values.length;
@@ -51,13 +51,16 @@ class Plots {
     this.frame(context, area, title, series, slices);
     context.textAlign = "right";
     context.fillStyle = colour("quiet");
-    for (const share of [0, 0.5, 1]) {
-      const value = logarithmic ? Math.pow(10, floor + (ceiling - floor) * share) : ceiling * share;
-      context.fillText(format(value), area.left - 8, y(value) + (share === 0 ? 0 : 4));
+    const steps = logarithmic ? ceiling - floor : 2;
+    for (let step = 0; step <= steps; step++) {
+      const value = logarithmic ? Math.pow(10, floor + step) : (ceiling * step) / steps;
+      context.fillText(format(value), area.left - 8, y(value) + (step === 0 ? 0 : 4));
     }
     for (const one of series) {
       context.strokeStyle = one.colour;
-      context.lineWidth = one.name === "max" ? 3 : 1.5;
+      context.lineWidth = one.name === "max" ? 6 : 1.5;
+      context.globalAlpha = one.name === "max" ? 0.45 : 1;
+      context.lineJoin = "round";
       context.beginPath();
       let drawing = false;
       one.values.forEach((value, slice) => {
