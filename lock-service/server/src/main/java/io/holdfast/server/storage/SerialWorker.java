@@ -53,16 +53,25 @@ final class SerialWorker {
   }
 
   private void work() {
+    boolean goesOn = true;
+    while (goesOn) {
+      goesOn = runNext();
+    }
+  }
+
+  /** Apart from the loop, whose variable would keep the buffers of a task until the next comes. */
+  private boolean runNext() {
     Task task = next();
-    while (task != null) {
-      try {
-        task.run();
-      } catch (Throwable e) {
-        discard();
-        onFailure.accept(e);
-        return;
-      }
-      task = next();
+    if (task == null) {
+      return false;
+    }
+    try {
+      task.run();
+      return true;
+    } catch (Throwable e) {
+      discard();
+      onFailure.accept(e);
+      return false;
     }
   }
 
