@@ -29,6 +29,8 @@ final class Readiness implements ClientChannel {
   /** A busy cluster may answer late, and still serve. */
   private static final long SILENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long LONG_START_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final String NEVER_ANSWERED = "no read was answered yet";
   private static final Request QUESTION = new Request.ListSessions(0, 1, false);
 
@@ -36,6 +38,8 @@ final class Readiness implements ClientChannel {
   private final LongSupplier appliedIndex;
   private PeerState known = new PeerState(true, false, "starting");
   private boolean toldReady;
+  private @Nullable Long startedNanos;
+  private boolean toldOfStart;
   private long nextLookNanos;
   private boolean answered;
   private long askedId;
@@ -85,6 +89,7 @@ final class Readiness implements ClientChannel {
     boolean soon = state.ready() && obstacle != null;
     nextLookNanos = nowNanos + (soon ? ASK_UNTIL_READY_EVERY_NANOS : ASK_EVERY_NANOS);
     tell(of(state));
+    tellOfLongStart(nowNanos, of(state));
   }
 
   /** When {@link #turn} has something to do. */
@@ -113,6 +118,18 @@ final class Readiness implements ClientChannel {
       LOG.warn("this peer is not ready any more: {}{}", state.live() ? "it " : "", state.detail());
     }
     toldReady = state.ready();
+  }
+
+  /** A peer that is cut off from the beginning has no change to tell of. */
+  private void tellOfLongStart(long nowNanos, PeerState state) {
+    if (startedNanos == null) {
+      startedNanos = nowNanos;
+    }
+    toldOfStart |= state.ready();
+    if (!toldOfStart && nowNanos - startedNanos >= LONG_START_NANOS) {
+      toldOfStart = true;
+      LOG.warn("this peer is not ready yet: {}{}", state.live() ? "it " : "", state.detail());
+    }
   }
 
   @Override

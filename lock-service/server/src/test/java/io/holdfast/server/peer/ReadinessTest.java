@@ -2,12 +2,16 @@ package io.holdfast.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.service.PeerState;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class ReadinessTest {
   private static final PeerState FOLLOWS = new PeerState(true, true, "follows peer-1");
@@ -66,6 +70,27 @@ class ReadinessTest {
     after(20, FOLLOWS);
     answer(0);
     assertThat(after(1, FOLLOWS)).isEqualTo(FOLLOWS);
+  }
+
+  @Test
+  void peerThatIsCutOffFromTheBeginningLogsItOnce() {
+    Logger log = (Logger) LoggerFactory.getLogger("io.holdfast.server");
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    log.addAppender(lines);
+    try {
+      after(0, ALONE);
+      after(9_000, ALONE);
+      assertThat(lines.list).isEmpty();
+      after(1_000, ALONE);
+      after(60_000, ALONE);
+    } finally {
+      log.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly("this peer is not ready yet: it knows no leader");
   }
 
   @Test
