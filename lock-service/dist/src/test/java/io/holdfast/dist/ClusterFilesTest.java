@@ -17,6 +17,8 @@ import java.util.Properties;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code bin/holdfast-cluster} writes. */
 class ClusterFilesTest {
@@ -50,11 +52,29 @@ class ClusterFilesTest {
   }
 
   @Test
-  void aWrongAddressLeavesNothingInTheWayOfTheNextAttempt() throws Exception {
-    Process process = started("orders", "127.0.0.1", "127.0.0.1:34200");
+  void theOperatorsVariablesWorkInAFolderOfAnyName() throws Exception {
+    folder = Files.createDirectory(folder.resolve("Ann's $cluster"));
+    make("orders", "127.0.0.1");
+
+    String use = ". orders/client/operator.sh && test -f \"$HOLDFAST_TLS_CA\"";
+    assertThat(new ProcessBuilder("sh", "-c", use).directory(folder.toFile()).start().waitFor())
+        .isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1:34200, is neither HOST nor HOST:PEERPORT:CLIENTPORT",
+    "::1, a name or an IPv4 address",
+    "--force, is neither HOST",
+    "h:1:99999, above 65535",
+    "127.0.0.1, two peers cannot listen on 127.0.0.1:7800"
+  })
+  void aWrongAddressLeavesNothingInTheWayOfTheNextAttempt(String host, String why)
+      throws Exception {
+    Process process = started("orders", "127.0.0.1", host);
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isEqualTo(2);
-    assertThat(said).contains("'127.0.0.1:34200' is neither HOST nor HOST:PEERPORT:CLIENTPORT");
+    assertThat(said).contains(host, why);
     assertThat(folder).isEmptyDirectory();
   }
 
