@@ -27,19 +27,26 @@ import picocli.CommandLine.Spec;
     description = "Run a command under a lock.",
     footer = {
       "",
-      "The command finds its fencing token in HOLDFAST_TOKEN, the lock's name in HOLDFAST_LOCK and"
-          + " the session in HOLDFAST_SESSION. Give the token to whatever it writes to. When the"
-          + " lease is lost, the command and all that it started get SIGTERM, and SIGKILL after"
-          + " --grace. On Linux they also end, before the lock is free, when the command exits"
-          + " or 'holdfast lock' itself is killed, and by SIGKILL when it is stopped until the"
-          + " lease runs out. Only those that run as another user, or that the command starts"
-          + " without the variable HOLDFAST_JOB, are not found; so 'env -u HOLDFAST_JOB' starts"
-          + " a daemon that stays. If the whole machine is stopped, they end just after it"
-          + " wakes; until then only the token protects.",
+      "The command finds its fencing token in HOLDFAST_TOKEN, the lock's name in"
+          + " HOLDFAST_LOCK and the session in HOLDFAST_SESSION. Give the token to whatever it"
+          + " writes to. It gets standard input, output and error, and no other open file.",
       "",
-      "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the lease was"
-          + " lost while the command ran, 127 the command could not be started; before the command"
-          + " runs also 1 refused, 2 usage, 3 outcome unknown, 4 unavailable.",
+      "When the lease is lost, the command and all that it started get SIGTERM, and"
+          + " SIGKILL after --grace; the next holder may run by then. On Linux they also end,"
+          + " before the lock is free, when the command exits or 'holdfast lock' itself is"
+          + " killed, and by SIGKILL when it is stopped until the lease runs out. If the whole"
+          + " machine is stopped, they end just after it wakes; until then only the token"
+          + " protects.",
+      "",
+      "Not ended are processes that you may not send a signal, and those that replace"
+          + " themselves by a child every few milliseconds. Start a daemon that shall stay"
+          + " through the service manager, or with 'prlimit --locks=unlimited env -u"
+          + " HOLDFAST_JOB'.",
+      "",
+      "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the"
+          + " lease was lost while the command ran, 126 or 127 the command could not be started,"
+          + " 128 + N 'holdfast lock' got signal N; before the command runs also 1 refused, 2"
+          + " usage, 3 outcome unknown, 4 unavailable.",
       "",
       "Example:",
       "  holdfast lock jobs/nightly --wait 1m -- ./nightly.sh --full"

@@ -49,14 +49,16 @@ import picocli.CommandLine.ParseResult;
     },
     footer = {
       "",
-      "'holdfast check' judges recorded histories; 'holdfast simulate' and 'holdfast chaos' attack"
-          + " a cluster; 'holdfast compare' and 'holdfast jmh' measure. Each has a help of its"
-          + " own.",
+      "In a checkout of the sources there are more, each with a help of its own:"
+          + " './holdfast check' judges recorded histories, 'simulate' and 'chaos' attack a"
+          + " cluster, 'compare' and 'jmh' measure.",
       "Exit codes: 0 done, 1 refused, 2 usage, 3 outcome unknown, 4 service unavailable."
     })
 public final class Main {
   private static final String OUR_PACKAGE = "io.holdfast.";
   private static final List<String> PEER_COMMANDS = List.of("server", "pod");
+
+  private static final String UNREADABLE = Character.toString(0xFFFD);
 
   private Main() {}
 
@@ -118,10 +120,27 @@ public final class Main {
   private static CommandLine prepared(CommandLine commandLine) {
     giveVersion(commandLine);
     return commandLine
+        .setExpandAtFiles(false) // '@name' may be a lock, or an argument for a job.
+        .setExecutionStrategy(Main::runIfReadable)
         .registerConverter(Duration.class, new Durations())
         .setExecutionExceptionHandler(new Failures())
         .setParameterExceptionHandler(new Mistakes())
         .setUsageHelpAutoWidth(true);
+  }
+
+  /** Java replaces bytes that it cannot read. That would be another lock, or another file. */
+  private static int runIfReadable(ParseResult parsed) {
+    for (String argument : parsed.originalArgs()) {
+      if (argument.contains(UNREADABLE)) {
+        throw new CommandLine.ParameterException(
+            parsed.commandSpec().commandLine(),
+            "'"
+                + argument
+                + "' is no text in this locale; write it in UTF-8, and set LC_ALL to a"
+                + " locale with UTF-8 that 'locale -a' lists");
+      }
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   private static void giveVersion(CommandLine command) {

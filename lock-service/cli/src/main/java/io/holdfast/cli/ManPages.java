@@ -63,9 +63,15 @@ final class ManPages {
     }
     String notes = String.join("\n", spec.usageMessage().footer()).strip();
     if (!notes.isEmpty()) {
-      page.append(".SH NOTES\n.nf\n").append(lines(notes)).append(".fi\n");
+      page.append(".SH NOTES\n");
+      notes.lines().map(ManPages::note).forEach(page::append);
     }
     return page.toString();
+  }
+
+  /** An indented line is an example, which must stay one line. */
+  private static String note(String line) {
+    return line.startsWith(" ") ? ".nf\n" + plain(line) + "\n.fi\n" : plain(line) + "\n.br\n";
   }
 
   private static void entry(StringBuilder page, String term, String[] description) {

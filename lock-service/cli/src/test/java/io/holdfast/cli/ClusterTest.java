@@ -148,6 +148,27 @@ class ClusterTest {
   }
 
   @Test
+  void lockCommandPassesArgumentsOnAsTheyAre() throws Exception {
+    Path body = Files.writeString(folder.resolve("body"), "a b");
+    Path seen = folder.resolve("arguments");
+    assertThat(
+            run(
+                "lock",
+                "jobs/as-is",
+                "--",
+                "sh",
+                "-c",
+                append("$*", seen),
+                "sh",
+                "@" + body,
+                "@@",
+                "--",
+                "-h"))
+        .isZero();
+    assertThat(seen).hasContent("@" + body + " @@ -- -h");
+  }
+
+  @Test
   void lockCommandGivesUpAfterItsWait() throws Exception {
     try (HoldfastClient other = clients(Duration.ofSeconds(10)).get()) {
       Lease held = other.lock("jobs/busy").acquire(PATIENCE);
@@ -215,10 +236,13 @@ class ClusterTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void whatACommandLeavesInTheBackgroundEndsWithItUnlessItDroppedTheMark() throws Exception {
+  void whatACommandLeavesInTheBackgroundEndsWithItUnlessItDroppedTheMarks() throws Exception {
     Path left = folder.resolve("left");
     Path daemon = folder.resolve("daemon");
-    String job = "sleep 300 & " + append("$!", left) + "; env -u HOLDFAST_JOB sh -c \"$0\"";
+    String job =
+        "sleep 300 & "
+            + append("$!", left)
+            + "; prlimit --locks=unlimited env -u HOLDFAST_JOB sh -c \"$0\"";
     String start = "sleep 300 >/dev/null 2>&1 & " + append("$!", daemon);
     assertThat(run("lock", "jobs/left", "--", "sh", "-c", job, start)).isZero();
     assertThat(runs(Files.readString(left).strip())).isFalse();
@@ -286,7 +310,7 @@ class ClusterTest {
   }
 
   /** A process that has ended may still be listed, until its parent asks for its exit code. */
-  private static boolean runs(String pid) {
+  static boolean runs(String pid) {
     try {
       String stat = Files.readString(Path.of("/proc", pid, "stat"));
       return stat.charAt(stat.lastIndexOf(')') + 2) != 'Z';

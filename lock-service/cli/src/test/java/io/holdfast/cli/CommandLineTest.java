@@ -46,6 +46,20 @@ class CommandLineTest {
     assertThat(out.toString()).matches("holdfast \\S+\\s+");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"acquire caf?", "lock caf? -- true", "lock a -- rm caf?", "lock a -- rm b caf? c"})
+  void bytesThatJavaCouldNotReadAreRefused(String line) {
+    assertThat(run(line.replace('?', (char) 0xFFFD).split(" "))).isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString()).contains("is no text in this locale");
+  }
+
+  @Test
+  void linesOfAManualPageAreFilledExceptExamples() {
+    String page = ManPages.page("holdfast-lock", Main.commandLine().getSubcommands().get("lock"));
+    assertThat(page).contains(".SH NOTES\nThe command finds", ".nf\n  holdfast lock jobs/nightly");
+  }
+
   @Test
   void unknownOptionSuggestsTheNearest() {
     assertThat(run("lock", "a", "--wiat", "1s", "--", "true")).isEqualTo(ExitCodes.USAGE);

@@ -67,14 +67,36 @@ class LauncherTest {
         .contains(home + "/holdfast-cli.jar:" + home + "/lib/holdfast-server-2.jar");
   }
 
+  @Test
+  void theCallersVariablesStayAsTheyAre() throws IOException {
+    assertThat(seenByJava("release=1.2 home=\"it's\" java=j sh $0 lock", "$release $home $java"))
+        .isEqualTo("1.2 it's j");
+  }
+
+  @Test
+  void withoutALocaleArgumentsAreReadAsUtf8() throws IOException {
+    assertThat(seenByJava("LC_ALL=C sh $0 lock $(printf 'caf\\303\\251')", "$LC_ALL $*"))
+        .startsWith("C.UTF-8 ")
+        .contains(" -Dholdfast.callers-locale=C ");
+  }
+
+  private String seenByJava(String call, String variables) throws IOException {
+    Files.writeString(home.resolve("runtime/bin/java"), "#!/bin/sh\necho " + variables + "\n");
+    return lastLine(new ProcessBuilder("sh", "-c", call, home.resolve("bin/holdfast").toString()));
+  }
+
+  private static String lastLine(ProcessBuilder builder) throws IOException {
+    String all =
+        new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    return all.substring(all.lastIndexOf('\n') + 1);
+  }
+
   private List<String> options(String command, String own) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder("sh", home.resolve("bin/holdfast").toString(), command);
     builder.environment().put("HOLDFAST_JAVA_OPTS", own);
-    String told =
-        new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    assertThat(told).endsWith(" " + command);
-    String last = told.substring(told.lastIndexOf('\n') + 1);
+    String last = lastLine(builder);
+    assertThat(last).endsWith(" " + command);
     return List.of(last.substring(0, last.length() - command.length()).split(" "));
   }
 }
