@@ -10,6 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code bin/holdfast} gives Java. */
 class LauncherTest {
@@ -67,10 +69,12 @@ class LauncherTest {
         .contains(home + "/holdfast-cli.jar:" + home + "/lib/holdfast-server-2.jar");
   }
 
-  @Test
-  void theCallersVariablesStayAsTheyAre() throws IOException {
-    assertThat(seenByJava("release=1.2 home=\"it's\" java=j sh $0 lock", "$release $home $java"))
-        .isEqualTo("1.2 it's j");
+  @ParameterizedTest
+  @ValueSource(strings = {"sh", "bash --posix"})
+  void theCallersVariablesStayAsTheyAre(String shell) throws IOException {
+    String call = "env SHELLOPTS=hashall release=1.2 home=\"it's\" java=j " + shell + " $0 lock";
+
+    assertThat(seenByJava(call, "$release $home $java")).isEqualTo("1.2 it's j");
   }
 
   @Test
