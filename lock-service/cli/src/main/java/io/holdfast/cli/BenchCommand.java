@@ -138,9 +138,7 @@ final class BenchCommand implements Callable<Integer> {
           clients, plan.connections(), plan.locks(), seconds, warmUp.toMillis());
     }
     Costs costs = new Costs(ClusterCosts.of(connection.http()), quiet ? null : err);
-    Load load =
-        new Load(
-            plan, () -> connection.client().sessionTtl(ttl).ownerName("holdfast bench").build());
+    Load load = new Load(plan, () -> connection.client(ttl).ownerName("holdfast bench").build());
     Signals.on("INT", load::finish); // What was measured until then is still worth printing.
     Load.Outcome outcome = load.run(costs);
     write(new BenchReport(plan, outcome, costs.perPair(outcome.pairs())));

@@ -104,6 +104,16 @@ final class Connection {
     return builder;
   }
 
+  /** The same, with sessions as the option {@code --ttl} asks for. */
+  ClientBuilder client(Duration ttl) {
+    ClientBuilder builder = client();
+    try {
+      return builder.sessionTtl(ttl);
+    } catch (IllegalArgumentException outside) {
+      throw usage("--ttl must be from 200ms to 24h");
+    }
+  }
+
   HttpApi http() {
     return http(timeout);
   }

@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
       "  holdfast dev --peers 3 --dir ./holdfast-data"
     })
 final class DevCommand implements Callable<Integer> {
+  private static final int PORT_MAX = 65_535;
   private static final String CLUSTER_ID = "dev";
   private static final Duration READY_PATIENCE = Duration.ofSeconds(60);
 
@@ -87,6 +88,10 @@ final class DevCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (peers != 1 && peers != 3 && peers != 5) {
       throw usage("--peers must be 1, 3 or 5, so that a majority is well defined; it is " + peers);
+    }
+    int highest = PORT_MAX - peers + 1;
+    if (Math.min(clientPort, peerPort) < 1 || Math.max(clientPort, peerPort) > highest) {
+      throw usage("--client-port and --peer-port must be from 1 to " + highest);
     }
     ClusterPlan plan =
         ClusterPlan.consecutive(

@@ -25,12 +25,12 @@ final class JobGuard {
   private static final int SIGNALLED = 128;
 
   /**
-   * Ends every process that has a mark: SIGTERM, then SIGKILL. What a process starts after its
-   * SIGTERM is left alone while it lives, because that is how scripts clean up. The guard looks
-   * again when it has found none, because a look misses what is started meanwhile. The command
-   * itself needs no mark: the guard stands in its folder of {@code /proc}, which no later process
-   * of that number inherits. It reads on during the grace, because this process may be killed or
-   * stopped meanwhile.
+   * Ends every process that has a mark, or was seen to descend from one that has: SIGTERM, then
+   * SIGKILL. What a process starts after its SIGTERM is left alone while it lives, because that is
+   * how scripts clean up. The guard looks again when it has found none, because a look misses what
+   * is started meanwhile. The command itself needs no mark: the guard stands in its folder of
+   * {@code /proc}, which no later process of that number inherits. It reads on during the grace,
+   * because this process may be killed or stopped meanwhile.
    *
    * <p>A shell cannot read with a time limit. So a clock writes the time into the same pipe. A time
    * after the limit then proves that no later limit was written before it, however slowly the shell
@@ -39,23 +39,33 @@ final class JobGuard {
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM TSTP
-      marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending=
+      marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending= known=
       read_clock() { read -r now _ </proc/uptime && now=${now%.*}${now#*.}; }
-      runs() { # and is no zombie without threads, and may be ended by us
+      runs() { # and is no zombie without threads, and may be ended by us; sets born
         kill -0 "$1" && read -r state <"/proc/$1/stat" || return
         set -- ${state##*) }
+        born=${20}
         [ "$1 ${18}" != 'Z 1' ]
       }
-      look() {
-        found=' ' cleaning=
-        [ -e stat ] || command=
-        for file in $command $(LC_ALL=C grep -lsE "$marks" /proc/[0-9]*/environ /proc/[0-9]*/limits); do
-          process=${file#/proc/}
-          process=${process%/*}
+      add() { # files of processes, or NUMBER, or NUMBER:BORN
+        parents=
+        for one; do
+          process=${one#/proc/}
+          process=${process%[/:]*}
           case $found in *" $process "*) continue ;; esac
           runs "$process" || continue
-          found="$found$process "
+          case $one in *:"$born") ;; *:*) continue ;; esac
+          found="$found$process " known="$known $process:$born" parents="$parents|$process"
           case $told in *" $process "*) cleaning=yes ;; esac
+        done
+      }
+      look() {
+        set -- $known
+        found=' ' known= cleaning=
+        [ -e stat ] || command=
+        add $command "$@" $(grep -lsE "$marks" /proc/[0-9]*/environ /proc/[0-9]*/limits)
+        while [ "$parents" ]; do
+          add $(grep -lsxE "PPid:.(${parents#|})" /proc/[0-9]*/status)
         done
       }
       end_by() {
@@ -82,7 +92,9 @@ final class JobGuard {
           until) limit=$value ;;
           now) [ "$value" -lt "$limit" ] || break ;;
           end)
-            [ "$ending" ] || { read_clock; end_by $((now + grace)); echo done >"/proc/$$/fd/0"; } &
+            [ ! "$ending" ] || continue
+            look # while the parents live
+            { read_clock; end_by $((now + grace)); echo done >"/proc/$$/fd/0"; } &
             ending=yes
             ;;
           *) break ;;
@@ -94,8 +106,13 @@ final class JobGuard {
       wait
       """;
 
-  /** Runs its arguments where no signal to this process's group reaches them. */
-  private static final String APART = "command -v setsid && exec setsid \"$@\"; exec \"$@\"";
+  /**
+   * Runs its arguments where no signal to this process's group reaches them, whatever locale and
+   * path the caller has.
+   */
+  private static final String APART =
+      "export LC_ALL=C PATH=\"$PATH:/usr/bin:/bin\";"
+          + " command -v setsid && exec setsid \"$@\"; exec \"$@\"";
 
   private final JobMarks marks;
   private final Job.Terms terms;

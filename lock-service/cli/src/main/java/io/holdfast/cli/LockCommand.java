@@ -29,7 +29,9 @@ import picocli.CommandLine.Spec;
       "",
       "The command finds its fencing token in HOLDFAST_TOKEN, the lock's name in"
           + " HOLDFAST_LOCK and the session in HOLDFAST_SESSION. Give the token to whatever it"
-          + " writes to. It gets standard input, output and error, and no other open file.",
+          + " writes to. It gets standard input, output and error but no other open file, and"
+          + " the variables that sh passes on. Its arguments must be text, and it may start with"
+          + " SIGQUIT blocked.",
       "",
       "When the lease is lost, the command and all that it started get SIGTERM, and"
           + " SIGKILL after --grace; the next holder may run by then. On Linux they also end,"
@@ -38,10 +40,11 @@ import picocli.CommandLine.Spec;
           + " machine is stopped, they end just after it wakes; until then only the token"
           + " protects.",
       "",
-      "Not ended are processes that you may not send a signal, and those that replace"
-          + " themselves by a child every few milliseconds. Start a daemon that shall stay"
-          + " through the service manager, or with 'prlimit --locks=unlimited env -u"
-          + " HOLDFAST_JOB'.",
+      "A second process, a shell, sees to that; do not kill or stop both at once. It"
+          + " misses processes that you may not send a signal, those that replace themselves by"
+          + " a child every few milliseconds, and orphans of a login: so write su or sudo before"
+          + " 'holdfast lock', not behind it. Start a daemon that shall stay through the service"
+          + " manager, or with 'prlimit --locks=unlimited env -u HOLDFAST_JOB setsid -f'.",
       "",
       "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the"
           + " lease was lost while the command ran, 126 or 127 the command could not be started,"
@@ -93,8 +96,7 @@ final class LockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (HoldfastClient client =
-        connection.client().sessionTtl(ttl).ownerName(describeProcess()).build()) {
+    try (HoldfastClient client = connection.client(ttl).ownerName(describeProcess()).build()) {
       Optional<Lease> lease = acquire(client);
       if (lease.isEmpty()) {
         say(lock + " was not granted within " + wait.toMillis() + " ms");

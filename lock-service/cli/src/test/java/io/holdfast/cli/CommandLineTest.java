@@ -60,6 +60,18 @@ class CommandLineTest {
     assertThat(page).contains(".SH NOTES\nThe command finds", ".nf\n  holdfast lock jobs/nightly");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "lock a --ttl=199ms true, --ttl must be from 200ms",
+    "lock a --ttl=25h true, to 24h",
+    "lock a --ttl=forever true, to 24h",
+    "dev --client-port=65534, --client-port and --peer-port must be from 1 to 65533"
+  })
+  void valueOutsideItsRangeNamesOptionAndRange(String line, String said) {
+    assertThat(run(line.split(" "))).isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString()).contains(said);
+  }
+
   @Test
   void unknownOptionSuggestsTheNearest() {
     assertThat(run("lock", "a", "--wiat", "1s", "--", "true")).isEqualTo(ExitCodes.USAGE);

@@ -56,6 +56,21 @@ class JobGuardTest {
     assertThat(ClusterTest.runs(orphan)).isFalse();
   }
 
+  /** As under {@code su -}. The wrapper is killed in the grace, when the parents are gone. */
+  @Test
+  void aDescendantWithoutMarksIsEndedAlsoAfterItsParents() throws Exception {
+    String login = "prlimit --locks=unlimited env -i sh -c '(trap \"\" TERM; exec \"$@\"); :' sh";
+    String descendant = firstLineOf(login + CHILD + "; :");
+    guard.tell("end");
+    assertThat(command.waitFor()).isEqualTo(BY_SIGTERM);
+    assertThat(ClusterTest.runs(descendant)).isTrue();
+
+    guard.tell("until 0\ngone");
+    guard.end();
+
+    assertThat(ClusterTest.runs(descendant)).isFalse();
+  }
+
   @Test
   void aProcessThatOnlyMentionsTheJobIsLeftAlone() throws Exception {
     ProcessBuilder other = new ProcessBuilder("sleep", "300");

@@ -82,6 +82,10 @@ class LauncherTest {
     assertThat(seenByJava("LC_ALL=C sh $0 lock $(printf 'caf\\303\\251')", "$LC_ALL $*"))
         .startsWith("C.UTF-8 ")
         .contains(" -Dholdfast.callers-locale=C ");
+    assertThat(
+            seenByJava(
+                "LC_ALL= LANG=C.UTF-8 LC_TIME=missing sh $0 $(printf '\\303\\251')", "$LC_ALL"))
+        .isEqualTo("C.UTF-8");
   }
 
   private String seenByJava(String call, String variables) throws IOException {
