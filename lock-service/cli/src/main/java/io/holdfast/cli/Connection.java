@@ -92,8 +92,8 @@ final class Connection {
     return addresses;
   }
 
-  /** The builder of a Java client for these peers. */
-  ClientBuilder client() {
+  /** The builder of a Java client for these peers, with sessions as {@code --ttl} asks for. */
+  ClientBuilder client(Duration ttl) {
     ClientBuilder builder =
         HoldfastClient.builder()
             .endpoints(addresses().toArray(new String[0]))
@@ -101,12 +101,6 @@ final class Connection {
             .listener(new ClientListener() {});
     authToken().ifPresent(builder::bearerToken);
     sslContext().ifPresent(builder::tls);
-    return builder;
-  }
-
-  /** The same, with sessions as the option {@code --ttl} asks for. */
-  ClientBuilder client(Duration ttl) {
-    ClientBuilder builder = client();
     try {
       return builder.sessionTtl(ttl);
     } catch (IllegalArgumentException outside) {

@@ -43,15 +43,8 @@ final class ManPages {
     page.append(" 1 \"\" \"Holdfast ").append(Version.current()).append("\"\n");
     page.append(".SH NAME\n").append(plain(name)).append(" \\- ");
     page.append(plain(about.isEmpty() ? "a command of Holdfast" : about.get(0))).append('\n');
-    page.append(".SH SYNOPSIS\n.nf\n")
-        .append(
-            lines(
-                command
-                    .setUsageHelpAutoWidth(false)
-                    .setUsageHelpWidth(COLUMNS)
-                    .getHelp()
-                    .synopsis(0)))
-        .append(".fi\n");
+    command.setUsageHelpAutoWidth(false).setUsageHelpWidth(COLUMNS);
+    page.append(".SH SYNOPSIS\n.nf\n").append(lines(command.getHelp().synopsis(0))).append(".fi\n");
     page.append(".SH DESCRIPTION\n").append(plain(String.join(" ", about))).append('\n');
     if (!spec.positionalParameters().isEmpty() || !spec.options().isEmpty()) {
       page.append(".SH OPTIONS\n");

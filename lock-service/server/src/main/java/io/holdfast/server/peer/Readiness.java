@@ -88,8 +88,9 @@ final class Readiness implements ClientChannel {
     obstacle = findObstacle(nowNanos);
     boolean soon = state.ready() && obstacle != null;
     nextLookNanos = nowNanos + (soon ? ASK_UNTIL_READY_EVERY_NANOS : ASK_EVERY_NANOS);
-    tell(of(state));
-    tellOfLongStart(nowNanos, of(state));
+    PeerState shown = of(state);
+    tell(shown);
+    tellOfLongStart(nowNanos, shown);
   }
 
   /** When {@link #turn} has something to do. */
