@@ -90,8 +90,8 @@ record Plan(
     }
     Timing timing =
         switch (random.nextInt(4)) {
-          case 0 -> new Timing(20, 100, 200, 1_000, 10);
-          case 1 -> new Timing(100, 500, 1_000, 2_000, 50);
+          case 0 -> new Timing(20, 100, 200, 1_000, 10, 0);
+          case 1 -> new Timing(100, 500, 1_000, 2_000, 50, 50_000);
           default -> Timing.DEFAULT;
         };
     long gap = SeededRandom.oneOf(random, 300L, 800L, 2_000L);

@@ -98,7 +98,8 @@ final class PeerConfiguration {
         electionMinMillis,
         config.get(ConfigKeys.RAFT_ELECTION_TIMEOUT_MAX_MILLIS),
         Math.min(Timing.DEFAULT.commitNotifyMicros(), heartbeatMillis * 1_000L),
-        Math.min(Timing.DEFAULT.disconnectDelayMaxMillis(), electionMinMillis));
+        Math.min(Timing.DEFAULT.disconnectDelayMaxMillis(), electionMinMillis),
+        config.get(ConfigKeys.RAFT_GATHER_MICROS));
   }
 
   private PeerServiceSettings service() {

@@ -41,7 +41,7 @@ final class MemoryPeer extends SimPeer {
   private static final long ATTENDED_MILLIS = 2 * HEARTBEAT_MILLIS;
 
   private static final Timing TIMING =
-      new Timing(HEARTBEAT_MILLIS, 2 * HEARTBEAT_MILLIS, 3 * HEARTBEAT_MILLIS, 0, 1);
+      new Timing(HEARTBEAT_MILLIS, 2 * HEARTBEAT_MILLIS, 3 * HEARTBEAT_MILLIS, 0, 1, 0);
 
   private static final SnapshotPolicy SNAPSHOTS =
       new SnapshotPolicy(20_000, 16 << 20, 0, 1 << 20, 1);

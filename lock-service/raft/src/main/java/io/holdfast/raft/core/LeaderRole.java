@@ -44,6 +44,7 @@ final class LeaderRole {
 
   private final RaftState state;
   private final Replicator replicator;
+  private final Gathering gathering;
   private final ReadIndexTracker reads;
   private final LeadershipTransfer transfer;
   private final Reconfiguration reconfiguration;
@@ -60,6 +61,7 @@ final class LeaderRole {
   LeaderRole(RaftState state) {
     this.state = state;
     this.replicator = new Replicator(state);
+    this.gathering = new Gathering(state.timing.gatherNanosMax(), state.log().lastIndex());
     this.reads = new ReadIndexTracker(state.outbox);
     this.transfer = new LeadershipTransfer(state);
     this.reconfiguration = new Reconfiguration(state);
@@ -457,9 +459,12 @@ final class LeaderRole {
 
   /** Sends what this turn's inputs brought about. */
   void flush() {
-    replicator.replicate(trackers.values(), reads.round());
+    gathering.decide(state.log().lastIndex(), state.commitIndex(), state.now());
+    if (!isGathering()) {
+      replicator.replicate(trackers.values(), reads.round());
+    }
     beginReadRound();
-    if (commitNotifyPending && state.now() - commitNotifyNanos >= 0) {
+    if (owesCommitNotice() && state.now() - commitNotifyNanos >= 0) {
       commitNotifyPending = false;
       List<PeerTracker> behind = new ArrayList<>();
       for (PeerTracker tracker : trackers.values()) {
@@ -470,6 +475,16 @@ final class LeaderRole {
       replicator.heartbeat(behind, reads.round());
     }
     confirmReads();
+  }
+
+  /** Whether the newest entries wait for more, before they are sent and stored. */
+  boolean isGathering() {
+    return gathering.isWaiting();
+  }
+
+  /** Entries that are being gathered will carry the commit index. */
+  private boolean owesCommitNotice() {
+    return commitNotifyPending && !isGathering();
   }
 
   private void beginReadRound() {
@@ -505,7 +520,10 @@ final class LeaderRole {
 
   long nextDeadlineNanos() {
     long next = nextHeartbeatNanos;
-    if (commitNotifyPending && commitNotifyNanos - next < 0) {
+    if (isGathering() && gathering.deadlineNanos() - next < 0) {
+      next = gathering.deadlineNanos();
+    }
+    if (owesCommitNotice() && commitNotifyNanos - next < 0) {
       next = commitNotifyNanos;
     }
     if (transfer.target() != null && transfer.deadlineNanos() - next < 0) {

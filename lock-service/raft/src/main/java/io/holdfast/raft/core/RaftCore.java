@@ -308,7 +308,9 @@ public final class RaftCore {
     publishedRole = roles.role;
     publishedTerm = state.currentTerm();
     publishedLeader = state.leader();
-    LogStorage.Batch batch = degradedReason == null ? state.persist().takeBatch(state.now()) : null;
+    boolean gathering = roles.leading != null && roles.leading.isGathering();
+    LogStorage.Batch batch =
+        degradedReason == null && !gathering ? state.persist().takeBatch(state.now()) : null;
     return state.outbox.take(batch, roleChanged);
   }
 

@@ -16,15 +16,18 @@ import java.util.concurrent.TimeUnit;
  * @param disconnectDelayMaxMillis a follower whose leader's connection was closed campaigns after a
  *     time drawn from [0, this), and a few times more at two to seven times this if the votes are
  *     split; 1 or more
+ * @param gatherMicrosMax a busy leader lets an entry wait for others for so long at most, so that
+ *     they share messages and forced writes; 0, for no waiting, to one heartbeat
  */
 public record Timing(
     long heartbeatMillis,
     long electionTimeoutMinMillis,
     long electionTimeoutMaxMillis,
     long commitNotifyMicros,
-    long disconnectDelayMaxMillis) {
+    long disconnectDelayMaxMillis,
+    long gatherMicrosMax) {
   /** Heartbeats every 50 ms, election timeouts from [300, 600) ms. */
-  public static final Timing DEFAULT = new Timing(50, 300, 600, 2_000, 30);
+  public static final Timing DEFAULT = new Timing(50, 300, 600, 2_000, 30, 3_000);
 
   private static final long HOUR_MILLIS = 3_600_000;
 
@@ -51,6 +54,11 @@ public record Timing(
         "disconnectDelayMaxMillis",
         disconnectDelayMaxMillis,
         "1 to electionTimeoutMinMillis (" + electionTimeoutMinMillis + ")");
+    require(
+        gatherMicrosMax >= 0 && gatherMicrosMax <= heartbeatMillis * 1_000,
+        "gatherMicrosMax",
+        gatherMicrosMax,
+        "0 to one heartbeat");
   }
 
   private static void require(boolean holds, String field, long value, String wanted) {
@@ -73,6 +81,10 @@ public record Timing(
 
   public long commitNotifyNanos() {
     return TimeUnit.MICROSECONDS.toNanos(commitNotifyMicros);
+  }
+
+  public long gatherNanosMax() {
+    return TimeUnit.MICROSECONDS.toNanos(gatherMicrosMax);
   }
 
   public long disconnectDelayMaxNanos() {

@@ -100,6 +100,10 @@ final class CoreBench {
     return core;
   }
 
+  long nowNanos() {
+    return nowNanos;
+  }
+
   Iterable<Integer> ids() {
     return cores.keySet().stream().map(PeerId::value).toList();
   }

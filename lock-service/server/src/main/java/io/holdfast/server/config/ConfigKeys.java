@@ -137,6 +137,13 @@ public final class ConfigKeys {
   public static final ConfigKey<Integer> RAFT_HEARTBEAT_MILLIS =
       defaulted(
           "raft.heartbeat-millis", integer(5, 10_000), 50, "Interval of the leader's rounds.");
+  public static final ConfigKey<Integer> RAFT_GATHER_MICROS =
+      defaulted(
+          "raft.gather-micros",
+          integer(0, 5_000),
+          3_000,
+          "How long a busy leader lets a request wait for others at most, so that they share"
+              + " messages and forced writes. With 0 nothing waits.");
   public static final ConfigKey<Integer> RAFT_ELECTION_TIMEOUT_MIN_MILLIS =
       defaulted(
           "raft.election-timeout-min-millis",

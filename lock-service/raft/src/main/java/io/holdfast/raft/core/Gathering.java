@@ -1,0 +1,73 @@
+package io.holdfast.raft.core;
+
+/**
+ * Decides when a leader's new entries leave, for its followers and for its own disk. A batch costs
+ * every peer a message and a forced write, however small it is. If entries left at once, a fraction
+ * of the possible load would keep all processors and disks busy (thesis §10.2.2).
+ *
+ * <p>So a busy leader expects as many entries for the next batch as were under way when the last
+ * one was committed: whoever is answered tends to ask again. It waits for them for a few commit
+ * times at most. To the protocol that is no different from a slow network and a slow disk.
+ */
+final class Gathering {
+  /** With fewer entries under way nothing waits: a lone client, or a lock that is handed on. */
+  private static final int BUSY_ENTRIES_MIN = 4;
+
+  /** So many entries are worth a batch, also while the last one is under way. */
+  private static final int ENTRIES_MAX = 64;
+
+  /** A batch follows the last one within this multiple of the time that its commit took. */
+  private static final int COMMIT_TIMES_MAX = 3;
+
+  private final long nanosMax;
+
+  private long beforeBatchIndex;
+  private long batchLastIndex;
+  private long batchLeftNanos;
+  private boolean batchCommitted = true;
+
+  private long expectedEntries;
+  private long patienceNanos;
+  private boolean waiting;
+
+  /**
+   * @param nanosMax how long an entry waits at most; 0 lets all leave at once
+   * @param lastIndex where the log ends before the leader's first entry
+   */
+  Gathering(long nanosMax, long lastIndex) {
+    this.nanosMax = nanosMax;
+    this.batchLastIndex = lastIndex;
+  }
+
+  /** Ends a turn. Unless this {@link #isWaiting} afterwards, the caller lets all entries leave. */
+  void decide(long lastIndex, long commitIndex, long nowNanos) {
+    long sinceBatchNanos = nowNanos - batchLeftNanos;
+    if (!batchCommitted) {
+      expectedEntries = Math.min(lastIndex - beforeBatchIndex, ENTRIES_MAX);
+      if (commitIndex >= batchLastIndex) {
+        batchCommitted = true;
+        patienceNanos = Math.min(nanosMax, COMMIT_TIMES_MAX * sinceBatchNanos);
+      }
+    }
+    long gathered = lastIndex - batchLastIndex;
+    boolean expectsMore = expectedEntries >= BUSY_ENTRIES_MIN && gathered < expectedEntries;
+    waiting = gathered > 0 && expectsMore && sinceBatchNanos < patienceNanos;
+    if (gathered > 0 && !waiting) {
+      beforeBatchIndex = batchLastIndex;
+      batchLastIndex = lastIndex;
+      batchLeftNanos = nowNanos;
+      batchCommitted = false;
+      patienceNanos = nanosMax;
+    }
+  }
+
+  /** Whether new entries wait for more. */
+  boolean isWaiting() {
+    return waiting;
+  }
+
+  /** When the entries that wait must leave. */
+  long deadlineNanos() {
+    return batchLeftNanos + patienceNanos;
+  }
+}
