@@ -28,6 +28,9 @@ final class PagedVolume extends Volume {
   static final int PAGE_BYTES = 4096;
   static final int SLICE_BYTES = 64 * 1024;
 
+  /** MapDB asks for room in pages of this size. */
+  static final int MAPDB_PAGE_BYTES = 1 << 20;
+
   /**
    * MapDB changes its header and free lists with every record. No reader trusts them, so they reach
    * the file once, when it begins.
@@ -35,7 +38,7 @@ final class PagedVolume extends Volume {
   private static final int HEAD_PAGES = 8;
 
   /** MapDB keeps the slots of records before the records. */
-  private static final int FIRST_PAGE_OF_RECORDS = (1 << 20) / PAGE_BYTES;
+  private static final int FIRST_PAGE_OF_RECORDS = MAPDB_PAGE_BYTES / PAGE_BYTES;
 
   private static final int PAGES_PER_SLICE = SLICE_BYTES / PAGE_BYTES;
 
@@ -89,11 +92,24 @@ final class PagedVolume extends Volume {
       return;
     }
     capacityBytes = roundUp(end, SLICE_BYTES);
-    if (preallocateBytes > 0 && capacityBytes > fileBytes) {
-      long target = roundUp(capacityBytes, preallocateBytes);
-      for (long at = fileBytes; at < target; at += ZERO_BYTES) {
-        write(at, ZEROS, 0, (int) Math.min(ZERO_BYTES, target - at));
-      }
+    if (preallocateBytes > 0) {
+      fillWithZerosUpTo(capacityBytes);
+    }
+  }
+
+  /**
+   * Fills MapDB's next page with zeros step by step, as fast as its present one is written. All
+   * peers reach a page's end at about the same entry, so filling it only then would stall them all.
+   */
+  private void preallocateAheadOf(long writtenEnd) {
+    if (preallocateBytes > 0) {
+      fillWithZerosUpTo((writtenEnd + MAPDB_PAGE_BYTES) / preallocateBytes * preallocateBytes);
+    }
+  }
+
+  private void fillWithZerosUpTo(long end) {
+    while (fileBytes < end) {
+      write(fileBytes, ZEROS, 0, (int) Math.min(ZERO_BYTES, end - fileBytes));
     }
   }
 
@@ -116,6 +132,7 @@ final class PagedVolume extends Volume {
       write(offset, slice(offset), (int) (offset % SLICE_BYTES), (end - first) * PAGE_BYTES);
       first = dirtyPages.nextSetBit(end);
     }
+    preallocateAheadOf((long) dirtyPages.length() * PAGE_BYTES);
     dirtyPages.clear(from, Math.max(from, dirtyPages.length()));
     if (loadedSlices > memory.slicesKept()) {
       dropSlices();

@@ -110,9 +110,9 @@ final class SegmentedLog {
   }
 
   /**
-   * Every start begins a segment of several megabytes. A peer that restarts over and over would
-   * fill its disk, so the entries of many segments are written into one new segment, and the old
-   * ones are deleted.
+   * Every start begins a segment of two megabytes. A peer that restarts over and over would fill
+   * its disk, so the entries of many segments are written into one new segment, and the old ones
+   * are deleted.
    */
   void gatherSegments(List<Entry> entries) {
     long bytes = 0;

@@ -8,7 +8,7 @@ package io.holdfast.server.storage;
  *     #SEGMENT_RECORDS_CEILING}. Beyond that MapDB would link a second index page, and a torn link
  *     makes a file unreadable
  * @param preallocateBytes a segment grows by this many zero bytes at a time, so that a commit
- *     writes into space the file system has already allocated; a multiple of 1 MiB
+ *     writes into space the file system has already allocated; a multiple of 64 KiB
  * @param groupCommitBytesMax payload bytes after which no further batch joins a record
  */
 public record StorageLimits(
@@ -17,7 +17,7 @@ public record StorageLimits(
   private static final int MIB = 1 << 20;
 
   /** The defaults of a server. */
-  public static final StorageLimits DEFAULT = new StorageLimits(16 * MIB, 50_000, 4 * MIB, MIB);
+  public static final StorageLimits DEFAULT = new StorageLimits(16 * MIB, 50_000, 128 * 1024, MIB);
 
   public StorageLimits {
     require("segmentBytes", segmentBytes, segmentBytes >= 64 * 1024 && segmentBytes <= 1024L * MIB);
@@ -28,7 +28,7 @@ public record StorageLimits(
     require(
         "preallocateBytes",
         preallocateBytes,
-        preallocateBytes >= MIB && preallocateBytes % MIB == 0);
+        preallocateBytes > 0 && preallocateBytes % PagedVolume.SLICE_BYTES == 0);
     require("groupCommitBytesMax", groupCommitBytesMax, groupCommitBytesMax >= 1);
   }
 

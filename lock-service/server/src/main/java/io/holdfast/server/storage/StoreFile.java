@@ -1,5 +1,7 @@
 package io.holdfast.server.storage;
 
+import static io.holdfast.server.storage.PagedVolume.MAPDB_PAGE_BYTES;
+
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.DiskFiles.DiskFile;
 import java.io.Closeable;
@@ -49,7 +51,6 @@ final class StoreFile implements Closeable {
   private static final long SLOT_OFFSET = 0x0000_FFFF_FFFF_FFF0L;
   private static final int SLOT_SIZE_SHIFT = 48;
   private static final int SECTOR_BYTES = 512;
-  private static final int MAPDB_PAGE_BYTES = 1 << 20;
 
   private final String description;
   private final long number;

@@ -22,7 +22,7 @@ final class KilledWriter {
 
   static StorageSettings settings(Path directory) {
     return new StorageSettings(
-        directory, Workload.IDENTITY, new StorageLimits(1 << 20, 200, 1 << 20, 1 << 20));
+        directory, Workload.IDENTITY, new StorageLimits(1 << 20, 200, 64 << 10, 1 << 20));
   }
 
   /**

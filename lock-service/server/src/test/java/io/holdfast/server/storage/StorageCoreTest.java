@@ -110,6 +110,21 @@ class StorageCoreTest {
   }
 
   @Test
+  void aSegmentGrowsInSmallStepsSoThatNoCommitWaitsForMegabytes() {
+    SimulatedDisk growing = new SimulatedDisk();
+    StorageCore ofServer = new StorageCore(growing, Workload.IDENTITY, StorageLimits.DEFAULT);
+    ofServer.recover();
+    assertThat(growing.totalBytes()).isEqualTo(2 << 20);
+
+    for (long index = 1; index <= 1_000; index++) {
+      long before = growing.totalBytes();
+      Entry entry = Entry.command(new EntryId(1, index), new byte[5_000]);
+      ofServer.commit(List.of(batch(null, null, 0, List.of(entry))));
+      assertThat(growing.totalBytes() - before).isIn(0L, 128L << 10);
+    }
+  }
+
+  @Test
   void voteAndEntriesOfABatchAreFoundAgainTogether() {
     core.commit(List.of(batch(new HardState(7, new PeerId(1)), null, 0, entries(7, 1, 3))));
     Recovered found = recoverAgain();

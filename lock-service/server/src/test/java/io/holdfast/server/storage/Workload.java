@@ -24,10 +24,10 @@ final class Workload {
   static final StorageIdentity IDENTITY = new StorageIdentity("test-cluster", new PeerId(3));
 
   /** Small files, so that segments start and end often. */
-  static final StorageLimits SMALL = new StorageLimits(96 * 1024, 12, 1 << 20, 1 << 20);
+  static final StorageLimits SMALL = new StorageLimits(96 * 1024, 12, 64 << 10, 1 << 20);
 
   /** As long as MapDB's pages and longer. */
-  static final StorageLimits LARGE = new StorageLimits(3 << 20, 500, 1 << 20, 1 << 20);
+  static final StorageLimits LARGE = new StorageLimits(3 << 20, 500, 128 << 10, 1 << 20);
 
   static final Configuration CONFIGURATION =
       Configuration.ofVoters(
