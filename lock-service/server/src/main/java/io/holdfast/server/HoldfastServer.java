@@ -111,6 +111,7 @@ public final class HoldfastServer implements AutoCloseable {
           new IdleHeap(
               () -> peer.metrics().gauge(PeerGauge.APPLIED_INDEX),
               () -> peer.metrics().gauge(PeerGauge.STATE_BYTES),
+              page.isPresent() ? metrics::text : () -> {},
               System::gc);
       heap.begin();
       Upkeep upkeep = new Upkeep(secrets, new Shortages(config), heap, peer::refuseGrowth);

@@ -8,7 +8,15 @@ class IdleHeapTest {
   private long applied = 1_000_000;
   private long stateBytes;
   private int collections;
-  private final IdleHeap heap = new IdleHeap(() -> applied, () -> stateBytes, () -> collections++);
+  private int setUps;
+  private long appliedDuringSetUp;
+  private final IdleHeap heap =
+      new IdleHeap(() -> applied, () -> stateBytes, this::setUp, () -> collections++);
+
+  private void setUp() {
+    setUps++;
+    applied += appliedDuringSetUp;
+  }
 
   private void seconds(int count, long entriesEach) {
     for (int i = 0; i < count; i++) {
@@ -19,6 +27,8 @@ class IdleHeapTest {
 
   @Test
   void memoryIsGivenBackOnceAfterEachLoad() {
+    seconds(1, 0);
+    collections = 0;
     seconds(100, 1);
     assertThat(collections).as("there was no load").isZero();
     for (int load = 1; load <= 2; load++) {
@@ -34,6 +44,26 @@ class IdleHeapTest {
   void whatTheStartLeftBehindIsOutOfTheWayBeforeTheFirstLoad() {
     heap.begin();
     assertThat(collections).isEqualTo(1);
+    assertThat(setUps).isZero();
+
+    seconds(5, 1);
+    assertThat(collections).isEqualTo(2);
+    assertThat(setUps).isEqualTo(1);
+  }
+
+  @Test
+  void aPeerThatIsLoadedFromItsStartIsLeftAlone() {
+    seconds(1, 5_000);
+    seconds(5, 0);
+    assertThat(setUps).isZero();
+    assertThat(collections).isZero();
+  }
+
+  @Test
+  void clientsThatComeDuringTheSetUpMeetNoCollection() {
+    appliedDuringSetUp = 100;
+    seconds(1, 0);
+    assertThat(collections).isZero();
   }
 
   @Test

@@ -24,7 +24,7 @@ final class WatchWindow {
   private static final int BYTES_EXPECTED = 64;
 
   /** A power of two. */
-  private static final int OBJECTS_MAX = 1024;
+  private static final int OBJECTS_MAX = 256;
 
   private static final List<Event.Change> CHANGES = List.of(Event.Change.values());
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryWindow {
   /** A power of two, for the ring. */
-  private static final int OBJECTS_MAX = 1024;
+  private static final int OBJECTS_MAX = 256;
 
   /** Added for each entry of a slice, so that the number of empty entries is bounded too. */
   private static final int ENTRY_OVERHEAD_BYTES = 24;
