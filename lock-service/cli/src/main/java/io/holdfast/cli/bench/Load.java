@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Load {
   private static final int SIGNIFICANT_DIGITS = 3;
+  private static final long LATENCY_MICROS_MAX = TimeUnit.DAYS.toMicros(1);
 
   /** How long pairs under way may take after the end. */
   private static final int PATIENCE_SECONDS = 10;
@@ -37,7 +38,10 @@ public final class Load {
   private final Plan plan;
   private final List<HoldfastClient> clients = new ArrayList<>();
   private final HoldWatch holds = new HoldWatch();
-  private final Recorder latencies = new Recorder(SIGNIFICANT_DIGITS);
+
+  /** With a fixed range: one that grows stops all callers meanwhile, anew in every second. */
+  private final Recorder latencies = new Recorder(LATENCY_MICROS_MAX, SIGNIFICANT_DIGITS);
+
   private final List<Second> course = new ArrayList<>();
   private final ScheduledExecutorService clock =
       Executors.newSingleThreadScheduledExecutor(Load::clockThread);
@@ -48,7 +52,6 @@ public final class Load {
   private final AtomicLong lastGrantNanos = new AtomicLong();
   private final AtomicLong longestGapNanos = new AtomicLong();
   private volatile boolean ending;
-  private volatile boolean counting;
   private volatile @Nullable String firstError;
   private volatile @Nullable String firstViolation;
 
@@ -170,7 +173,6 @@ public final class Load {
       progress.countingBegins();
       latencies.reset();
       longestGapNanos.set(0);
-      counting = true;
       long began = System.nanoTime();
       awaitTelling(began, progress);
       double seconds = (System.nanoTime() - began) / 1e9;
@@ -207,7 +209,9 @@ public final class Load {
       long slice = Math.min(left, TimeUnit.SECONDS.toNanos(1));
       over = finished.await(slice, TimeUnit.NANOSECONDS) || System.nanoTime() - end >= 0;
       long now = System.nanoTime();
-      Second second = new Second((now - secondBegan) / 1e9, latencies.getIntervalHistogram());
+      Histogram ended = new Histogram(SIGNIFICANT_DIGITS);
+      latencies.getIntervalHistogramInto(ended);
+      Second second = new Second((now - secondBegan) / 1e9, ended);
       secondBegan = now;
       course.add(second);
       if (!over) {
@@ -293,13 +297,13 @@ public final class Load {
 
   private void noteGap(long now) {
     long before = lastGrantNanos.getAndSet(now);
-    if (before != 0 && counting) {
+    if (before != 0) {
       longestGapNanos.accumulateAndGet(now - before, Math::max);
     }
   }
 
   private void count(long nanos) {
-    latencies.recordValue(Math.max(1, nanos / 1_000));
+    latencies.recordValue(Math.max(1, Math.min(nanos / 1_000, LATENCY_MICROS_MAX)));
   }
 
   private void fail(Throwable failure) {
