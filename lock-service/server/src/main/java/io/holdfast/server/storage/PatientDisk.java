@@ -38,13 +38,17 @@ final class PatientDisk implements DiskFiles {
   }
 
   private <T> T patiently(Attempt<T> attempt) throws IOException {
+    boolean hadRoom = false;
     while (true) {
       try {
         return attempt.run();
       } catch (IOException failure) {
-        if (!lacksRoom.getAsBoolean() || isEnding()) {
+        // Room may have come since the failure. Only one with room before and after it is final.
+        boolean hasRoom = !lacksRoom.getAsBoolean();
+        if (hasRoom ? hadRoom : isEnding()) {
           throw failure;
         }
+        hadRoom = hasRoom;
       }
     }
   }

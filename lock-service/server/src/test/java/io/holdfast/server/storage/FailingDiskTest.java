@@ -71,6 +71,27 @@ class FailingDiskTest {
         .isInstanceOf(StorageException.class);
   }
 
+  @Test
+  void roomThatComesJustAfterAWriteFailedIsNotTakenForABrokenDisk() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    DiskFiles.DiskFile file = new PatientDisk(disk, () -> false, 0).create("file");
+    int[] failuresLeft = {1};
+    disk.observe(
+        operation -> {
+          if (failuresLeft[0]-- > 0) {
+            throw new IOException("failed");
+          }
+        });
+
+    file.write(0, new byte[] {7}, 0, 1);
+    assertThat(disk.bytes("file")).containsExactly(7);
+
+    failuresLeft[0] = 2;
+    assertThatThrownBy(() -> file.write(0, new byte[] {8}, 0, 1)).hasMessage("failed");
+    failuresLeft[0] = 1;
+    assertThatThrownBy(file::force).hasMessage("failed");
+  }
+
   private int operationsOfARun() throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
     int[] count = {0};
