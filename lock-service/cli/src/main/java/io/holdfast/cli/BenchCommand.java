@@ -1,10 +1,10 @@
 package io.holdfast.cli;
 
-import io.holdfast.api.Limits;
 import io.holdfast.cli.bench.BenchPlot;
 import io.holdfast.cli.bench.BenchReport;
 import io.holdfast.cli.bench.ClusterCosts;
 import io.holdfast.cli.bench.Load;
+import io.holdfast.locks.Limit;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -156,8 +156,9 @@ final class BenchCommand implements Callable<Integer> {
     if (rate != null && (rate < 1 || rate > RATE_MAX)) {
       throw usage("--rate must be from 1 to " + RATE_MAX + "; it is " + rate);
     }
-    if (payload < 0 || payload > Limits.VALUE_BYTES_MAX) {
-      throw usage("--payload must be from 0 to " + Limits.VALUE_BYTES_MAX + "; it is " + payload);
+    long payloadMax = Limit.VALUE_BYTES.defaultValue();
+    if (payload < 0 || payload > payloadMax) {
+      throw usage("--payload must be from 0 to " + payloadMax + "; it is " + payload);
     }
     return new Load.Plan(
         clients,

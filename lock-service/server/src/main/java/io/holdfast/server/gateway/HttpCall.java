@@ -214,7 +214,7 @@ final class HttpCall extends LoopClient {
       unanswered = false;
       remembered = false;
       parts.metrics().add(GatewayCounter.OVERLOADED);
-      parts.clientLog().overloaded("the peer's mailbox is full");
+      parts.clientLog().overloaded("the peer is stopping, or its mailbox is full");
       end(Admission.peerIsBusy());
     }
   }

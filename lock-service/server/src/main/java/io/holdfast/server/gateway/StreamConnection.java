@@ -95,7 +95,7 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       arrived.clear();
       if (!parts.peer().submit(this, principal(), batch)) {
         parts.metrics().add(GatewayCounter.OVERLOADED, batch.size());
-        parts.clientLog().overloaded("the peer's mailbox is full");
+        parts.clientLog().overloaded("the peer is stopping, or its mailbox is full");
         batch.forEach(request -> answer(request.id(), Admission.peerIsBusy()));
       }
     }
