@@ -84,10 +84,17 @@ final class PeerConfiguration {
         .withSnapshots(
             new SnapshotPolicy(
                 config.get(ConfigKeys.SNAPSHOT_LOG_ENTRIES),
-                config.get(ConfigKeys.SNAPSHOT_LOG_BYTES),
+                snapshotLogBytes(),
                 config.get(ConfigKeys.SNAPSHOT_ENTRIES_KEPT),
                 snapshots.chunkBytes(),
                 snapshots.windowChunks()));
+  }
+
+  private long snapshotLogBytes() {
+    long ofHeap = Runtime.getRuntime().maxMemory() / 16;
+    return config
+        .find(ConfigKeys.SNAPSHOT_LOG_BYTES)
+        .orElse(Math.min(ofHeap, SnapshotPolicy.DEFAULT.bytesBetween()));
   }
 
   private Timing timing() {

@@ -237,9 +237,13 @@ public final class RaftCore {
     state.applied(index);
   }
 
-  /** A snapshot of this peer's own state is durable. */
-  public void snapshotTaken(SnapshotDescriptor snapshot) {
-    state.snapshotTaken(snapshot);
+  /**
+   * A snapshot of this peer's own state is durable.
+   *
+   * @param retainedMax no more entries before it stay in the log, whatever the settings say
+   */
+  public void snapshotTaken(SnapshotDescriptor snapshot, long retainedMax) {
+    state.snapshotTaken(snapshot, retainedMax);
   }
 
   /**

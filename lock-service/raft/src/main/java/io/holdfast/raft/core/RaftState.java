@@ -333,13 +333,13 @@ final class RaftState {
   }
 
   /** A snapshot of this peer's own state is durable: what it covers may be compacted. */
-  void snapshotTaken(SnapshotDescriptor taken) {
+  void snapshotTaken(SnapshotDescriptor taken, long retainedMax) {
     long index = taken.last().index();
     if (index > appliedIndex || (snapshot != null && index <= snapshot.last().index())) {
       return;
     }
     snapshot = taken;
-    long newHead = index - retainedEntries;
+    long newHead = index - Math.min(retainedEntries, retainedMax);
     if (newHead > log.headIndex()) {
       EntryId head = log.idAt(newHead);
       log.compactTo(newHead);

@@ -6,7 +6,8 @@ package io.holdfast.raft.driver;
  * @param entriesBetween applied entries after which a new snapshot is taken; 1 or more
  * @param bytesBetween applied payload bytes after which a new snapshot is taken; 1 or more
  * @param retainedEntries entries before a snapshot that stay in the log, so that a peer slightly
- *     behind needs no snapshot; 0 or more
+ *     behind needs no snapshot; 0 or more. A snapshot that {@code bytesBetween} caused leaves none
+ *     from before the last snapshot
  * @param chunkBytes bytes of one chunk on the wire and on the way to and from the disk; 1 KiB to 1
  *     MiB
  * @param windowChunks chunks under way to one peer; 1 or more

@@ -29,6 +29,13 @@ final class SnapshotTaker {
   private final SnapshotPolicy policy;
   private long entriesSince;
   private long bytesSince;
+
+  /** The index of the first entry that counts in {@link #bytesSince}. */
+  private long firstCountedIndex;
+
+  /** Of the entries before the snapshot under way. */
+  private long retainedMax;
+
   private SnapshotDescriptor.@Nullable Draft draft;
   private StateMachine.@Nullable SnapshotView view;
   private LogStorage.@Nullable SnapshotWriter writer;
@@ -43,6 +50,9 @@ final class SnapshotTaker {
   }
 
   void applied(Entry entry) {
+    if (bytesSince == 0) {
+      firstCountedIndex = entry.index();
+    }
     entriesSince++;
     bytesSince += entry.payload().length;
   }
@@ -86,9 +96,12 @@ final class SnapshotTaker {
   }
 
   private void begin() {
+    long index = core.appliedIndex();
+    // A restart reads the whole log into memory, so fewer of its entries stay if they are large.
+    boolean areLarge = bytesSince >= policy.bytesBetween();
+    retainedMax = areLarge ? index - firstCountedIndex + 1 : Long.MAX_VALUE;
     entriesSince = 0;
     bytesSince = 0;
-    long index = core.appliedIndex();
     ConfigurationHistory.Placed configuration = core.configurationAt(index);
     draft =
         new SnapshotDescriptor.Draft(
@@ -115,7 +128,7 @@ final class SnapshotTaker {
     }
     draft = null;
     writer = null;
-    core.snapshotTaken(snapshot);
+    core.snapshotTaken(snapshot, retainedMax);
     return true;
   }
 

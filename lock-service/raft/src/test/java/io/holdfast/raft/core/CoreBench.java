@@ -272,7 +272,8 @@ final class CoreBench {
     RaftCore core = core(id);
     EntryId last = new EntryId(core.termAt(core.appliedIndex()), core.appliedIndex());
     core.snapshotTaken(
-        new SnapshotDescriptor(new SnapshotId(last, 100, 7), configuration, EntryId.NONE));
+        new SnapshotDescriptor(new SnapshotId(last, 100, 7), configuration, EntryId.NONE),
+        Long.MAX_VALUE);
     collect(id);
   }
 }

@@ -19,7 +19,10 @@ import io.holdfast.raft.spi.LogStorage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotTakerTest {
   private static final PeerId SELF = new PeerId(1);
@@ -43,12 +46,7 @@ class SnapshotTakerTest {
         new LogStorage.Recovered(
             new HardState(1, null), EntryId.NONE, List.of(entry(1), entry(2)), Optional.empty());
     IdleStorage storage = new IdleStorage(recovered);
-    RaftCore core =
-        new RaftCore(
-            new CoreSettings(SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
-            recovered,
-            new Random(1),
-            0);
+    RaftCore core = core(recovered, 0);
     SnapshotTaker taker =
         new SnapshotTaker(
             core, storage, new IdleMachine(16), new SnapshotPolicy(1, 1 << 20, 0, 1 << 10, 1));
@@ -72,12 +70,7 @@ class SnapshotTakerTest {
         new LogStorage.Recovered(
             new HardState(1, null), EntryId.NONE, List.of(entry(1), entry(2)), Optional.empty());
     IdleStorage storage = new IdleStorage(recovered);
-    RaftCore core =
-        new RaftCore(
-            new CoreSettings(SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
-            recovered,
-            new Random(1),
-            0);
+    RaftCore core = core(recovered, 0);
     SnapshotTaker taker =
         new SnapshotTaker(
             core, storage, new IdleMachine(16), new SnapshotPolicy(1, 1 << 20, 0, 1 << 10, 1));
@@ -94,6 +87,39 @@ class SnapshotTakerTest {
     assertThat(storage.drafts()).hasSize(2);
   }
 
+  @ParameterizedTest(name = "snapshots after {0} entries or {1} bytes: the log starts after {2}")
+  @CsvSource({"3, 1000, 1", "1000, 3, 6"})
+  void ofLargeEntriesOnlyThoseSinceTheLastSnapshotStay(long entries, long bytes, long head) {
+    List<Entry> log = LongStream.rangeClosed(1, 9).mapToObj(SnapshotTakerTest::entry).toList();
+    LogStorage.Recovered recovered =
+        new LogStorage.Recovered(new HardState(1, null), EntryId.NONE, log, Optional.empty());
+    IdleStorage storage = new IdleStorage(recovered);
+    RaftCore core = core(recovered, 8);
+    SnapshotTaker taker =
+        new SnapshotTaker(
+            core, storage, new IdleMachine(16), new SnapshotPolicy(entries, bytes, 8, 1 << 10, 1));
+    core.step(Sender.of(LEADER), append(9));
+
+    for (int snapshot = 0; snapshot < 3; snapshot++) {
+      core.applied(3L * snapshot + 3);
+      log.subList(3 * snapshot, 3 * snapshot + 3).forEach(taker::applied);
+      pumpToItsEnd(taker);
+      assertThat(taker.saved(storage.drafts().get(snapshot).complete(1, 1))).isTrue();
+    }
+
+    assertThat(core.termAt(head)).isEqualTo(1);
+    assertThat(core.termAt(head - 1)).isNegative();
+  }
+
+  private static RaftCore core(LogStorage.Recovered recovered, long retainedEntries) {
+    return new RaftCore(
+        new CoreSettings(
+            SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, retainedEntries, 1, false),
+        recovered,
+        new Random(1),
+        0);
+  }
+
   private static void pumpToItsEnd(SnapshotTaker taker) {
     taker.pump();
     while (taker.isUnderWay()) {
@@ -107,12 +133,7 @@ class SnapshotTakerTest {
         new LogStorage.Recovered(
             new HardState(1, null), EntryId.NONE, List.of(entry(1)), Optional.empty());
     IdleStorage storage = new IdleStorage(recovered);
-    RaftCore core =
-        new RaftCore(
-            new CoreSettings(SELF, VOTERS, Timing.DEFAULT, ReplicationLimits.DEFAULT, 0, 1, false),
-            recovered,
-            new Random(1),
-            0);
+    RaftCore core = core(recovered, 0);
     int chunkBytes = 1 << 10;
     SnapshotTaker taker =
         new SnapshotTaker(

@@ -165,17 +165,19 @@ public final class ConfigKeys {
           SnapshotPolicy.DEFAULT.entriesBetween(),
           "A snapshot is taken after so many entries.");
   public static final ConfigKey<Long> SNAPSHOT_LOG_BYTES =
-      defaulted(
+      optional(
           "snapshot.log-bytes",
           wholeNumber(64 * KIB, 1024 * GIB),
-          SnapshotPolicy.DEFAULT.bytesBetween(),
-          "A snapshot is taken after entries of so many bytes.");
+          "A snapshot is taken after entries of so many bytes. The log grows to twice as many, and"
+              + " a start needs twice the log as heap. Unset: a sixteenth of the heap, 256 MiB at"
+              + " most.");
   public static final ConfigKey<Long> SNAPSHOT_ENTRIES_KEPT =
       defaulted(
           "snapshot.entries-kept",
           wholeNumber(0, 1_000_000_000),
           SnapshotPolicy.DEFAULT.retainedEntries(),
-          "Entries kept before a snapshot, so that a peer that lags a little needs no snapshot.");
+          "Entries kept before a snapshot, so that a peer that lags a little needs no snapshot."
+              + " Fewer if `snapshot.log-bytes` caused it.");
 
   public static final ConfigKey<Integer> SESSION_TTL_MIN_MILLIS =
       defaulted(

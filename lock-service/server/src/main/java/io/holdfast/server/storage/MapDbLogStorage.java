@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +36,9 @@ public final class MapDbLogStorage implements LogStorage {
 
   /** Snapshot bytes that may wait for the disk, in case the caller ignores the backlog. */
   private static final long SNAPSHOT_BACKLOG_BYTES_MAX = 256L << 20;
+
+  /** A start holds each entry twice for a moment, and the rest of the peer needs room too. */
+  private static final int HEAP_BYTES_PER_LOG_BYTE = 3;
 
   private static final int READ_LENGTH_MAX = 1 << 20;
 
@@ -77,6 +81,7 @@ public final class MapDbLogStorage implements LogStorage {
     LocalDiskFiles disk = new LocalDiskFiles(settings.directory());
     try {
       disk.createDirectory();
+      heapWarning(disk, Runtime.getRuntime().maxMemory()).ifPresent(LOG::warn);
       return over(disk, disk::lacksRoom, settings);
     } catch (IOException e) {
       throw new StorageException(
@@ -99,6 +104,27 @@ public final class MapDbLogStorage implements LogStorage {
     return new StorageCore(
             new LocalDiskFiles(settings.directory()), settings.identity(), settings.limits())
         .report();
+  }
+
+  /** A process that runs out of memory cannot say why, so this is said before the log is read. */
+  static Optional<String> heapWarning(DiskFiles disk, long heapBytes) throws IOException {
+    long logBytes = 0;
+    for (long segment : FileNames.segments(disk.list())) {
+      try (DiskFiles.DiskFile file = disk.open(FileNames.segment(segment))) {
+        logBytes += file.size();
+      }
+    }
+    if (HEAP_BYTES_PER_LOG_BYTE * logBytes <= heapBytes) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the log takes "
+            + (logBytes >> 20)
+            + " MB, which is much for a heap of "
+            + (heapBytes >> 20)
+            + " MB. If this start runs out of memory, start with HOLDFAST_JAVA_OPTS=-Xmx"
+            + ((HEAP_BYTES_PER_LOG_BYTE + 1) * (logBytes >> 20))
+            + "m");
   }
 
   static MapDbLogStorage over(DiskFiles disk, BooleanSupplier lacksRoom, StorageSettings settings) {

@@ -125,6 +125,13 @@ class StorageCoreTest {
   }
 
   @Test
+  void aLogThatMayNotFitTheHeapIsToldWithTheNextStep() throws IOException {
+    assertThat(MapDbLogStorage.heapWarning(disk, 6 << 20)).isEmpty();
+    assertThat(MapDbLogStorage.heapWarning(disk, 5 << 20).orElseThrow())
+        .contains("takes 2 MB", "heap of 5 MB", "-Xmx8m");
+  }
+
+  @Test
   void voteAndEntriesOfABatchAreFoundAgainTogether() {
     core.commit(List.of(batch(new HardState(7, new PeerId(1)), null, 0, entries(7, 1, 3))));
     Recovered found = recoverAgain();
