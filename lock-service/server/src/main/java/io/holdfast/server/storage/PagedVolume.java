@@ -92,8 +92,12 @@ final class PagedVolume extends Volume {
       return;
     }
     capacityBytes = roundUp(end, SLICE_BYTES);
-    if (preallocateBytes > 0) {
+    if (preallocateBytes > 0 && capacityBytes > fileBytes) {
       fillWithZerosUpTo(capacityBytes);
+      if (syncing) {
+        // Else a crash may keep a slot that points beyond the file's end, which looks like damage.
+        force();
+      }
     }
   }
 
@@ -145,6 +149,10 @@ final class PagedVolume extends Volume {
       return;
     }
     flush();
+    force();
+  }
+
+  private void force() {
     try {
       file.force();
     } catch (IOException e) {

@@ -125,7 +125,10 @@ public final class StorageCore {
     }
   }
 
-  /** Makes the batches durable, all or none, with one force (one more when a segment starts). */
+  /**
+   * Makes the batches durable, all or none, with one force (more when a segment starts or must grow
+   * first).
+   */
   public void commit(List<Batch> batches) {
     for (Batch batch : batches) {
       EntryId head = batch.head();

@@ -124,6 +124,31 @@ class StorageCoreTest {
     }
   }
 
+  /** The record's slot may reach the disk although the new length of the file does not. */
+  @Test
+  void aPowerCutWhileALargeRecordExtendsItsFileIsNoDamage() {
+    SimulatedDisk growing = new SimulatedDisk();
+    StorageCore ofServer = new StorageCore(growing, Workload.IDENTITY, StorageLimits.DEFAULT);
+    ofServer.recover();
+    ofServer.commit(List.of(batch(null, null, 0, entries(1, 1, 1))));
+    List<SimulatedDisk> images = new ArrayList<>();
+    Random random = new Random(1);
+    growing.observe(
+        operation -> {
+          for (int cut = 0; operation == Operation.FORCE && cut < 40; cut++) {
+            images.add(growing.afterPowerCut(random));
+          }
+        });
+
+    Entry large = Entry.command(new EntryId(1, 2), new byte[1_100_000]);
+    ofServer.commit(List.of(batch(null, null, 0, List.of(large))));
+
+    assertThat(images)
+        .map(image -> new StorageCore(image, Workload.IDENTITY, StorageLimits.DEFAULT).recover())
+        .map(found -> found.entries().size())
+        .containsOnly(1, 2);
+  }
+
   @Test
   void aLogThatMayNotFitTheHeapIsToldWithTheNextStep() throws IOException {
     assertThat(MapDbLogStorage.heapWarning(disk, 6 << 20)).isEmpty();
