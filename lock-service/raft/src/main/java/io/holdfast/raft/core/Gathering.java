@@ -6,7 +6,7 @@ package io.holdfast.raft.core;
  * of the possible load would keep all processors and disks busy (thesis §10.2.2).
  *
  * <p>So a busy leader expects as many entries for the next batch as were under way when the last
- * one was committed: whoever is answered tends to ask again. It waits for them for a few commit
+ * one was committed: answered clients tend to ask once more. It waits for them for a few commit
  * times at most. To the protocol that is no different from a slow network and a slow disk.
  */
 final class Gathering {
