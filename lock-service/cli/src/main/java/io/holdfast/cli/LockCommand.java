@@ -96,13 +96,18 @@ final class LockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (HoldfastClient client = connection.client(ttl).ownerName(describeProcess()).build()) {
+    HoldfastClient client = connection.client(ttl).ownerName(describeProcess()).build();
+    OrderlyExit exit = new OrderlyExit(client);
+    try (client) {
+      exit.install();
       Optional<Lease> lease = acquire(client);
       if (lease.isEmpty()) {
         say(lock + " was not granted within " + wait.toMillis() + " ms");
         return ExitCodes.LOCK_NOT_GRANTED;
       }
-      return run(lease.get());
+      return run(lease.get(), exit);
+    } finally {
+      exit.remove();
     }
   }
 
@@ -133,10 +138,10 @@ final class LockCommand implements Callable<Integer> {
     return wait.equals(Durations.FOREVER) ? Optional.of(wanted.acquire()) : wanted.tryAcquire(wait);
   }
 
-  private int run(Lease lease) throws InterruptedException {
+  private int run(Lease lease, OrderlyExit exit) throws InterruptedException {
     Job job;
     try {
-      job = start(lease);
+      job = exit.start(command, variablesOf(lease), new Job.Terms(ttl, lease::remaining, grace));
     } catch (IOException e) {
       lease.close();
       say("the command could not be started: " + e.getMessage());
@@ -145,17 +150,10 @@ final class LockCommand implements Callable<Integer> {
     AtomicBoolean lost = new AtomicBoolean();
     lease.onAtRisk(() -> say("no keep-alive is getting through; the lease may be lost soon"));
     lease.onLost(reason -> loseTo(job, lost, reason));
-    Thread onExit = new Thread(() -> end(job, lease), "end-command");
-    Runtime.getRuntime().addShutdownHook(onExit);
     int exitCode = job.awaitEnd();
     boolean heldToTheEnd = lease.isValid();
     job.end(); // what it left in the background
-    try {
-      Runtime.getRuntime().removeShutdownHook(onExit);
-    } catch (IllegalStateException alreadyExiting) {
-      onExit.join();
-      return exitCode;
-    }
+    exit.stayIfSignalled();
     if (!heldToTheEnd && !lost.getAndSet(true)) {
       say("the lease on " + lock + " was lost before the end of the command was seen");
     }
@@ -166,13 +164,11 @@ final class LockCommand implements Callable<Integer> {
     return exitCode;
   }
 
-  private Job start(Lease lease) throws IOException {
-    Map<String, String> variables =
-        Map.of(
-            "HOLDFAST_TOKEN", Long.toString(lease.token()),
-            "HOLDFAST_LOCK", lease.lock(),
-            "HOLDFAST_SESSION", Long.toString(lease.session()));
-    return Job.start(command, variables, new Job.Terms(ttl, lease::remaining, grace));
+  private static Map<String, String> variablesOf(Lease lease) {
+    return Map.of(
+        "HOLDFAST_TOKEN", Long.toString(lease.token()),
+        "HOLDFAST_LOCK", lease.lock(),
+        "HOLDFAST_SESSION", Long.toString(lease.session()));
   }
 
   private void loseTo(Job job, AtomicBoolean lost, LossReason reason) {
@@ -180,11 +176,6 @@ final class LockCommand implements Callable<Integer> {
       say("the lease on " + lock + " is lost (" + reason + "); ending the command");
       end(job);
     }
-  }
-
-  private void end(Job job, Lease lease) {
-    end(job);
-    lease.close();
   }
 
   private static void end(Job job) {

@@ -234,6 +234,41 @@ class ClusterTest {
     }
   }
 
+  /** Interpreted, the wrapper is still busy with the start when the signal comes. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void wrapperThatIsEndedAsItsJobStartsWaitsForTheJobAndReleases() throws Exception {
+    Path cleaned = folder.resolve("cleaned");
+    String job = "trap 'touch \"$0\"; exit' TERM; kill $PPID; sleep 300 & wait";
+    ProcessBuilder command =
+        process("lock", "--ttl=1m", "jobs/early", "--", "sh", "-c", job, cleaned.toString());
+    command.command().addAll(1, List.of("-Xint", "-Xshare:off"));
+
+    assertThat(command.inheritIO().start().waitFor()).isEqualTo(Silencing.TERM.exitCode);
+
+    assertThat(cleaned).exists();
+    assertThat(run("acquire", "jobs/early")).isZero();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void wrapperThatIsEndedInTheQueueLeavesItWithoutAWord() throws Exception {
+    String lock = "jobs/queued";
+    try (HoldfastClient other = clients(Duration.ofSeconds(20)).get()) {
+      other.lock(lock).acquire(PATIENCE);
+      Process wrapper = process("lock", "--ttl=1m", lock, "--", "true").start();
+      while (other.reads().lock(lock).waiters().isEmpty()) {
+        assertThat(wrapper.isAlive()).isTrue();
+      }
+
+      signal("TERM", wrapper.pid());
+
+      assertThat(wrapper.waitFor()).isEqualTo(Silencing.TERM.exitCode);
+      assertThat(other.reads().lock(lock).waiters()).isEmpty();
+      assertThat(wrapper.errorReader().lines()).noneMatch(line -> line.contains("holdfast"));
+    }
+  }
+
   @Test
   @EnabledOnOs(OS.LINUX)
   void whatACommandLeavesInTheBackgroundEndsWithItUnlessItDroppedTheMarks() throws Exception {
