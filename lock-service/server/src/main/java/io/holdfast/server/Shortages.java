@@ -97,8 +97,12 @@ final class Shortages {
   }
 
   private static long freeDescriptors() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-        ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
-        : Long.MAX_VALUE;
+    try {
+      return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+          ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
+          : Long.MAX_VALUE;
+    } catch (InternalError noneToCountWith) {
+      return 0;
+    }
   }
 }

@@ -36,6 +36,11 @@ public interface DiskFiles {
 
   void delete(String name) throws IOException;
 
+  /**
+   * Makes all names durable.
+   *
+   * @throws java.nio.file.FileSystemException only if the force was not begun
+   */
   void forceDirectory() throws IOException;
 
   /** The file's name for messages to operators. */

@@ -1,14 +1,13 @@
 package io.holdfast.server.storage;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.holdfast.raft.spi.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class LocalDiskFiles implements DiskFiles {
   static final String LOCK_FILE = "LOCK";
   private static final long ROOM_BYTES = 1 << 20;
-  private static final long ROOM_DESCRIPTORS = 4;
 
   private final Path directory;
 
@@ -55,12 +53,21 @@ final class LocalDiskFiles implements DiskFiles {
    */
   boolean lacksRoom() {
     try {
-      return Files.getFileStore(directory).getUsableSpace() < ROOM_BYTES
-          || (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-              && unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
-                  < ROOM_DESCRIPTORS);
+      return lacksDescriptors() || Files.getFileStore(directory).getUsableSpace() < ROOM_BYTES;
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /** Tries to get some, because to count them takes one too. A pipe needs no disk. */
+  private static boolean lacksDescriptors() {
+    try {
+      Pipe pipe = Pipe.open();
+      pipe.sink().close();
+      pipe.source().close();
+      return false;
+    } catch (IOException none) {
+      return true;
     }
   }
 

@@ -2,6 +2,8 @@ package io.holdfast.server.storage;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.SortedSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -38,11 +40,19 @@ final class PatientDisk implements DiskFiles {
   }
 
   private <T> T patiently(Attempt<T> attempt) throws IOException {
+    return patiently(attempt, IOException.class);
+  }
+
+  private <T> T patiently(Attempt<T> attempt, Class<? extends IOException> passing)
+      throws IOException {
     boolean hadRoom = false;
     while (true) {
       try {
         return attempt.run();
       } catch (IOException failure) {
+        if (failure instanceof NoSuchFileException || !passing.isInstance(failure)) {
+          throw failure;
+        }
         // Room may have come since the failure. Only one with room before and after it is final.
         boolean hasRoom = !lacksRoom.getAsBoolean();
         if (hasRoom ? hadRoom : isEnding()) {
@@ -84,7 +94,11 @@ final class PatientDisk implements DiskFiles {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    disk.rename(from, to);
+    patiently(
+        () -> {
+          disk.rename(from, to);
+          return to;
+        });
   }
 
   @Override
@@ -92,10 +106,15 @@ final class PatientDisk implements DiskFiles {
     disk.delete(name);
   }
 
-  /** Tried once, as {@link PatientFile#force}. */
+  /** Tried again only if the directory could not be opened; see {@link PatientFile#force}. */
   @Override
   public void forceDirectory() throws IOException {
-    disk.forceDirectory();
+    patiently(
+        () -> {
+          disk.forceDirectory();
+          return disk;
+        },
+        FileSystemException.class);
   }
 
   @Override
