@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** The peers, networks and clients of one run, with the operations on them. */
 final class Cluster {
   private static final StorageLimits SMALL_SEGMENTS =
-      new StorageLimits(64 << 10, 60, 1 << 20, 4_096);
+      new StorageLimits(64 << 10, 60, 128 << 10, 4_096);
 
   private static final int LATE_KEEP_ALIVE_PROBES = 3;
 

@@ -141,7 +141,7 @@ final class VolumeDisk implements DiskBackend {
   @Override
   public void commit(List<LogStorage.Batch> group) {
     core().commit(group);
-    core().deleteUnneededSegments();
+    core().tidy();
     follow(group);
   }
 
@@ -205,6 +205,7 @@ final class VolumeDisk implements DiskBackend {
           });
       try {
         core().commit(group);
+        core().tidy();
       } catch (StorageException cut) {
         world.coverage().mark("disk: power cut inside a commit");
       }
@@ -318,7 +319,7 @@ final class VolumeDisk implements DiskBackend {
     }
     // The record written last is the only one that looks like one that a crash tore.
     Optional<String> newest =
-        names.stream().filter(it -> it.startsWith("seg-")).max(Comparator.naturalOrder());
+        names.stream().filter(it -> it.matches("seg-.*db")).max(Comparator.naturalOrder());
     boolean atEnd = newest.isPresent() && random.nextInt(4) == 0;
     String name = atEnd ? newest.get() : names.get(random.nextInt(names.size()));
     byte[] bytes = volume.bytes(name);

@@ -51,7 +51,6 @@ final class SessionScale {
     long[] log = cluster.logPositions();
     int leader = cluster.leader();
     long index = cluster.logIndex(leader);
-    long bytes = cluster.diskBytes(leader, "seg-");
     double storageCommits = cluster.metric(leader, "holdfast_storage_commits_total").orElse(0);
     Duration[] before = new Duration[Cluster.PEERS];
     for (int peer = 1; peer <= Cluster.PEERS; peer++) {
@@ -73,10 +72,9 @@ final class SessionScale {
         "processor: %.3f cores in all, by peer%s; %.1f us a keep-alive",
         sum, cores, sum * seconds * 1e6 / micros.getTotalCount());
     Report.say(
-        "log: %d entries, %d segment bytes, %.0f synchronous writes more; refused %d; lost"
+        "log: %d entries, %.0f synchronous writes more; refused %d; lost"
             + " connections %d; longest turns %s ms",
         cluster.logIndex(leader) - index,
-        cluster.diskBytes(leader, "seg-") - bytes,
         cluster.metric(leader, "holdfast_storage_commits_total").orElse(0) - storageCommits,
         load.refused(),
         fleet.lost(),

@@ -50,7 +50,7 @@ final class EntryReader {
     for (EntryLocations.Run run : runs) {
       List<Entry> found = read(run);
       if (found == null) {
-        // The file was deleted because the head moved meanwhile. The next one may still exist.
+        // The head moved meanwhile, and the file is gone or used again. The next may still exist.
         if (locations.head().index() >= run.firstIndex()) {
           return List.of();
         }
@@ -107,7 +107,7 @@ final class EntryReader {
     keepOpen = segment < log.activeSegment();
     String name = FileNames.segment(segment);
     try {
-      file = StoreFile.open(disk, name, segment);
+      file = StoreFile.openIfReadable(disk, name, segment);
     } catch (NoSuchFileException e) {
       return null;
     } catch (IOException e) {

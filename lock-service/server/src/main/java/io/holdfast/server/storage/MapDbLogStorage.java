@@ -199,7 +199,7 @@ public final class MapDbLogStorage implements LogStorage {
         return;
       }
       workers().listener().durable(group.get(group.size() - 1).number());
-      core.deleteUnneededSegments();
+      core.tidy();
       group = takeGroup();
     }
   }
@@ -381,22 +381,29 @@ public final class MapDbLogStorage implements LogStorage {
               });
     }
 
-    /**
-     * A snapshot that cannot be written does no harm: the peer takes another one later, when there
-     * may be room again. If the log has no room either, its own writes will fail.
-     */
     private void writeOrGiveUp(byte[] chunk) throws IOException {
       try {
         file().write(chunk);
       } catch (StorageException e) {
-        givenUp = true;
-        LOG.warn("a snapshot is given up and taken again later: {}", e.getMessage());
-        SnapshotFileWriter begun = file;
-        if (begun != null && unfinishedSnapshots.remove(begun)) {
-          begun.abort();
-        }
-        started.listener().snapshotRejected(draft, String.valueOf(e.getMessage()));
+        giveUp(e);
       }
+    }
+
+    /**
+     * A snapshot that cannot be written does no harm: the peer takes another one later, when there
+     * may be room again. If it could not be named, the state of the directory is unknown.
+     */
+    private void giveUp(StorageException failure) throws IOException {
+      SnapshotFileWriter begun = file;
+      if (begun != null && begun.isWhole()) {
+        throw failure;
+      }
+      givenUp = true;
+      LOG.warn("a snapshot is given up and taken again later: {}", failure.getMessage());
+      if (begun != null && unfinishedSnapshots.remove(begun)) {
+        begun.abort();
+      }
+      started.listener().snapshotRejected(draft, String.valueOf(failure.getMessage()));
     }
 
     @Override
@@ -410,20 +417,28 @@ public final class MapDbLogStorage implements LogStorage {
           .snapshots()
           .execute(
               () -> {
-                if (givenUp) {
-                  return;
-                }
-                SnapshotFileWriter begun = file();
-                SnapshotFileWriter.Outcome outcome = begun.finish(expected);
-                unfinishedSnapshots.remove(begun);
-                SnapshotDescriptor saved = outcome.saved();
-                String rejection = outcome.rejection();
-                if (saved != null) {
-                  started.listener().snapshotSaved(saved);
-                } else if (rejection != null) {
-                  started.listener().snapshotRejected(draft, rejection);
+                if (!givenUp) {
+                  finishOrGiveUp(expected);
                 }
               });
+    }
+
+    private void finishOrGiveUp(@Nullable SnapshotId expected) throws IOException {
+      SnapshotFileWriter.Outcome outcome;
+      try {
+        outcome = file().finish(expected);
+      } catch (StorageException e) {
+        giveUp(e);
+        return;
+      }
+      unfinishedSnapshots.remove(file());
+      SnapshotDescriptor saved = outcome.saved();
+      String rejection = outcome.rejection();
+      if (saved != null) {
+        started.listener().snapshotSaved(saved);
+      } else if (rejection != null) {
+        started.listener().snapshotRejected(draft, rejection);
+      }
     }
 
     @Override

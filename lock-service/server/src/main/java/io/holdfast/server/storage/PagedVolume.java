@@ -112,8 +112,17 @@ final class PagedVolume extends Volume {
   }
 
   private void fillWithZerosUpTo(long end) {
-    while (fileBytes < end) {
-      write(fileBytes, ZEROS, 0, (int) Math.min(ZERO_BYTES, end - fileBytes));
+    try {
+      writeZeros(file, fileBytes, end);
+      fileBytes = Math.max(fileBytes, end);
+    } catch (IOException e) {
+      throw new UncheckedIOException("growth to " + end + " bytes failed", e);
+    }
+  }
+
+  static void writeZeros(DiskFile file, long from, long end) throws IOException {
+    for (long at = from; at < end; at += ZERO_BYTES) {
+      file.write(at, ZEROS, 0, (int) Math.min(ZERO_BYTES, end - at));
     }
   }
 
@@ -384,7 +393,7 @@ final class PagedVolume extends Volume {
     return false;
   }
 
-  private static long roundUp(long value, long multiple) {
+  static long roundUp(long value, long multiple) {
     return (value + multiple - 1) / multiple * multiple;
   }
 }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -39,6 +38,7 @@ final class SegmentedLog {
   private final DiskFiles disk;
   private final StorageIdentity identity;
   private final StorageLimits limits;
+  private final SpareFiles spares;
   private final SliceMemory memory = new SliceMemory(SLICES_KEPT);
   private final SortedSet<Long> segments = new TreeSet<>();
   private HardState hardState;
@@ -57,6 +57,7 @@ final class SegmentedLog {
     this.disk = disk;
     this.identity = identity;
     this.limits = limits;
+    this.spares = new SpareFiles(disk, limits);
     this.hardState = HardState.INITIAL;
     this.locations = new EntryLocations();
   }
@@ -213,10 +214,10 @@ final class SegmentedLog {
     }
     long number = newestSegment + 1;
     String name = FileNames.segment(number);
-    String temporary = FileNames.temporary(name);
-    StoreFile file =
-        StoreFile.create(
-            disk, temporary, name, number, new StoreFile.Growth(limits.preallocateBytes(), memory));
+    SpareFiles.Blank blank =
+        StoreFile.guarded(disk.describe(name), "creation", () -> spares.take(number));
+    StoreFile.Growth growth = new StoreFile.Growth(limits.preallocateBytes(), memory);
+    StoreFile file = StoreFile.createIn(blank.file(), disk.describe(name), number, growth);
     // Programs without identities may still read the files of an old store, never those of a new.
     int format = LogCodec.formatFor(newestSegment == 0 || hardState.store() != 0);
     file.put(
@@ -231,7 +232,7 @@ final class SegmentedLog {
                     locations.lastIndex()))));
     file.commit();
     try {
-      disk.rename(temporary, name);
+      disk.rename(blank.name(), name);
       disk.forceDirectory();
     } catch (IOException e) {
       throw StoreFile.ioFailure(disk.describe(name), "naming the new segment", e);
@@ -248,16 +249,30 @@ final class SegmentedLog {
 
   /** Deletes the segments that hold nothing of the log any more. */
   void deleteUnneededSegments() throws IOException {
-    long oldestNeeded = locations.oldestSegment(newestSegment);
-    Iterator<Long> unneeded = new ArrayList<>(segments.headSet(oldestNeeded)).iterator();
-    if (!unneeded.hasNext()) {
+    removeUnneededSegments(disk::delete);
+  }
+
+  /** See {@link StorageCore#tidy}. */
+  void tidy() throws IOException {
+    removeUnneededSegments(spares::keepOrDelete);
+    double byBytes = (double) activeBytes / limits.segmentBytes();
+    double byRecords = (double) newestRecords / limits.segmentRecordsMax();
+    spares.prepare(newestSegment + 1, Math.min(1, Math.max(byBytes, byRecords)));
+  }
+
+  private interface Removal {
+    void remove(String segment) throws IOException;
+  }
+
+  private void removeUnneededSegments(Removal removal) throws IOException {
+    SortedSet<Long> unneeded = segments.headSet(locations.oldestSegment(newestSegment));
+    if (unneeded.isEmpty()) {
       return;
     }
-    while (unneeded.hasNext()) {
-      long number = unneeded.next();
-      disk.delete(FileNames.segment(number));
-      segments.remove(number);
+    for (long number : unneeded) {
+      removal.remove(FileNames.segment(number));
     }
+    unneeded.clear();
     disk.forceDirectory();
   }
 

@@ -36,6 +36,7 @@ public final class SnapshotFileWriter {
   private int unflushedBytes;
   private int unforcedBytes;
   private boolean tooLarge;
+  private boolean whole;
 
   /**
    * The result of a snapshot: saved, or removed for a reason.
@@ -121,12 +122,18 @@ public final class SnapshotFileWriter {
     file.put(SnapshotStore.manifest(snapshot.id(), chunks));
     file.commit();
     file.close();
+    whole = true;
     try {
       snapshots.publish(temporary, snapshot);
     } catch (IOException e) {
       throw StoreFile.ioFailure(description, "naming the new snapshot", e);
     }
     return new Outcome(snapshot, null);
+  }
+
+  /** Whether all is written and forced, so that the file may have its name. */
+  boolean isWhole() {
+    return whole;
   }
 
   /** Removes what was written. */

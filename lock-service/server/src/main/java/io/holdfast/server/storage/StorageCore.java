@@ -40,7 +40,7 @@ public final class StorageCore {
     this.disk = disk;
     this.log = new SegmentedLog(diskOfLog, identity, limits);
     this.snapshots = new SnapshotStore(disk, identity);
-    this.entryReader = new EntryReader(disk, log);
+    this.entryReader = new EntryReader(diskOfLog, log);
   }
 
   /**
@@ -147,12 +147,15 @@ public final class StorageCore {
     log.append(batches);
   }
 
-  /** Deletes files that are no longer needed after a committed batch. */
-  public void deleteUnneededSegments() {
+  /**
+   * What can wait until a commit is acknowledged: gives up segments that are no longer needed, and
+   * prepares a little more of the next one.
+   */
+  public void tidy() {
     try {
-      log.deleteUnneededSegments();
+      log.tidy();
     } catch (IOException e) {
-      throw StoreFile.ioFailure(disk.describe(""), "deleting a segment", e);
+      throw StoreFile.ioFailure(disk.describe(""), "removing or preparing a segment", e);
     }
   }
 

@@ -108,12 +108,17 @@ final class StoreFile implements Closeable {
   static StoreFile create(
       DiskFiles disk, String temporary, String name, long number, Growth growth) {
     String description = disk.describe(name);
+    DiskFile empty = guarded(description, "creation", () -> disk.create(temporary));
+    return createIn(empty, description, number, growth);
+  }
+
+  /** Like {@link #create}, in a file that holds nothing but durable zeros. */
+  static StoreFile createIn(DiskFile blank, String description, long number, Growth growth) {
     return guarded(
         description,
         "creation",
         () -> {
-          PagedVolume volume =
-              new PagedVolume(disk.create(temporary), growth.preallocateBytes(), growth.memory());
+          PagedVolume volume = new PagedVolume(blank, growth.preallocateBytes(), growth.memory());
           StoreFile file = new StoreFile(description, number, volume, false, 0);
           volume.startSyncing();
           return file;
@@ -430,7 +435,7 @@ final class StoreFile implements Closeable {
         cause);
   }
 
-  private static <T> T guarded(String description, String what, DiskAction<T> action) {
+  static <T> T guarded(String description, String what, DiskAction<T> action) {
     try {
       return action.run();
     } catch (StorageException e) {
@@ -440,7 +445,7 @@ final class StoreFile implements Closeable {
     }
   }
 
-  private interface DiskAction<T> {
+  interface DiskAction<T> {
     T run() throws IOException;
   }
 }

@@ -11,6 +11,7 @@ import io.holdfast.server.storage.Workload.State;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import io.holdfast.server.storage.testing.SimulatedDisk.Operation;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -92,6 +93,26 @@ class FailingDiskTest {
     assertThatThrownBy(file::force).hasMessage("failed");
   }
 
+  @Test
+  void aFullDiskDelaysARenameButNoFailedForceAndNoMissingFile() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    disk.create("old").close();
+    int[] looks = {0};
+    PatientDisk patient = new PatientDisk(disk, () -> ++looks[0] < 10, 0);
+    disk.observe(
+        operation -> {
+          if (looks[0] < 3) {
+            throw new IOException("failed");
+          }
+        });
+
+    assertThatThrownBy(patient::forceDirectory).hasMessage("failed");
+    assertThatThrownBy(() -> patient.open("new")).isInstanceOf(NoSuchFileException.class);
+    assertThat(looks[0]).isZero();
+    patient.rename("old", "new");
+    assertThat(disk.list()).containsExactly("new");
+  }
+
   private int operationsOfARun() throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
     int[] count = {0};
@@ -141,7 +162,7 @@ class FailingDiskTest {
       core.commit(group);
       allowed.clear();
       allowed.add(workload.state());
-      core.deleteUnneededSegments();
+      core.tidy();
     }
     core.closeLog();
   }

@@ -25,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class MapDbLogStorageTest {
   private static final SnapshotDescriptor.Draft DRAFT =
@@ -127,30 +129,46 @@ class MapDbLogStorageTest {
   }
 
   @Test
-  void aSnapshotThatCannotBeWrittenIsGivenUpAndTheLogGoesOn() {
+  void aSnapshotWhoseNameCannotBeForcedEndsTheStorage() {
+    try (MapDbLogStorage storage = startedOverSimulatedDisk()) {
+      failEach(Operation.FORCE_DIRECTORY);
+      storage.writeSnapshot(DRAFT).finish(null);
+    }
+    assertThat(listener.rejected).isEmpty();
+    assertThat(listener.failures).singleElement().asString().contains("naming the new snapshot");
+  }
+
+  private void failEach(Operation failing) {
+    disk.observe(
+        operation -> {
+          if (operation == failing) {
+            throw new IOException("No space left");
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CREATE", "WRITE", "FORCE"})
+  void aSnapshotThatCannotBeWrittenIsGivenUpAndTheLogGoesOn(Operation failing) {
     try (MapDbLogStorage storage = startedOverSimulatedDisk()) {
       storage.persist(append(1));
       listener.awaitAcknowledged(1);
-      disk.observe(
-          operation -> {
-            if (operation == Operation.CREATE) {
-              throw new IOException("Too many open files");
-            }
-          });
+      failEach(failing);
       SnapshotWriter writer = storage.writeSnapshot(DRAFT);
       writer.write(new byte[10]);
       writer.finish(null);
-      listener.await("refusal", () -> !listener.rejected.isEmpty());
+      listener.await("refusal", () -> !listener.rejected.isEmpty() || !listener.failures.isEmpty());
+      assertThat(disk.list()).noneMatch(FileNames::isTemporary);
+      disk.observe(operation -> {});
       storage.persist(append(2));
       listener.awaitAcknowledged(2);
-      disk.observe(operation -> {});
       SnapshotWriter again = storage.writeSnapshot(DRAFT);
       again.write(new byte[10]);
       again.finish(null);
       listener.await("snapshot", () -> !listener.saved.isEmpty());
     }
     assertThat(listener.acknowledged).containsExactly(1L, 2L);
-    assertThat(listener.rejected).singleElement().asString().contains("Too many open files");
+    assertThat(listener.rejected).singleElement().asString().contains("No space left");
     assertThat(listener.failures).isEmpty();
   }
 

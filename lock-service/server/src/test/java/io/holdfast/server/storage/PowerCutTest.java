@@ -93,7 +93,7 @@ class PowerCutTest {
     core.commit(group);
     allowed.clear();
     allowed.add(workload.state());
-    core.deleteUnneededSegments();
+    core.tidy();
   }
 
   private Batch moveHead(Workload workload, EntryId last) {

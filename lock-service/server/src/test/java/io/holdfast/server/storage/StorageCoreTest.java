@@ -275,7 +275,7 @@ class StorageCoreTest {
       if (i % 50 == 0) {
         saveSnapshot(new EntryId(1, i));
         core.commit(List.of(batch(null, new EntryId(1, i - 10), 0, List.of())));
-        core.deleteUnneededSegments();
+        core.tidy();
         most = Math.max(most, disk.totalBytes());
         mostFiles = Math.max(mostFiles, disk.list().size());
       }
