@@ -1,5 +1,7 @@
 package io.holdfast.chaos.containers;
 
+import io.holdfast.chaos.cluster.PeerProbe;
+import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.nemesis.Made;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
@@ -7,6 +9,7 @@ import io.holdfast.chaos.nemesis.Targets;
 import io.holdfast.chaos.nemesis.Targets.Kind;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -20,6 +23,13 @@ final class DiskFaults {
   /** Belongs to root, so it must not lie where the peer's user probes. */
   private static final String HELD = "/data/.held";
 
+  private static final String FILL =
+      "fallocate -l $(($(df -k --output=avail /data | tail -1) - 1024))K /data/.fill;"
+          + " dd if=/dev/zero of=/data/.fill1 bs=16k; dd if=/dev/zero of=/data/.fill2 bs=512;"
+          + " sync; dd if=/dev/zero of=/data/.fill3 bs=512";
+  private static final String MAKE_ROOM = "rm -f /data/.fill* " + PROBE;
+  private static final String NO_SPACE = "No space left on device";
+
   private DiskFaults() {}
 
   static List<Nemesis> all() {
@@ -28,10 +38,13 @@ final class DiskFaults {
             "disk-full",
             "Fills one peer's disk to the last byte.",
             "filled the disk of %s",
-            "fallocate -l $(($(df -k --output=avail /data | tail -1) - 1024))K /data/.fill;"
-                + " dd if=/dev/zero of=/data/.fill1 bs=16k; dd if=/dev/zero of=/data/.fill2 bs=512;"
-                + " sync; dd if=/dev/zero of=/data/.fill3 bs=512",
-            "No space left on device"),
+            FILL,
+            NO_SPACE),
+        new ContainerNemesis(
+            "disk-full-briefly",
+            "Fills one peer's disk and makes room again: it must go on without a restart.",
+            ContainerCluster::noLoopDisksWhy,
+            DiskFaults::fillBriefly),
         fault(
             "disk-readonly",
             "Makes one peer's disk read-only, as a kernel does after an error.",
@@ -100,8 +113,27 @@ final class DiskFaults {
       throws IOException, InterruptedException {
     peer.unmount();
     engine.start(peer.disk());
-    peer.atDisk("rm -f /data/.fill* " + PROBE);
+    peer.atDisk(MAKE_ROOM);
     peer.start();
+  }
+
+  private static Made fillBriefly(ContainerCluster cluster, RandomGenerator choices)
+      throws IOException, InterruptedException {
+    Targets targets = draw(cluster, choices);
+    int target = targets.peers().get(0);
+    PeerContainers peer = cluster.containers(target);
+    cluster.engine().run(peer.disk(), "sh", "-c", FILL);
+    return new Made(
+        "filled the disk of " + targets.describe(),
+        () -> seenRefused(cluster.engine(), peer, NO_SPACE),
+        () -> {
+          peer.atDisk(MAKE_ROOM);
+          Optional<String> gaveUp =
+              PeerProbe.status(target, cluster.clientAddress(target)).map(PeerStatus::degraded);
+          if (gaveUp.isPresent()) {
+            throw new IOException("peer " + target + " did not wait for room: " + gaveUp.get());
+          }
+        });
   }
 
   private static Made hang(ContainerCluster cluster, RandomGenerator choices)
