@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -59,7 +60,8 @@ final class Shortages {
           end + Math.max(COLLECTIONS_APART_NANOS, (end - begin) * PART_FOR_COLLECTIONS);
       heapPercent = heapPercent();
     }
-    return of(heapPercent, diskBytes(), freeDescriptors());
+    return of(
+        heapPercent, diskBytes(), freeDescriptors(ManagementFactory.getOperatingSystemMXBean()));
   }
 
   static Optional<String> of(long heapPercent, long diskBytes, long freeDescriptors) {
@@ -96,9 +98,9 @@ final class Shortages {
     }
   }
 
-  private static long freeDescriptors() {
+  static long freeDescriptors(OperatingSystemMXBean system) {
     try {
-      return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+      return system instanceof UnixOperatingSystemMXBean unix
           ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
           : Long.MAX_VALUE;
     } catch (InternalError noneToCountWith) {

@@ -37,8 +37,12 @@ class SpareFilesTest {
   void theNextSegmentIsMadeStepByStep() {
     for (int i = 0; i < 2 * RECORDS; i++) {
       long before = disk.totalBytes();
+      int forces = disk.count(Operation.FORCE);
       append(1, 100);
       assertThat(disk.totalBytes() - before).isLessThanOrEqualTo(STEP_BYTES);
+      if (disk.totalBytes() > before) {
+        assertThat(disk.count(Operation.FORCE) - forces).as("commit and step").isEqualTo(2);
+      }
     }
     assertThat(FileNames.segments(disk.list())).hasSize(3);
   }
@@ -65,19 +69,31 @@ class SpareFilesTest {
     assertThat(disk.totalBytes()).isLessThan(6 << 20);
   }
 
-  /** The last batch ends a segment before the next file is cleared. */
   @Test
-  void noPowerCutBringsOldRecordsBackOrLeavesZerosInASegment() throws IOException {
-    append(RECORDS + RECORDS * 3 / 4, 5_000);
+  void noPowerCutLeavesZerosUnderTheNameOfASegment() throws IOException {
+    append(RECORDS, 5_000);
+    cutPowerAtEveryOperation();
+    dropAll();
+    append(RECORDS, 100);
+
+    assertThat(FileNames.segments(disk.list())).containsExactly(2L, 3L);
+  }
+
+  @Test
+  void aSpareThatIsNeededEarlyBringsNoOldRecordsBack() throws IOException {
+    append(RECORDS, 25_000);
+    dropAll();
+    append(1, 400_000);
+    cutPowerAtEveryOperation();
+    append(1, 700_000);
+
+    assertThat(FileNames.segments(disk.list())).containsExactly(2L, 3L);
+  }
+
+  private void cutPowerAtEveryOperation() {
     Random random = new Random(1);
     disk.observe(
         operation -> assertThat(stateOf(disk.afterPowerCut(random))).isIn(acknowledged, underWay));
-    dropAll();
-    append(RECORDS / 2, 100);
-    dropAll();
-    append(1, 1 << 20);
-
-    assertThat(FileNames.segments(disk.list())).containsExactly(4L);
   }
 
   @Test
