@@ -41,6 +41,8 @@ final class Cluster {
   /** The part of the disks that are slow, if some are. */
   private static final double SLOW_DISKS = 0.5;
 
+  private static final double SNAPSHOTS_WITHOUT_ROOM = 0.5;
+
   private static final long FEW_LOCKS = 6;
 
   private final SimWorld world;
@@ -150,9 +152,14 @@ final class Cluster {
     boolean slow =
         plan.faults().contains(Fault.SLOW_DISK) && SeededRandom.chance(random, SLOW_DISKS);
     long timeoutNanos = plan.node().timing().electionTimeoutMinNanos();
-    return slow
-        ? new SimStorage.Health(timeoutNanos / 20, timeoutNanos / 4)
-        : new SimStorage.Health(plan.syncNanosMin(), plan.syncNanosMax());
+    SimStorage.Health health =
+        slow
+            ? new SimStorage.Health(timeoutNanos / 20, timeoutNanos / 4)
+            : new SimStorage.Health(plan.syncNanosMin(), plan.syncNanosMax());
+    if (plan.faults().contains(Fault.TIGHT_DISK)) {
+      health.refuseSnapshots(SNAPSHOTS_WITHOUT_ROOM);
+    }
+    return health;
   }
 
   private ServicePeer addPeer(Member member, Configuration initial) {
@@ -442,6 +449,7 @@ final class Cluster {
 
   private void restore(ServicePeer peer) {
     peer.health().stallUntil(0);
+    peer.health().refuseSnapshots(0);
     peer.health().fail(false);
     if (peer.needsRestart()) {
       crash(peer);

@@ -59,7 +59,9 @@ public enum Fault {
   /** A backup is restored on one peer, while the others go on. */
   RESTORED_BACKUP,
   /** The cluster was founded by the former version, and peers are upgraded and taken back. */
-  FORMER_VERSION;
+  FORMER_VERSION,
+  /** Disks often have no room for a snapshot, until the faults end. */
+  TIGHT_DISK;
 
   /** Faults that operators cause. They are drawn separately, because each is rare. */
   static final Set<Fault> OF_OPERATORS =
@@ -72,7 +74,8 @@ public enum Fault {
           COPIED_DIRECTORY,
           TWO_PROCESSES,
           RESTORED_BACKUP,
-          FORMER_VERSION);
+          FORMER_VERSION,
+          TIGHT_DISK);
 
   /** What only the real storage can notice. */
   static final Set<Fault> OF_VOLUMES = EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES);

@@ -50,7 +50,13 @@ final class Nemesis {
     RandomGenerator random = draws.of("nemesis", 0);
     List<Fault> kinds = new ArrayList<>(plan.faults());
     kinds.removeAll(
-        List.of(Fault.LOSS, Fault.DUPLICATE, Fault.REORDER, Fault.CLOCK_RATE, Fault.SLOW_DISK));
+        List.of(
+            Fault.LOSS,
+            Fault.DUPLICATE,
+            Fault.REORDER,
+            Fault.CLOCK_RATE,
+            Fault.SLOW_DISK,
+            Fault.TIGHT_DISK));
     kinds.remove(Fault.MEMBERSHIP);
     Collections.sort(kinds);
     List<Action> actions = new ArrayList<>();
@@ -118,7 +124,7 @@ final class Nemesis {
       case TWO_PROCESSES -> target(choices).startSecondProcess();
       case RESTORED_BACKUP -> mistakes.restoreBackup(target(choices), choices, lastsNanos);
       case FORMER_VERSION -> mistakes.changeVersion(target(choices), choices, lastsNanos);
-      case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK ->
+      case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK ->
           throw new IllegalStateException(action + " is no event");
     }
   }

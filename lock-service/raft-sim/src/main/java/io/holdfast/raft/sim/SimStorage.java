@@ -30,6 +30,7 @@ public final class SimStorage implements LogStorage {
     private long syncNanosMax;
     private long stalledUntilNanos;
     private boolean failing;
+    private double snapshotsWithoutRoom;
 
     public Health(long syncNanosMin, long syncNanosMax) {
       this.syncNanosMin = syncNanosMin;
@@ -44,6 +45,11 @@ public final class SimStorage implements LogStorage {
 
     public void stallUntil(long nanos) {
       stalledUntilNanos = nanos;
+    }
+
+    /** From now on there is no room for this share of the snapshots, 0 to 1. */
+    public void refuseSnapshots(double share) {
+      snapshotsWithoutRoom = share;
     }
 
     /** Every write from now on fails. */
@@ -235,10 +241,17 @@ public final class SimStorage implements LogStorage {
   private final class Writer implements SnapshotWriter {
     private final SnapshotDescriptor.Draft draft;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final boolean refused;
     private boolean ended;
 
     private Writer(SnapshotDescriptor.Draft draft) {
       this.draft = draft;
+      double share = health.snapshotsWithoutRoom;
+      this.refused = share > 0 && SeededRandom.chance(random, share);
+      if (refused) {
+        world.coverage().mark("snapshot: no room");
+        answer(readNanos(), () -> listener().snapshotRejected(draft, "no room"));
+      }
     }
 
     @Override
@@ -256,6 +269,10 @@ public final class SimStorage implements LogStorage {
 
     @Override
     public void finish(@Nullable SnapshotId expected) {
+      if (refused) {
+        abort();
+        return;
+      }
       ended = true;
       answer(
           2 * writeNanos(),

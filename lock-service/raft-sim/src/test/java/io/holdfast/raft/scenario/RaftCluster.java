@@ -250,6 +250,10 @@ final class RaftCluster {
     return stepped;
   }
 
+  long timesReached(String path) {
+    return world.coverage().marks().getOrDefault(path, 0L);
+  }
+
   void runMillis(long millis) {
     long until = world.now() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (stepUntil(until)) {}

@@ -72,6 +72,29 @@ class SnapshotScenarioTest {
         .allMatch(peer -> peer.machine().count() == cluster.peer(1).machine().count());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20_000})
+  @DisplayName("a peer without room for a snapshot gets it again, with pauses, until there is room")
+  void aSnapshotWithoutRoomIsSentAgain(int padding) {
+    RaftCluster cluster = cluster(3, 5, padding);
+    cluster.agree("start", 3);
+    RaftPeer victim = cluster.others(cluster.awaitLeader()).get(0);
+    victim.crash();
+    for (int round = 0; round < 5; round++) {
+      load(cluster, round, 2);
+      cluster.runMillis(200);
+    }
+    victim.health().refuseSnapshots(1);
+    victim.start();
+    cluster.runMillis(2_000);
+    assertThat(cluster.timesReached("snapshot: no room")).isBetween(2L, 40L);
+
+    victim.health().refuseSnapshots(0);
+
+    cluster.agree("together", 3);
+    assertThat(victim.restores()).isPositive();
+  }
+
   private static void crashAll(RaftCluster cluster) {
     cluster.peers().forEach(RaftPeer::crash);
     cluster.peers().forEach(RaftPeer::start);

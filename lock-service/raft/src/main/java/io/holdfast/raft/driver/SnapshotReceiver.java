@@ -109,11 +109,11 @@ final class SnapshotReceiver {
     }
   }
 
-  /** The bytes were not what the leader announced: start again. */
+  /** The bytes were not what the leader announced, or there was no room: start again. */
   void rejected(SnapshotDescriptor.Draft draft) {
     Transfer current = transfer;
-    if (current != null && current.finishing && current.snapshot.last().equals(draft.last())) {
-      transfer = null;
+    if (current != null && current.snapshot.last().equals(draft.last())) {
+      abandon();
       if (core.currentTerm() == current.term) {
         core.answerChunk(current.from, current.id(), 0, false, 0);
       }

@@ -139,9 +139,9 @@ final class SnapshotSender {
       transfer.lastMoveNanos = nowNanos;
       readMore(transfer);
     } else if (reply.nextOffset() == 0 && transfer.acknowledged > 0) {
-      // The receiver lost what it had, by a restart or a wrong checksum: send from the start.
+      // The receiver lost what it had, by a restart, a wrong checksum or a full disk. That may
+      // last, so the next retry sends from the start.
       transfers.put(received.from(), new Transfer(transfer.snapshot, nowNanos));
-      readMore(transfers.get(received.from()));
     }
   }
 

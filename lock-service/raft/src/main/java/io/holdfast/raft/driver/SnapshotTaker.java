@@ -132,22 +132,13 @@ final class SnapshotTaker {
     return true;
   }
 
-  /**
-   * Storage could not keep a snapshot. The next one comes no earlier than after a good one.
-   *
-   * @return whether this was the snapshot taken here
-   */
-  boolean rejected(SnapshotDescriptor.Draft rejected) {
-    if (!rejected.equals(draft)) {
-      return false;
+  /** Storage could not keep a snapshot. The next one comes no earlier than after a good one. */
+  void rejected(SnapshotDescriptor.Draft rejected) {
+    if (rejected.equals(draft)) {
+      abort();
+      writer = null;
+      draft = null;
     }
-    if (view != null) {
-      view.close();
-      view = null;
-    }
-    writer = null;
-    draft = null;
-    return true;
   }
 
   /** The state machine is being replaced, so the snapshot under way is useless. */

@@ -45,9 +45,9 @@ record StorageAnswers<R>(
   public void snapshotRejected(SnapshotDescriptor.Draft draft, String reason) {
     mailbox.storageAnswered(
         () -> {
-          if (!parts.taker().rejected(draft)) {
-            parts.receiver().rejected(draft);
-          }
+          // Both may be writing a snapshot that ends at this entry; then both begin again.
+          parts.taker().rejected(draft);
+          parts.receiver().rejected(draft);
         });
   }
 

@@ -118,6 +118,7 @@ public interface LogStorage extends AutoCloseable {
 
     void snapshotSaved(SnapshotDescriptor snapshot);
 
+    /** Also comes before the snapshot's end, if it cannot be written; no other answer follows. */
     void snapshotRejected(SnapshotDescriptor.Draft draft, String reason);
 
     /** Bytes of a stored snapshot; null when it is no longer stored. */
