@@ -24,6 +24,7 @@ final class ClearStack extends TCP_NIO2 implements FrameStack {
   ClearStack(ConnectionEvents events, Refusals refusals) {
     this.events = events;
     this.refusals = refusals;
+    this.thread_factory = new LastingSelector();
   }
 
   @Override
