@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import java.util.concurrent.TimeUnit;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.util.List;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * starts, and the methods here do not return: the process is about to end with the signal's code.
  */
 final class OrderlyExit {
+  /** If the service is away for longer, the session ends with its TTL. */
+  private static final long CLOSE_SECONDS_MAX = 3;
+
   private final Thread hook;
 
   // Both guarded by this.
@@ -60,7 +64,7 @@ final class OrderlyExit {
       if (job != null) {
         job.end();
       }
-      client.close();
+      client.closeAsync().completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // The job may still run, so the lock stays.
     }
