@@ -57,6 +57,9 @@ public final class MapDbLogStorage implements LogStorage {
   /** Snapshots under way. Owned by the snapshot thread. */
   private final Set<SnapshotFileWriter> unfinishedSnapshots = new LinkedHashSet<>();
 
+  /** Owned by the snapshot thread. */
+  private boolean lastSnapshotGivenUp;
+
   private long waitingBytes;
   private boolean commitScheduled;
   private @Nullable Workers workers;
@@ -399,7 +402,10 @@ public final class MapDbLogStorage implements LogStorage {
         throw failure;
       }
       givenUp = true;
-      LOG.warn("a snapshot is given up and taken again later: {}", failure.getMessage());
+      if (!lastSnapshotGivenUp) {
+        LOG.warn("snapshots are given up until one can be written: {}", failure.getMessage());
+      }
+      lastSnapshotGivenUp = true;
       if (begun != null && unfinishedSnapshots.remove(begun)) {
         begun.abort();
       }
@@ -435,6 +441,7 @@ public final class MapDbLogStorage implements LogStorage {
       SnapshotDescriptor saved = outcome.saved();
       String rejection = outcome.rejection();
       if (saved != null) {
+        lastSnapshotGivenUp = false;
         started.listener().snapshotSaved(saved);
       } else if (rejection != null) {
         started.listener().snapshotRejected(draft, rejection);
