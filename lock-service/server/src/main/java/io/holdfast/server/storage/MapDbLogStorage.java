@@ -1,5 +1,6 @@
 package io.holdfast.server.storage;
 
+import com.google.common.base.Throwables;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
@@ -402,14 +403,15 @@ public final class MapDbLogStorage implements LogStorage {
         throw failure;
       }
       givenUp = true;
+      String reason = Throwables.getRootCause(failure).toString(); // without the advice to restart
       if (!lastSnapshotGivenUp) {
-        LOG.warn("snapshots are given up until one can be written: {}", failure.getMessage());
+        LOG.warn("snapshots are given up until one can be written: {}", reason);
       }
       lastSnapshotGivenUp = true;
       if (begun != null && unfinishedSnapshots.remove(begun)) {
         begun.abort();
       }
-      started.listener().snapshotRejected(draft, String.valueOf(failure.getMessage()));
+      started.listener().snapshotRejected(draft, reason);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.holdfast.server.storage;
 
 import static io.holdfast.server.storage.PagedVolume.MAPDB_PAGE_BYTES;
 
+import com.google.common.base.Throwables;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.DiskFiles.DiskFile;
 import java.io.Closeable;
@@ -420,16 +421,12 @@ final class StoreFile implements Closeable {
   }
 
   static StorageException ioFailure(String description, String what, Throwable cause) {
-    Throwable root = cause;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
     return new StorageException(
         description
             + ": "
             + what
             + " failed: "
-            + root
+            + Throwables.getRootCause(cause)
             + ". Nothing more is written. Next step: see that the disk has space and is healthy,"
             + " then restart this peer",
         cause);

@@ -168,7 +168,7 @@ class MapDbLogStorageTest {
       listener.await("snapshot", () -> !listener.saved.isEmpty());
     }
     assertThat(listener.acknowledged).containsExactly(1L, 2L);
-    assertThat(listener.rejected).singleElement().asString().contains("No space left");
+    assertThat(listener.rejected).singleElement().asString().endsWith("No space left");
     assertThat(listener.failures).isEmpty();
   }
 
