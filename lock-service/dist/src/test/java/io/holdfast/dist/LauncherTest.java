@@ -58,6 +58,11 @@ class LauncherTest {
   }
 
   @Test
+  void aSmallHeapHasASmallYoungGeneration() throws IOException {
+    assertThat(options("server", "-Xmx1g -Xmx64m -Dname=m")).contains("-Xmn4m");
+  }
+
+  @Test
   void jarsOfAFormerVersionAreNotLoaded() throws IOException {
     Files.createDirectories(home.resolve("lib"));
     for (String jar : List.of("holdfast-server-1.jar", "holdfast-server-2.jar")) {
