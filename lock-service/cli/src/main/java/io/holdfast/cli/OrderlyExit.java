@@ -1,10 +1,10 @@
 package io.holdfast.cli;
 
-import java.util.concurrent.TimeUnit;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**

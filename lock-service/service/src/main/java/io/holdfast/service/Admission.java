@@ -116,7 +116,8 @@ final class Admission {
               ? "is no member of the cluster"
               : "waits to hear from the leader; a new peer is added with 'holdfast member add'");
     }
-    if (context.node().core().diskWaitNanos() >= DISK_WAIT_NANOS_MAX) {
+    if (context.node().core().diskWaitNanos() >= DISK_WAIT_NANOS_MAX
+        || context.node().lacksRejectedSnapshot()) {
       String what = shortage;
       return new PeerState(true, false, "waits for its disk" + (what == null ? "" : ": " + what));
     }

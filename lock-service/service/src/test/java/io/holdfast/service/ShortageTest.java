@@ -3,6 +3,7 @@ package io.holdfast.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Reply;
+import io.holdfast.raft.driver.SnapshotPolicy;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -63,5 +64,27 @@ class ShortageTest {
 
     follower.health().stallUntil(0);
     assertThat(cluster.world.runUntil(() -> follower.service().state().ready(), 20_000)).isTrue();
+  }
+
+  @Test
+  void aPeerWithoutRoomForTheSnapshotThatItNeedsIsNotReady() {
+    SnapshotPolicy often = new SnapshotPolicy(10, 1 << 20, 0, 1 << 10, 2);
+    ServiceCluster tight = new ServiceCluster(3, node -> node.withSnapshots(often), same -> same);
+    ServiceCluster.Client client = tight.client(tight.settledLeader());
+    ServicePeer follower = tight.follower();
+    follower.crash();
+    tight.world.runMillis(5_000);
+    for (int i = 0; i < 50; i++) {
+      client.openSession("session " + i, 60_000);
+    }
+    follower.health().refuseSnapshots(1);
+    follower.start();
+    tight.world.runMillis(5_000);
+    assertThat(follower.service().state())
+        .isEqualTo(new PeerState(true, false, "waits for its disk"));
+
+    follower.health().refuseSnapshots(0);
+
+    assertThat(tight.world.runUntil(() -> follower.service().state().ready(), 20_000)).isTrue();
   }
 }

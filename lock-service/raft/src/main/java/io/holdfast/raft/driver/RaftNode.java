@@ -406,6 +406,11 @@ public final class RaftNode<R> implements EventLoop {
         parts.core(), nowNanos, stallNanos, mailbox.droppedMessages(), foreignMessages);
   }
 
+  /** Whether this peer is behind a snapshot that it was sent and could not store. */
+  public boolean lacksRejectedSnapshot() {
+    return joined().receiver().lacksRejected();
+  }
+
   /** The core, for tests and checks. Only the owner of the loop may use it. */
   public RaftCore core() {
     return joined().core();

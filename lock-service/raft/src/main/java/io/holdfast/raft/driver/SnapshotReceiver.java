@@ -41,6 +41,7 @@ final class SnapshotReceiver {
   private final RaftCore core;
   private final LogStorage storage;
   private @Nullable Transfer transfer;
+  private long rejectedIndex;
 
   SnapshotReceiver(RaftCore core, LogStorage storage) {
     this.core = core;
@@ -113,11 +114,16 @@ final class SnapshotReceiver {
   void rejected(SnapshotDescriptor.Draft draft) {
     Transfer current = transfer;
     if (current != null && current.snapshot.last().equals(draft.last())) {
+      rejectedIndex = draft.last().index();
       abandon();
       if (core.currentTerm() == current.term) {
         core.answerChunk(current.from, current.id(), 0, false, 0);
       }
     }
+  }
+
+  boolean lacksRejected() {
+    return core.commitIndex() < rejectedIndex;
   }
 
   /** Gives up a transfer if its leader is gone or the commit index has passed its end. */
