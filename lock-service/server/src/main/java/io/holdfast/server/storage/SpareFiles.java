@@ -13,8 +13,8 @@ import java.util.Queue;
  * deletion of an old one. So old segments are used again, and the next file gets its zeros step by
  * step while the present segment fills.
  *
- * <p>A spare has a temporary name, so recovery never reads it, and one that somebody deletes is
- * done without. Owned by the thread that commits.
+ * <p>A spare has a temporary name, so recovery never reads it. If an operator deletes it, the log
+ * takes another file. Owned by the thread that commits.
  */
 final class SpareFiles {
   private static final int SPARES_MAX = 2;
