@@ -45,12 +45,16 @@ public final class Load {
   private final List<Second> course = new ArrayList<>();
   private final ScheduledExecutorService clock =
       Executors.newSingleThreadScheduledExecutor(Load::clockThread);
-  private final long intervalNanos;
+
+  /** Null in a closed loop. */
+  private final @Nullable Timetable timetable;
+
   private final String payload;
   private final LongAdder errors = new LongAdder();
   private final LongAdder violations = new LongAdder();
   private final AtomicLong lastGrantNanos = new AtomicLong();
   private final AtomicLong longestGapNanos = new AtomicLong();
+  private volatile long startNanos;
   private volatile boolean ending;
   private volatile @Nullable String firstError;
   private volatile @Nullable String firstViolation;
@@ -137,10 +141,8 @@ public final class Load {
    */
   public Load(Plan plan, Supplier<HoldfastClient> newClient) {
     this.plan = plan;
-    this.intervalNanos =
-        plan.pairsPerSecond().isEmpty()
-            ? 0
-            : (long) (plan.callers() * 1e9 / plan.pairsPerSecond().getAsDouble());
+    this.timetable =
+        plan.pairsPerSecond().isEmpty() ? null : new Timetable(plan.pairsPerSecond().getAsDouble());
     this.payload = "x".repeat(plan.payloadBytes());
     for (int i = 0; i < plan.connections(); i++) {
       clients.add(newClient.get());
@@ -162,10 +164,9 @@ public final class Load {
   /** Runs the load to its end. */
   public Outcome run(Progress progress) throws InterruptedException {
     try {
-      long start = System.nanoTime();
-      for (int caller = 0; caller < plan.callers(); caller++) {
-        // Evenly spread over the interval, or all at once if there is none.
-        next(caller, start + intervalNanos * caller / plan.callers());
+      startNanos = System.nanoTime();
+      for (int first = 0; first < plan.callers(); first++) {
+        next(first);
       }
       if (finished.await(plan.warmUp().toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IllegalStateException("the load was ended before it was warm");
@@ -237,16 +238,20 @@ public final class Load {
   }
 
   /**
-   * @param dueNanos when the pair should begin; in the past if the service kept the caller waiting
+   * Begins a pair when it is due. That is in the past if the service kept its caller waiting.
+   *
+   * @param number of the pair; the callers take the numbers in turn
    */
-  private void next(int caller, long dueNanos) {
-    long wait = dueNanos - System.nanoTime();
+  private void next(long number) {
+    long now = System.nanoTime();
+    long dueNanos = timetable == null ? now : startNanos + timetable.dueNanos(number);
+    long wait = dueNanos - now;
     if (wait <= 0) {
-      pair(caller, dueNanos);
+      pair(number, dueNanos);
       return;
     }
     try {
-      var unused = clock.schedule(() -> pair(caller, dueNanos), wait, TimeUnit.NANOSECONDS);
+      var unused = clock.schedule(() -> pair(number, dueNanos), wait, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
       // The load is over, and this caller does not begin again.
     }
@@ -258,12 +263,13 @@ public final class Load {
     }
   }
 
-  private void pair(int caller, long dueNanos) {
+  private void pair(long number, long dueNanos) {
     underWay.incrementAndGet();
     if (ending) {
       pairEnded();
       return;
     }
+    int caller = (int) (number % plan.callers());
     HoldfastClient client = clients.get(caller % clients.size());
     String name = plan.prefix() + (caller % plan.locks());
     CompletableFuture<Void> pair =
@@ -277,7 +283,7 @@ public final class Load {
               } else {
                 fail(failure);
               }
-              next(caller, intervalNanos == 0 ? System.nanoTime() : dueNanos + intervalNanos);
+              next(number + plan.callers());
               pairEnded();
             });
   }

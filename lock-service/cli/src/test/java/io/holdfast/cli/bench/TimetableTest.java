@@ -1,0 +1,30 @@
+package io.holdfast.cli.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TimetableTest {
+  private static final long SECOND_NANOS = 1_000_000_000;
+
+  @Test
+  void pairsWithinHalfAMillisecondAreDueTogetherAndNeverAfterTheirExactTime() {
+    Timetable timetable = new Timetable(5_000);
+
+    assertThat(LongStream.range(0, 6).map(timetable::dueNanos))
+        .containsExactly(0L, 0L, 0L, 500_000L, 500_000L, 1_000_000L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 7, 7_501, 1_000_000})
+  void theRateIsStillExactAfterADay(long rate) {
+    Timetable timetable = new Timetable(rate);
+    long day = 86_400;
+
+    assertThat(timetable.dueNanos(day * rate - 1)).isLessThan(day * SECOND_NANOS);
+    assertThat(timetable.dueNanos(day * rate)).isEqualTo(day * SECOND_NANOS);
+  }
+}
