@@ -7,7 +7,11 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,20 +138,24 @@ final class JobGuard {
   }
 
   private Process startScript() throws IOException {
-    return new ProcessBuilder(
-            "sh",
-            "-c",
-            APART,
-            "apart",
-            "sh",
-            "-c",
-            SCRIPT,
-            "guard",
-            marks.pattern(),
-            Long.toString(terms.graceWithoutUs().toMillis() / 10),
-            Long.toString(TimeUnit.MILLISECONDS.convert(terms.grace()) / 10),
-            BigDecimal.valueOf(terms.wordMillis(), 3).toPlainString(),
-            limit())
+    return startShell(
+        APART,
+        "apart",
+        "sh",
+        "-c",
+        SCRIPT,
+        "guard",
+        marks.pattern(),
+        Long.toString(terms.graceWithoutUs().toMillis() / 10),
+        Long.toString(TimeUnit.MILLISECONDS.convert(terms.grace()) / 10),
+        BigDecimal.valueOf(terms.wordMillis(), 3).toPlainString(),
+        limit());
+  }
+
+  private static Process startShell(String... scriptAndArguments) throws IOException {
+    List<String> words = new ArrayList<>(List.of("sh", "-c"));
+    words.addAll(List.of(scriptAndArguments));
+    return new ProcessBuilder(words)
         .redirectOutput(Redirect.DISCARD)
         .redirectError(Redirect.DISCARD)
         .start();
@@ -178,7 +186,7 @@ final class JobGuard {
   void prolongWhile(Process running) throws InterruptedException {
     while (!running.waitFor(terms.wordMillis(), TimeUnit.MILLISECONDS)) {
       try {
-        replaceIfKilled();
+        revive();
         tell("until " + limit());
       } catch (IOException later) {
         // The former limit stays.
@@ -196,7 +204,7 @@ final class JobGuard {
     do {
       synchronized (this) {
         ending = true;
-        replaceIfKilled();
+        revive();
         tellState();
         ender = script;
       }
@@ -204,10 +212,32 @@ final class JobGuard {
     } while (wasKilled(ender));
   }
 
-  private synchronized void replaceIfKilled() throws IOException {
+  /**
+   * Replaces a script that was killed, and continues one that was stopped. Its children end the
+   * job; to find them costs too much to do it while the job simply runs.
+   */
+  private synchronized void revive() throws IOException {
     if (wasKilled(script)) {
       script = startScript();
       tellState();
+    } else if (ending || isStopped(script.toHandle())) {
+      String stopped =
+          Stream.concat(Stream.of(script.toHandle()), script.descendants())
+              .filter(JobGuard::isStopped)
+              .map(process -> Long.toString(process.pid()))
+              .collect(Collectors.joining(" "));
+      if (!stopped.isEmpty()) {
+        startShell("kill -CONT " + stopped); // Java cannot send this signal.
+      }
+    }
+  }
+
+  private static boolean isStopped(ProcessHandle process) {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))
+          .contains("State:\tT (stopped)");
+    } catch (IOException gone) {
+      return false;
     }
   }
 

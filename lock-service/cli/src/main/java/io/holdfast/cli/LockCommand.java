@@ -48,8 +48,8 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the"
           + " lease was lost while the command ran, 126 or 127 the command could not be started,"
-          + " 128 + N 'holdfast lock' got signal N; before the command runs also 1 refused, 2"
-          + " usage, 3 outcome unknown, 4 unavailable.",
+          + " 128 + N signal N ended 'holdfast lock' (SIGQUIT only prints its threads); before the"
+          + " command runs also 1 refused, 2 usage, 3 outcome unknown, 4 unavailable.",
       "",
       "Example:",
       "  holdfast lock jobs/nightly --wait 1m -- ./nightly.sh --full"

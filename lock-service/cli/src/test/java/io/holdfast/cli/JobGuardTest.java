@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,13 +104,7 @@ class JobGuardTest {
   @Test
   void aGuardThatIsKilledIsReplaced() throws Exception {
     String job = firstLineOf("echo $HOLDFAST_JOB; exec sleep 300");
-    FutureTask<Integer> watching =
-        new FutureTask<>(
-            () -> {
-              guard.prolongWhile(command);
-              return command.waitFor();
-            });
-    new Thread(watching).start();
+    Future<Integer> watching = watch();
     ProcessHandle killed = awaitGuardOf(job);
     killed.destroyForcibly();
     killed.onExit().join();
@@ -118,6 +113,50 @@ class JobGuardTest {
     guard.tell("gone");
 
     assertThat(watching.get()).isEqualTo(BY_SIGTERM);
+  }
+
+  @Test
+  void aGuardThatIsStoppedIsContinued() throws Exception {
+    stop(awaitGuardOf(firstLineOf("echo $HOLDFAST_JOB; exec sleep 300")));
+    Future<Integer> watching = watch();
+
+    guard.tell("gone");
+
+    assertThat(watching.get()).isEqualTo(BY_SIGTERM);
+  }
+
+  @Test
+  void aJobEndsAlthoughTheChildrenOfItsGuardAreStoppedInTheGrace() throws Exception {
+    ProcessHandle script =
+        awaitGuardOf(
+            firstLineOf(
+                "trap 'echo told; read _; exit 7' TERM; echo $HOLDFAST_JOB; sleep 300 & wait"));
+    guard.tell("end");
+    assertThat(command.inputReader(UTF_8).readLine()).isEqualTo("told");
+    for (ProcessHandle child : script.children().toList()) {
+      stop(child);
+    }
+    command.getOutputStream().close();
+
+    guard.end();
+
+    assertThat(command.waitFor()).isEqualTo(7);
+  }
+
+  private Future<Integer> watch() {
+    FutureTask<Integer> watching =
+        new FutureTask<>(
+            () -> {
+              guard.prolongWhile(command);
+              return command.waitFor();
+            });
+    new Thread(watching).start();
+    return watching;
+  }
+
+  private static void stop(ProcessHandle process) throws IOException, InterruptedException {
+    assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + process.pid()).start().waitFor())
+        .isZero();
   }
 
   private String firstLineOf(String script) throws IOException {
