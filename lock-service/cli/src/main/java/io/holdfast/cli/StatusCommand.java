@@ -60,9 +60,7 @@ final class StatusCommand implements Callable<Integer> {
       table.row(
           row.peer(),
           addressOf(row),
-          row.member()
-              .map(member -> member.path("role").asText())
-              .orElse(status.knowsMembers() ? "no member" : UNKNOWN),
+          roleOf(row, status),
           number(row, "term"),
           number(row, "commitIndex"),
           number(row, "appliedIndex"),
@@ -90,6 +88,15 @@ final class StatusCommand implements Callable<Integer> {
         .leader()
         .map(leader -> "leader: " + leader)
         .orElse("no leader: nothing can be acquired until a majority is up with its data");
+  }
+
+  /** The list of members may come from a peer that remembers a former leader. */
+  private static String roleOf(Row row, ClusterStatus status) {
+    boolean leads = status.leader().filter(row.peer()::equals).isPresent();
+    return row.member()
+        .map(member -> member.path("role").asText())
+        .map(role -> role.equals("leader") && !leads ? "unknown" : role)
+        .orElse(status.knowsMembers() ? "no member" : UNKNOWN);
   }
 
   private static String addressOf(Row row) {

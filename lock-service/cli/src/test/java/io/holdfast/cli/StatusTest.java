@@ -229,6 +229,16 @@ class StatusTest {
   }
 
   @Test
+  void aLeaderThatOnlyARemovedPeerRemembersIsNotShownAsOne() {
+    peers.get(0).server.stop(0);
+    peers.get(2).server.stop(0);
+    peers.get(1).member = false;
+    peers.get(1).obstacle = "is no member of the cluster";
+    assertThat(askSecondPeer()).isEqualTo(ExitCodes.REFUSED);
+    assertThat(lineOf("peer-1")).matches("peer-1 .* unknown .* cannot connect to .*");
+  }
+
+  @Test
   void nobodyThereIsNoStatementAboutTheCluster() {
     peers.get(1).server.stop(0);
     assertThat(askSecondPeer()).isEqualTo(ExitCodes.UNAVAILABLE);
