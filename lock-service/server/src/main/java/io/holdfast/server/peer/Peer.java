@@ -219,7 +219,7 @@ public final class Peer implements PeerPort, AutoCloseable {
   public PeerState state() {
     Throwable broken = failure.get();
     return broken == null
-        ? readiness.of(service.state())
+        ? readiness.of(System.nanoTime(), service.state())
         : new PeerState(false, false, "the event loop failed: " + broken);
   }
 

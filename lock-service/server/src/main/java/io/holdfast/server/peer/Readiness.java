@@ -45,12 +45,14 @@ final class Readiness implements ClientChannel {
   private long askedId;
   private long askedNanos;
   private boolean asking;
-  private long answeredNanos;
 
   /** What was committed when the peer started; negative until the leader has told it. */
   private long neededIndex = -1;
 
-  private volatile @Nullable String obstacle = NEVER_ANSWERED;
+  private volatile long answeredNanos;
+
+  /** What the peer still lacks of its start. */
+  private volatile @Nullable String lacking = NEVER_ANSWERED;
 
   /**
    * @param peer takes a client's request; false if it has too much to do
@@ -62,8 +64,8 @@ final class Readiness implements ClientChannel {
   }
 
   /** The state of the peer, given what the peer knows by itself. Any thread. */
-  PeerState of(PeerState state) {
-    String inTheWay = obstacle;
+  PeerState of(long nowNanos, PeerState state) {
+    String inTheWay = obstacle(nowNanos);
     return state.ready() && inTheWay != null
         ? new PeerState(state.live(), false, state.detail() + ", but " + inTheWay)
         : state;
@@ -80,15 +82,15 @@ final class Readiness implements ClientChannel {
     }
     known = state;
     answered = false;
-    long pauseNanos = obstacle == null ? ASK_EVERY_NANOS : ASK_UNTIL_READY_EVERY_NANOS;
+    long pauseNanos = obstacle(nowNanos) == null ? ASK_EVERY_NANOS : ASK_UNTIL_READY_EVERY_NANOS;
     if (state.ready() && !asking && (askedId == 0 || nowNanos - askedNanos >= pauseNanos)) {
       askedNanos = nowNanos;
       asking = peer.test(this, new RequestMessage(++askedId, QUESTION));
     }
-    obstacle = findObstacle(nowNanos);
-    boolean soon = state.ready() && obstacle != null;
+    lacking = findLacking();
+    boolean soon = state.ready() && obstacle(nowNanos) != null;
     nextLookNanos = nowNanos + (soon ? ASK_UNTIL_READY_EVERY_NANOS : ASK_EVERY_NANOS);
-    PeerState shown = of(state);
+    PeerState shown = of(nowNanos, state);
     tell(shown);
     tellOfLongStart(nowNanos, shown);
   }
@@ -98,13 +100,21 @@ final class Readiness implements ClientChannel {
     return nextLookNanos;
   }
 
-  private @Nullable String findObstacle(long nowNanos) {
+  private @Nullable String findLacking() {
     if (neededIndex < 0) {
       return NEVER_ANSWERED;
     }
     long applied = appliedIndex.getAsLong();
-    if (applied < neededIndex) {
-      return "has applied " + applied + " of " + neededIndex + " log entries";
+    return applied < neededIndex
+        ? "has applied " + applied + " of " + neededIndex + " log entries"
+        : null;
+  }
+
+  /** Judged when asked: the last turn may be long ago, as in a process that was frozen. */
+  private @Nullable String obstacle(long nowNanos) {
+    String ofStart = lacking;
+    if (ofStart != null) {
+      return ofStart;
     }
     long silentNanos = nowNanos - answeredNanos;
     return silentNanos < SILENT_NANOS_MAX

@@ -2,16 +2,14 @@ package io.holdfast.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
+import io.holdfast.server.log.LoggedLines;
 import io.holdfast.service.PeerState;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class ReadinessTest {
   private static final PeerState FOLLOWS = new PeerState(true, true, "follows peer-1");
@@ -31,7 +29,12 @@ class ReadinessTest {
   private PeerState after(long millis, PeerState known) {
     nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
     readiness.turn(nowNanos, known);
-    return readiness.of(known);
+    return readiness.of(nowNanos, known);
+  }
+
+  private List<String> loggedWhileAlone(long... millis) {
+    return LoggedLines.during(
+        "io.holdfast.server", () -> LongStream.of(millis).forEach(each -> after(each, ALONE)));
   }
 
   private void answer(long index) {
@@ -73,23 +76,19 @@ class ReadinessTest {
   }
 
   @Test
-  void peerThatIsCutOffFromTheBeginningLogsItOnce() {
-    Logger log = (Logger) LoggerFactory.getLogger("io.holdfast.server");
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    log.addAppender(lines);
-    try {
-      after(0, ALONE);
-      after(9_000, ALONE);
-      assertThat(lines.list).isEmpty();
-      after(1_000, ALONE);
-      after(60_000, ALONE);
-    } finally {
-      log.detachAppender(lines);
-    }
+  void peerThatWasFrozenIsNotReadyEvenBeforeItsNextTurn() {
+    after(0, FOLLOWS);
+    answer(0);
+    assertThat(after(1, FOLLOWS)).isEqualTo(FOLLOWS);
 
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(readiness.of(nowNanos + TimeUnit.SECONDS.toNanos(15), FOLLOWS))
+        .isEqualTo(new PeerState(true, false, "follows peer-1, but no read was answered for 15 s"));
+  }
+
+  @Test
+  void peerThatIsCutOffFromTheBeginningLogsItOnce() {
+    assertThat(loggedWhileAlone(0, 9_000)).isEmpty();
+    assertThat(loggedWhileAlone(1_000, 60_000))
         .containsExactly("this peer is not ready yet: it knows no leader");
   }
 
