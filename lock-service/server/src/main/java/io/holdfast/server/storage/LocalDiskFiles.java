@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.Pipe;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -48,14 +49,31 @@ final class LocalDiskFiles implements DiskFiles {
   }
 
   /**
-   * Whether a write or a new file may fail because the machine has no disk space or no file
-   * descriptor left. The text of the exception would say so in the machine's language.
+   * Whether a write or a new file may have failed because the machine has no disk space, no inode
+   * or no file descriptor left.
    */
-  boolean lacksRoom() {
+  boolean lacksRoom(IOException failure) {
     try {
-      return lacksDescriptors() || Files.getFileStore(directory).getUsableSpace() < ROOM_BYTES;
+      return lacksDescriptors()
+          || saysNoSpace(failure)
+          || Files.getFileStore(directory).getUsableSpace() < ROOM_BYTES;
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /**
+   * Java can neither count inodes nor tell an error's number, and its text is in the machine's
+   * language. So this compares it with that of a device that is always full, where there is one.
+   */
+  private static boolean saysNoSpace(IOException failure) {
+    try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
+      full.write(ByteBuffer.allocate(1));
+      return false;
+    } catch (FileSystemException noSuchDevice) {
+      return false;
+    } catch (IOException noSpace) {
+      return String.valueOf(failure.getMessage()).endsWith(String.valueOf(noSpace.getMessage()));
     }
   }
 

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,7 +131,8 @@ public final class MapDbLogStorage implements LogStorage {
             + "m");
   }
 
-  static MapDbLogStorage over(DiskFiles disk, BooleanSupplier lacksRoom, StorageSettings settings) {
+  static MapDbLogStorage over(
+      DiskFiles disk, Predicate<IOException> lacksRoom, StorageSettings settings) {
     PatientDisk diskOfLog = new PatientDisk(disk, lacksRoom, PAUSE_WITHOUT_ROOM_MILLIS);
     StorageCore core = new StorageCore(disk, diskOfLog, settings.identity(), settings.limits());
     core.lock();

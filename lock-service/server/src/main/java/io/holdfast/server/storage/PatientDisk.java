@@ -7,17 +7,21 @@ import java.nio.file.NoSuchFileException;
 import java.util.SortedSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A directory whose user waits while there is no room: a full disk, or no file descriptor left. The
- * log is used through it, because it must not be used again after a failure. To the other peers a
- * peer that waits looks like one with a very slow disk. Snapshots do not wait: a snapshot that
- * fails gives its room back, and the next one is tried later.
+ * A directory whose user waits while there is no room: a full disk, no inode or no file descriptor
+ * left. The log is used through it, because it must not be used again after a failure. To the other
+ * peers a peer that waits looks like one with a very slow disk. Snapshots do not wait: a snapshot
+ * that fails gives its room back, and the next one is tried later.
  */
 final class PatientDisk implements DiskFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(PatientDisk.class);
+
   private final DiskFiles disk;
-  private final BooleanSupplier lacksRoom;
+  private final Predicate<IOException> lacksRoom;
   private final long pauseMillis;
   private final CountDownLatch ending = new CountDownLatch(1);
 
@@ -28,7 +32,7 @@ final class PatientDisk implements DiskFiles {
   /**
    * @param lacksRoom is asked after a failure: whether the machine may be its only reason
    */
-  PatientDisk(DiskFiles disk, BooleanSupplier lacksRoom, long pauseMillis) {
+  PatientDisk(DiskFiles disk, Predicate<IOException> lacksRoom, long pauseMillis) {
     this.disk = disk;
     this.lacksRoom = lacksRoom;
     this.pauseMillis = pauseMillis;
@@ -46,15 +50,27 @@ final class PatientDisk implements DiskFiles {
   private <T> T patiently(Attempt<T> attempt, Class<? extends IOException> passing)
       throws IOException {
     boolean hadRoom = false;
+    boolean waited = false;
     while (true) {
       try {
-        return attempt.run();
+        T result = attempt.run();
+        if (waited) {
+          LOG.info("there is room again, and the log goes on");
+        }
+        return result;
       } catch (IOException failure) {
         if (failure instanceof NoSuchFileException || !passing.isInstance(failure)) {
           throw failure;
         }
         // Room may have come since the failure. Only one with room before and after it is final.
-        boolean hasRoom = !lacksRoom.getAsBoolean();
+        boolean hasRoom = !lacksRoom.test(failure);
+        if (!hasRoom && !waited) {
+          waited = true;
+          LOG.warn(
+              "the log waits for space, inodes or file descriptors for {}: {}",
+              disk.describe(""),
+              failure.getMessage());
+        }
         if (hasRoom ? hadRoom : isEnding()) {
           throw failure;
         }

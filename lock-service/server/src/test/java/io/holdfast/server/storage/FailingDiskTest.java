@@ -2,20 +2,28 @@ package io.holdfast.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.LogStorage.Batch;
 import io.holdfast.raft.spi.LogStorage.Recovered;
 import io.holdfast.raft.spi.StorageException;
+import io.holdfast.server.log.LoggedLines;
 import io.holdfast.server.storage.Workload.State;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import io.holdfast.server.storage.testing.SimulatedDisk.Operation;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The disk fails at every operation in turn: full, or broken. */
 class FailingDiskTest {
@@ -57,7 +65,7 @@ class FailingDiskTest {
           }
           refusals[0] += operation == Operation.WRITE ? 1 : 0;
         });
-    PatientDisk patient = new PatientDisk(disk, () -> true, 0);
+    PatientDisk patient = new PatientDisk(disk, failure -> true, 0);
     StorageCore core = new StorageCore(disk, patient, Workload.IDENTITY, Workload.SMALL);
     core.recover();
     Workload workload = new Workload(new Random(11), State.EMPTY);
@@ -75,7 +83,7 @@ class FailingDiskTest {
   @Test
   void roomThatComesJustAfterAWriteFailedIsNotTakenForABrokenDisk() throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
-    DiskFiles.DiskFile file = new PatientDisk(disk, () -> false, 0).create("file");
+    DiskFiles.DiskFile file = new PatientDisk(disk, failure -> false, 0).create("file");
     int[] failuresLeft = {1};
     disk.observe(
         operation -> {
@@ -98,7 +106,7 @@ class FailingDiskTest {
     SimulatedDisk disk = new SimulatedDisk();
     disk.create("old").close();
     int[] looks = {0};
-    PatientDisk patient = new PatientDisk(disk, () -> ++looks[0] < 10, 0);
+    PatientDisk patient = new PatientDisk(disk, failure -> ++looks[0] < 10, 0);
     disk.observe(
         operation -> {
           if (looks[0] < 3) {
@@ -111,6 +119,39 @@ class FailingDiskTest {
     assertThat(looks[0]).isZero();
     patient.rename("old", "new");
     assertThat(disk.list()).containsExactly("new");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aDiskThatHasSpaceButSaysItHasNoneLacksInodes(@TempDir Path directory) {
+    LocalDiskFiles disk = new LocalDiskFiles(directory);
+    String noSpace =
+        catchIOException(() -> Files.write(Path.of("/dev/full"), new byte[1])).getMessage();
+    IOException other = catchIOException(() -> Files.write(directory, new byte[1]));
+
+    assertThat(disk.lacksRoom(new FileSystemException("seg-1.tmp", null, noSpace))).isTrue();
+    assertThat(disk.lacksRoom(other)).isFalse();
+  }
+
+  @Test
+  void aStartThatWaitsForRoomSaysSoOnce() {
+    SimulatedDisk disk = new SimulatedDisk();
+    int[] looks = {0};
+    disk.observe(
+        operation -> {
+          if (operation == Operation.WRITE && looks[0] < 5) {
+            throw new IOException("full");
+          }
+        });
+    PatientDisk patient = new PatientDisk(disk, failure -> ++looks[0] > 0, 0);
+    StorageCore core = new StorageCore(disk, patient, Workload.IDENTITY, Workload.SMALL);
+
+    assertThat(LoggedLines.during(PatientDisk.class.getName(), core::recover))
+        .containsExactly(
+            "the log waits for space, inodes or file descriptors for "
+                + disk.describe("")
+                + ": full",
+            "there is room again, and the log goes on");
   }
 
   private int operationsOfARun() throws IOException {

@@ -49,7 +49,7 @@ class MapDbLogStorageTest {
   }
 
   private MapDbLogStorage startedOverSimulatedDisk() {
-    MapDbLogStorage storage = MapDbLogStorage.over(disk, () -> false, settings());
+    MapDbLogStorage storage = MapDbLogStorage.over(disk, failure -> false, settings());
     storage.recover();
     storage.start(listener);
     return storage;

@@ -28,7 +28,7 @@ class NoDescriptorsTest {
             directory.toString());
 
     assertThat(starved.redirectErrorStream(true).start().inputReader().lines())
-        .endsWith("created after 5 looks", "forced after 10 looks");
+        .containsSubsequence("created after 5 looks", "forced after 10 looks");
   }
 
   /** Takes all descriptors, and gives them back at every fifth look for room. */
@@ -42,7 +42,7 @@ class NoDescriptorsTest {
 
     private void run(Path directory) throws IOException {
       LocalDiskFiles local = new LocalDiskFiles(directory);
-      PatientDisk disk = new PatientDisk(local, () -> local.lacksRoom() && looked(), 0);
+      PatientDisk disk = new PatientDisk(local, failure -> local.lacksRoom(failure) && looked(), 0);
       disk.create("loads-the-classes").close();
       takeAll(directory);
       disk.create("file").close();
