@@ -86,8 +86,8 @@ class SnapshotScenarioTest {
     }
     victim.health().refuseSnapshots(1);
     victim.start();
-    cluster.runMillis(2_000);
-    assertThat(cluster.timesReached("snapshot: no room")).isBetween(2L, 40L);
+    cluster.runMillis(20_000);
+    assertThat(cluster.timesReached("snapshot: no room")).isBetween(8L, 15L);
 
     victim.health().refuseSnapshots(0);
 

@@ -26,8 +26,15 @@ final class SnapshotSender {
   private static final byte[] NOTHING = {};
   private static final long NOT_READING = -1;
 
+  /** The pause before a transfer begins anew doubles so often, from one retry's time. */
+  private static final int DOUBLINGS_MAX = 5;
+
   private static final class Transfer {
     private final SnapshotDescriptor snapshot;
+
+    /** How often the receiver has lost this snapshot. */
+    private int losses;
+
     private long acknowledged;
     private long sent;
     private long readingOffset = NOT_READING;
@@ -140,8 +147,11 @@ final class SnapshotSender {
       readMore(transfer);
     } else if (reply.nextOffset() == 0 && transfer.acknowledged > 0) {
       // The receiver lost what it had, by a restart, a wrong checksum or a full disk. That may
-      // last, so the next retry sends from the start.
-      transfers.put(received.from(), new Transfer(transfer.snapshot, nowNanos));
+      // last, so a retry sends from the start, and later each time.
+      long pauseNanos = retryNanos << Math.min(transfer.losses, DOUBLINGS_MAX);
+      Transfer again = new Transfer(transfer.snapshot, nowNanos + pauseNanos - retryNanos);
+      again.losses = transfer.losses + 1;
+      transfers.put(received.from(), again);
     }
   }
 
