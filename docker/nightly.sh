@@ -22,7 +22,7 @@ faults_of() {
   case $1 in
     crash) echo kill,kill-majority,kill-all,pause,pause-all,hammer,rolling-restart ;;
     network) echo partition,oneway,loss,reset,slow-network,poweroff,delay,reorder,duplicate,corrupt ;;
-    disk) echo powercut,powercut-majority,powercut-all,disk-full,disk-full-briefly,disk-readonly,disk-error,disk-hang,disk-stutter ;;
+    disk) echo powercut,powercut-majority,powercut-all,disk-full,disk-full-briefly,disk-no-inodes,disk-readonly,disk-error,disk-hang,disk-stutter ;;
     machine) echo clock,clock-rate,clock-strobe,slow-cpu,pause,poweroff,powercut ;;
     members) echo member-remove,member-replace,member-demote,transfer,rolling-restart,kill,pause,partition ;;
     five) echo kill,partition,oneway,pause,powercut,loss,poweroff ;;

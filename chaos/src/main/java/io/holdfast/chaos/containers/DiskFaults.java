@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Faults of one peer's disk. After a failed write a peer takes no part until it restarts. So a
- * fresh mount and a restart heal all of these faults but the hung disk.
+ * fresh mount and a restart heal the faults that the peer cannot wait out.
  */
 final class DiskFaults {
   private static final String USER = "10001";
@@ -27,7 +27,10 @@ final class DiskFaults {
       "fallocate -l $(($(df -k --output=avail /data | tail -1) - 1024))K /data/.fill;"
           + " dd if=/dev/zero of=/data/.fill1 bs=16k; dd if=/dev/zero of=/data/.fill2 bs=512;"
           + " sync; dd if=/dev/zero of=/data/.fill3 bs=512";
-  private static final String MAKE_ROOM = "rm -f /data/.fill* " + PROBE;
+  private static final String USE_UP_INODES =
+      "mkdir -p /data/.fill && cd $(mktemp -d /data/.fill/XXXXXX) &&"
+          + " seq $(df --output=iavail /data | tail -1) | xargs -r touch";
+  private static final String MAKE_ROOM = "rm -rf /data/.fill* " + PROBE;
   private static final String NO_SPACE = "No space left on device";
 
   private DiskFaults() {}
@@ -45,6 +48,12 @@ final class DiskFaults {
             "Fills one peer's disk and makes room again: it must go on without a restart.",
             ContainerCluster::noLoopDisksWhy,
             DiskFaults::fillBriefly),
+        new ContainerNemesis(
+            "disk-no-inodes",
+            "Restarts one peer on a disk that has space but takes no new file: it must go on when"
+                + " there are inodes again.",
+            ContainerCluster::noLoopDisksWhy,
+            DiskFaults::useUpInodes),
         fault(
             "disk-readonly",
             "Makes one peer's disk read-only, as a kernel does after an error.",
@@ -126,14 +135,36 @@ final class DiskFaults {
     return new Made(
         "filled the disk of " + targets.describe(),
         () -> seenRefused(cluster.engine(), peer, NO_SPACE),
+        () -> makeRoom(cluster, target));
+  }
+
+  /** The restart makes the peer need a new segment. */
+  private static Made useUpInodes(ContainerCluster cluster, RandomGenerator choices)
+      throws IOException, InterruptedException {
+    Targets targets = draw(cluster, choices);
+    int target = targets.peers().get(0);
+    PeerContainers peer = cluster.containers(target);
+    peer.kill();
+    cluster.engine().run(peer.disk(), "sh", "-c", USE_UP_INODES);
+    peer.start();
+    return new Made(
+        "restarted " + targets.describe() + " on a disk without inodes",
         () -> {
-          peer.atDisk(MAKE_ROOM);
-          Optional<String> gaveUp =
-              PeerProbe.status(target, cluster.clientAddress(target)).map(PeerStatus::degraded);
-          if (gaveUp.isPresent()) {
-            throw new IOException("peer " + target + " did not wait for room: " + gaveUp.get());
-          }
-        });
+          // The start may have deleted files.
+          cluster.engine().run(peer.disk(), "sh", "-c", USE_UP_INODES);
+          return seenRefused(cluster.engine(), peer, NO_SPACE);
+        },
+        () -> makeRoom(cluster, target));
+  }
+
+  private static void makeRoom(ContainerCluster cluster, int peer)
+      throws IOException, InterruptedException {
+    cluster.containers(peer).atDisk(MAKE_ROOM);
+    Optional<String> gaveUp =
+        PeerProbe.status(peer, cluster.clientAddress(peer)).map(PeerStatus::degraded);
+    if (gaveUp.isPresent()) {
+      throw new IOException("peer " + peer + " did not wait for room: " + gaveUp.get());
+    }
   }
 
   private static Made hang(ContainerCluster cluster, RandomGenerator choices)
