@@ -28,7 +28,8 @@ class NoDescriptorsTest {
             directory.toString());
 
     assertThat(starved.redirectErrorStream(true).start().inputReader().lines())
-        .containsSubsequence("created after 5 looks", "forced after 10 looks");
+        .filteredOn(line -> !line.contains(" PatientDisk "))
+        .endsWith("created after 5 looks", "forced after 10 looks");
   }
 
   /** Takes all descriptors, and gives them back at every fifth look for room. */
