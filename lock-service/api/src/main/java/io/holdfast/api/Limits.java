@@ -12,9 +12,10 @@ public final class Limits {
    * The features of this version beyond the first release, which is level 0. Level 1: {@code
    * waiter}, {@code holdMillis}, {@code keepMillis}. Level 2: idle locks make room in a state that
    * has nearly reached its bound in bytes. Level 3: the log names the address of a client without
-   * credentials.
+   * credentials. Level 4: an acquire's answer is remembered while its hold lasts, and the log
+   * records how long timed holds and waits have run.
    */
-  public static final int FEATURE_LEVEL = 3;
+  public static final int FEATURE_LEVEL = 4;
 
   /** Longest frame body on the stream, in bytes. */
   public static final int FRAME_BYTES_MAX = 1 << 20;
