@@ -4,16 +4,17 @@ import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.server.config.TextFile;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,12 @@ final class Connection {
   private static final String ENDPOINTS_DEFAULT = "localhost:7070,localhost:7071,localhost:7072";
 
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final int TOKEN_FILE_BYTES_MAX = 64 * 1024;
+  private static final Pattern NOT_ONLY_A_TOKEN =
+      Pattern.compile("[\\h\\p{Cf}]|^[\"'\\p{Pi}]|^[A-Z_]*TOKEN=");
+
+  private @Nullable String tokenOfFile;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -127,13 +134,39 @@ final class Connection {
 
   Optional<String> authToken() {
     if (authTokenFile == null) {
-      return Optional.ofNullable(System.getenv("HOLDFAST_BEARER_TOKEN"));
+      return Optional.ofNullable(System.getenv("HOLDFAST_BEARER_TOKEN"))
+          .map(token -> checked(token, "HOLDFAST_BEARER_TOKEN"));
     }
+    String source = "--auth-token-file " + authTokenFile;
     try {
-      return Optional.of(Files.readString(authTokenFile, StandardCharsets.UTF_8).strip());
+      if (tokenOfFile == null) { // A pipe can be read only once.
+        tokenOfFile = checked(TextFile.read(authTokenFile, TOKEN_FILE_BYTES_MAX), source);
+      }
+      return Optional.of(tokenOfFile);
     } catch (IOException e) {
-      throw usage("--auth-token-file " + authTokenFile + " cannot be read: " + e.getMessage());
+      throw usage(source + " cannot be read: " + e.getMessage());
     }
+  }
+
+  /** No message quotes the token. Quotes or a {@code #} may be part of one, so they only warn. */
+  private String checked(String text, String source) {
+    String token = text.strip();
+    if (token.lines().count() > 1) {
+      throw usage(source + " has more than one line; it must hold the token alone");
+    }
+    if (token.chars().anyMatch(Character::isISOControl)) {
+      throw usage(source + " has a control character; it must hold the token alone");
+    }
+    PrintWriter err = spec.commandLine().getErr();
+    if (token.isEmpty() && authTokenFile != null) {
+      err.println("holdfast: warning: " + source + " is empty");
+    } else if (NOT_ONLY_A_TOKEN.matcher(token).find()) {
+      err.println(
+          "holdfast: warning: "
+              + source
+              + " has spaces, quotes or a variable's name; all of it is sent as the token");
+    }
+    return token;
   }
 
   Optional<SSLContext> sslContext() {

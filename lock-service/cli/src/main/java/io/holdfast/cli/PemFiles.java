@@ -1,19 +1,15 @@
 package io.holdfast.cli;
 
+import io.holdfast.server.security.PemFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -24,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** TLS by certificates and keys in PEM files, as openssl writes them. */
 final class PemFiles {
   private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "Ed25519");
-  private static final String KEY_BEGIN = "-----BEGIN PRIVATE KEY-----";
-  private static final String KEY_END = "-----END PRIVATE KEY-----";
 
   private PemFiles() {}
 
@@ -44,7 +38,7 @@ final class PemFiles {
   static SSLContext trusting(Path authorities, Path own, Path key)
       throws IOException, GeneralSecurityException {
     KeyStore store = emptyStore();
-    Certificate[] chain = certificates(own).toArray(new Certificate[0]);
+    Certificate[] chain = PemFile.read(own).certificates().toArray(new Certificate[0]);
     store.setKeyEntry("own", privateKey(key), new char[0], chain);
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(store, new char[0]);
@@ -55,7 +49,7 @@ final class PemFiles {
       throws IOException, GeneralSecurityException {
     KeyStore trusted = emptyStore();
     int number = 0;
-    for (Certificate certificate : certificates(authorities)) {
+    for (Certificate certificate : PemFile.read(authorities).certificates()) {
       trusted.setCertificateEntry("ca-" + number++, certificate);
     }
     TrustManagerFactory trust =
@@ -72,27 +66,13 @@ final class PemFiles {
     return store;
   }
 
-  private static Collection<? extends Certificate> certificates(Path file)
-      throws IOException, GeneralSecurityException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return CertificateFactory.getInstance("X.509").generateCertificates(in);
-    }
-  }
-
   private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-    String text = Files.readString(file);
-    int begin = text.indexOf(KEY_BEGIN);
-    int end = text.indexOf(KEY_END);
-    if (begin < 0 || end < begin) {
-      throw new InvalidKeySpecException(
-          file
-              + " holds no private key in PKCS #8 without a password; 'openssl pkcs8 -topk8"
-              + " -nocrypt -in "
-              + file
-              + "' writes one");
+    PemFile pem = PemFile.read(file);
+    PemFile.Block block = pem.privateKey();
+    if (!block.label().equals("PRIVATE KEY")) {
+      throw pem.notPlainPkcs8();
     }
-    String encoded = text.substring(begin + KEY_BEGIN.length(), end);
-    PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(encoded));
+    PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(block.der());
     for (String algorithm : KEY_ALGORITHMS) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(key);
@@ -100,6 +80,7 @@ final class PemFiles {
         // Each algorithm refuses the keys of the others.
       }
     }
-    throw new InvalidKeySpecException(file + " holds a key that is none of " + KEY_ALGORITHMS);
+    throw new InvalidKeySpecException(
+        file + " holds a key that is damaged or none of " + KEY_ALGORITHMS);
   }
 }

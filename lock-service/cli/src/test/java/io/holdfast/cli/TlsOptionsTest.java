@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command line and a server that speaks TLS only and demands a certificate. */
 @Timeout(60)
@@ -35,6 +39,7 @@ class TlsOptionsTest {
 
   @TempDir private static Path folder;
   private static HttpsServer server;
+  private static volatile String authorization;
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -65,6 +70,7 @@ class TlsOptionsTest {
     server.createContext(
         "/",
         exchange -> {
+          authorization = exchange.getRequestHeaders().getFirst("Authorization");
           byte[] answer =
               "{\"locks\":[{\"lock\":\"seen\"}],\"more\":false}".getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(200, answer.length);
@@ -138,6 +144,65 @@ class TlsOptionsTest {
             file("--tls-key", "own.key"));
     assertThat(exitCode).as(err.toString()).isZero();
     assertThat(out.toString()).contains("seen");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void oneFileWithByteOrderMarkKeyAndCertificateServesForAll(String encoding) throws IOException {
+    String both =
+        Character.toString(0xFEFF)
+            + Files.readString(folder.resolve("own.key"))
+            + "subject=CN=localhost\n"
+            + Files.readString(folder.resolve("own.pem"));
+    Files.writeString(
+        folder.resolve("both.pem"), both.replace("\n", "\r\n"), Charset.forName(encoding));
+    int exitCode =
+        locks(
+            file("--tls-ca", "both.pem"),
+            file("--tls-certificate", "both.pem"),
+            file("--tls-key", "both.pem"));
+    assertThat(exitCode).as(err.toString()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--tls-ca          | ''                              | holds no certificate: it is empty",
+        "--tls-ca          | hunter2                         | it has no '-----BEGIN' line",
+        "--tls-ca          | -----BEGIN CERTIFICATE-----MIIB | has no END line",
+        "--auth-token-file | hunter2/old-hunter2/            | has more than one line",
+        "--auth-token-file |                                 | cannot be read: no such file"
+      })
+  void aFileThatCannotBeUsedIsNamedWithTheCauseAndNotQuoted(
+      String option, String content, String cause) throws IOException {
+    Files.deleteIfExists(folder.resolve("odd"));
+    if (content != null) {
+      Files.writeString(folder.resolve("odd"), content.replace('/', '\n'));
+    }
+    assertThat(locks(file(option, "odd"))).isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString()).contains("odd", cause).doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UTF-8, hunter2, false",
+    "UTF-16LE, hunter2, false",
+    "UTF-8, \"hunter2\", true",
+    "UTF-8, hunter2 # for CI, true"
+  })
+  void aTokenIsSentWithoutByteOrderMarkAndOtherwiseLiterally(
+      String encoding, String token, boolean warns) throws IOException {
+    String text = Character.toString(0xFEFF) + token + "\r\n";
+    Files.writeString(folder.resolve("token"), text, Charset.forName(encoding));
+    locks(
+        file("--auth-token-file", "token"),
+        file("--tls-ca", "own.pem"),
+        file("--tls-certificate", "own.pem"),
+        file("--tls-key", "own.key"));
+    assertThat(authorization).isEqualTo("Bearer " + token);
+    assertThat(err.toString().contains("all of it is sent as the token")).isEqualTo(warns);
+    assertThat(err.toString()).doesNotContain("hunter2");
   }
 
   @Test

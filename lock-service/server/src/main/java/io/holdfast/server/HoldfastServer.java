@@ -77,6 +77,7 @@ public final class HoldfastServer implements AutoCloseable {
   public static HoldfastServer start(Config config, LinkFilter filter)
       throws GatewayException, PrincipalsException {
     LOG.info("holdfast {} on Java {}", Version.current(), Runtime.version());
+    config.warnings().forEach(LOG::warn);
     OpenDoors.in(config).forEach(LOG::warn);
     Optional<CurrentPrincipals> principals =
         config.get(ConfigKeys.AUTH_ENABLED)

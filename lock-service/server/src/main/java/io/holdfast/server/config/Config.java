@@ -1,6 +1,8 @@
 package io.holdfast.server.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,9 +14,11 @@ public final class Config {
   private record Sourced(Object value, String source) {}
 
   private final Map<ConfigKey<?>, Sourced> assigned;
+  private final List<String> warnings;
 
-  private Config(Map<ConfigKey<?>, Sourced> assigned) {
+  private Config(Map<ConfigKey<?>, Sourced> assigned, List<String> warnings) {
     this.assigned = assigned;
+    this.warnings = warnings;
   }
 
   /**
@@ -58,9 +62,19 @@ public final class Config {
     return sourced == null ? DEFAULT_SOURCE : sourced.source();
   }
 
+  /** One sentence for each value that is in force although it may not be what was meant. */
+  public List<String> warnings() {
+    return warnings;
+  }
+
   /** Collects values; the only way to a {@link Config}. */
   static final class Builder {
     private final Map<ConfigKey<?>, Sourced> assigned = new LinkedHashMap<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    void warn(String warning) {
+      warnings.add(warning);
+    }
 
     <T> void set(ConfigKey<T> key, T value, String source) {
       assigned.put(key, new Sourced(value, source));
@@ -71,7 +85,7 @@ public final class Config {
     }
 
     Config build() {
-      return new Config(Map.copyOf(assigned));
+      return new Config(Map.copyOf(assigned), List.copyOf(warnings));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.server.config;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,9 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Joins the sources by precedence and reports everything that is wrong with them at once. */
 final class ConfigLoader {
+  /** A subject may contain {@code #} and {@code ;}, so only this is certainly a comment. */
+  private static final Pattern PLAIN_COMMENT = Pattern.compile("\\h(#|//)(\\h|$)");
+
+  /** What follows a password's key on a joined line, and the credentials in a URL. */
+  private static final Pattern SECRET = Pattern.compile("(?i)(?<=password).+|(?<=://).+(?=@)");
+
   private final List<ConfigProblem> problems = new ArrayList<>();
   private final Config.Builder values = new Config.Builder();
   private final Set<ConfigKey<?>> refused = new HashSet<>();
@@ -53,7 +62,10 @@ final class ConfigLoader {
       return;
     }
     try {
-      values.set(key, key.parse(assignment.value()), assignment.source());
+      T value = key.parse(assignment.value());
+      if (key.isSecret() || isMeantLiterally(key, value, assignment)) {
+        values.set(key, value, assignment.source());
+      }
     } catch (NumberFormatException e) {
       // Its message quotes the value, which may be a secret. The range says enough.
       refuse(key, assignment, Optional.empty());
@@ -62,9 +74,38 @@ final class ConfigLoader {
     }
   }
 
+  /**
+   * Refuses a value that parses but is probably not what was meant: a peer on another directory
+   * would start empty and repeat its tokens. A path that exists under such a name stays in use.
+   */
+  private boolean isMeantLiterally(ConfigKey<?> key, Object value, Assignment assignment) {
+    Optional<ForeignSyntax> syntax = ForeignSyntax.in(assignment.value());
+    if (syntax.isEmpty()) {
+      return true;
+    }
+    if (value instanceof Path path) {
+      if (!Files.exists(path)) {
+        refuse(key, assignment, Optional.of("if this name is intended, create it first"));
+        return false;
+      }
+      values.warn(
+          "%s: %s is taken literally as \"%s\", because that path exists; %s"
+              .formatted(assignment.source(), key, path, syntax.get().explanation()));
+    } else if (PLAIN_COMMENT.matcher(assignment.value()).find()) {
+      refuse(key, assignment, Optional.empty());
+      return false;
+    } else if (value instanceof PeerSubjects && assignment.value().contains(" #")) {
+      values.warn(
+          "%s: the text after # is part of a subject; %s"
+              .formatted(assignment.source(), ForeignSyntax.COMMENT.explanation()));
+    }
+    return true;
+  }
+
   private void refuse(ConfigKey<?> key, Assignment assignment, Optional<String> detail) {
     refused.add(key);
-    String shown = key.isSecret() ? "(hidden)" : "\"" + assignment.value() + "\"";
+    String masked = SECRET.matcher(assignment.value()).replaceAll("(hidden)");
+    String shown = key.isSecret() ? "(hidden)" : "\"" + masked + "\"";
     problems.add(
         new ConfigProblem(
             key.name(),
@@ -72,18 +113,31 @@ final class ConfigLoader {
             key.name()
                 + " = "
                 + shown
-                + " is not valid: expected "
+                + " is not valid: "
+                + ForeignSyntax.in(assignment.value())
+                    .map(syntax -> syntax.explanation() + "; ")
+                    .orElse("")
+                + "expected "
                 + key.expected()
-                + detail.map(text -> "; " + text).orElse("")));
+                + detail
+                    .filter(unused -> masked.equals(assignment.value()))
+                    .map(text -> "; " + text)
+                    .orElse("")));
   }
 
   private static ConfigProblem unknown(Assignment assignment, Set<String> names) {
+    Optional<String> nearest = NearestName.to(assignment.key(), names);
     String advice =
-        NearestName.to(assignment.key(), names)
-            .map(nearest -> "did you mean " + nearest + "?")
+        nearest
+            .map(name -> "did you mean " + name + "?")
             .orElse("the keys are listed in docs/generated/configuration.md");
-    return new ConfigProblem(
-        assignment.key(), assignment.source(), "unknown key " + assignment.key() + "; " + advice);
+    // A secret in Base64 on a line of its own looks like a key without a value.
+    boolean maybeSecret =
+        nearest.isEmpty()
+            && assignment.value().matches("=?")
+            && assignment.key().matches("[^.]*[a-z][^.]*");
+    String key = maybeSecret ? "(hidden)" : assignment.key();
+    return new ConfigProblem(key, assignment.source(), "unknown key " + key + "; " + advice);
   }
 
   private static ConfigProblem missing(ConfigKey<?> key) {

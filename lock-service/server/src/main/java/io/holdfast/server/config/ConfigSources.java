@@ -1,18 +1,16 @@
 package io.holdfast.server.config;
 
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Where a configuration comes from. Flags win over the environment, the environment over the file,
@@ -43,7 +41,10 @@ public record ConfigSources(
           "HOLDFAST_TOKEN",
           "HOLDFAST_BEARER_TOKEN");
 
-  private static final long FILE_BYTES_MAX = 1024 * 1024;
+  private static final int FILE_BYTES_MAX = 1024 * 1024;
+
+  /** Anything else before the first {@code =} may be part of a secret, and is never quoted. */
+  private static final Pattern KEY = Pattern.compile("[A-Za-z0-9._-]+");
 
   public ConfigSources {
     environment = Map.copyOf(environment);
@@ -67,9 +68,8 @@ public record ConfigSources(
       }
       String source = path + " line " + number;
       int equals = text.indexOf('=');
-      if (equals < 1) {
-        problems.add(
-            new ConfigProblem(text, source, "\"" + text + "\" is not of the form key = value"));
+      if (!beginsWithKey(text, equals)) {
+        problems.add(malformed(text, source, "key = value"));
         continue;
       }
       String key = text.substring(0, equals).strip();
@@ -111,9 +111,8 @@ public record ConfigSources(
     List<Assignment> assignments = new ArrayList<>();
     for (String flag : flags) {
       int equals = flag.indexOf('=');
-      if (equals < 1) {
-        problems.add(
-            new ConfigProblem(flag, "flag --set", "\"" + flag + "\" is not of the form key=value"));
+      if (!beginsWithKey(flag, equals)) {
+        problems.add(malformed(flag.strip(), "flag --set", "key=value"));
         continue;
       }
       String key = flag.substring(0, equals).strip();
@@ -122,16 +121,25 @@ public record ConfigSources(
     return assignments;
   }
 
+  private static boolean beginsWithKey(String text, int equals) {
+    return equals > 0 && KEY.matcher(text.substring(0, equals).strip()).matches();
+  }
+
+  private static ConfigProblem malformed(String text, String source, String form) {
+    Optional<String> key =
+        ConfigKeys.ALL.stream()
+            .map(ConfigKey::name)
+            .filter(text::contains)
+            .max(Comparator.comparingInt(String::length));
+    String advice =
+        key.map(name -> "; write " + form.replace("key", name))
+            .orElse(source.startsWith("flag") ? "" : "; a comment begins with #");
+    return new ConfigProblem(key.orElse(""), source, "this is not of the form " + form + advice);
+  }
+
   private static List<String> linesOf(Path path, List<ConfigProblem> problems) {
     try {
-      if (Files.size(path) > FILE_BYTES_MAX) {
-        throw new IOException("it is longer than " + FILE_BYTES_MAX + " bytes");
-      }
-      return Files.readAllLines(path, StandardCharsets.UTF_8);
-    } catch (NoSuchFileException e) {
-      return unreadable(path, "no such file", problems);
-    } catch (CharacterCodingException e) {
-      return unreadable(path, "it is not UTF-8 text", problems);
+      return TextFile.read(path, FILE_BYTES_MAX).lines().toList();
     } catch (IOException e) {
       return unreadable(path, String.valueOf(e.getMessage()), problems);
     }

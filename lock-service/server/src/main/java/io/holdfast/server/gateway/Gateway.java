@@ -8,6 +8,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.ServerSSLOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +70,9 @@ public final class Gateway implements AutoCloseable {
     HttpServerOptions options = ServerOptions.of(settings);
     Gateway gateway = new Gateway(parts);
     try {
+      if (options.isSsl()) {
+        gateway.requireMatchingKey(options.getKeyCertOptions());
+      }
       for (int i = 0; i < settings.eventLoops(); i++) {
         GatewayLoop loop = new GatewayLoop(parts, options, metricsPage);
         await(gateway.vertx.deployVerticle((Deployable) loop), START_SECONDS_MAX);
@@ -75,6 +80,9 @@ public final class Gateway implements AutoCloseable {
         // Where the system chose the port, the other loops share it.
         options.setPort(loop.port());
       }
+    } catch (GatewayException e) {
+      gateway.vertx.close();
+      throw e;
     } catch (ExecutionException | TimeoutException e) {
       gateway.vertx.close();
       Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -120,23 +128,25 @@ public final class Gateway implements AutoCloseable {
     if (tls.isEmpty()) {
       return;
     }
-    try {
-      KeyPairCheck.require(
-          ServerOptions.secrets(tls.get(), parts.settings().timeouts())
-              .getKeyCertOptions()
-              .getKeyManagerFactory(vertx));
-    } catch (Exception e) { // The interface of Vert.x declares it like this.
-      throw new GatewayException("the files of tls.* cannot be used: " + e.getMessage(), e);
-    }
+    ServerSSLOptions secrets = ServerOptions.secrets(tls.get(), parts.settings().timeouts());
+    requireMatchingKey(secrets.getKeyCertOptions());
     try {
       for (GatewayLoop loop : loops) {
         await(
-            loop.onLoop(() -> loop.reloadCertificates(tls.get())).compose(reloading -> reloading),
+            loop.onLoop(() -> loop.reloadCertificates(secrets)).compose(reloading -> reloading),
             START_SECONDS_MAX);
       }
     } catch (ExecutionException | TimeoutException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new GatewayException("the files of tls.* cannot be used: " + cause.getMessage(), cause);
+    }
+  }
+
+  private void requireMatchingKey(KeyCertOptions pair) throws GatewayException {
+    try {
+      KeyPairCheck.require(pair.getKeyManagerFactory(vertx));
+    } catch (Exception e) { // The interface of Vert.x declares it like this.
+      throw new GatewayException("the files of tls.* cannot be used: " + e.getMessage(), e);
     }
   }
 

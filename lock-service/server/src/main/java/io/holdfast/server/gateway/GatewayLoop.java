@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.ServerSSLOptions;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -64,9 +65,9 @@ final class GatewayLoop extends VerticleBase {
     return server.listen();
   }
 
-  /** Takes certificate, key and authorities from their files again. On this loop. */
-  Future<Boolean> reloadCertificates(GatewaySettings.Tls tls) {
-    return server.updateSSLOptions(ServerOptions.secrets(tls, parts.settings().timeouts()), true);
+  /** Uses these certificates, key and CAs for new connections. On this loop. */
+  Future<Boolean> reloadCertificates(ServerSSLOptions secrets) {
+    return server.updateSSLOptions(secrets, true);
   }
 
   int port() {

@@ -2,14 +2,21 @@ package io.holdfast.server.gateway;
 
 import io.holdfast.api.Limits;
 import io.holdfast.server.config.ClientCertificates;
+import io.holdfast.server.security.PemFile;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
+import java.util.Base64;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -46,13 +53,13 @@ final class ServerOptions {
                 new Http2Settings()
                     .setMaxConcurrentStreams(bounds.requestsPerConnection())
                     .setMaxHeaderListSize(bounds.headerBytes()));
-    settings.tls().ifPresent(tls -> secure(options, tls, timeouts));
+    if (settings.tls().isPresent()) {
+      secure(options, secrets(settings.tls().get(), timeouts));
+    }
     return options;
   }
 
-  private static void secure(
-      HttpServerOptions options, GatewaySettings.Tls tls, GatewaySettings.Timeouts timeouts) {
-    ServerSSLOptions secrets = secrets(tls, timeouts);
+  private static void secure(HttpServerOptions options, ServerSSLOptions secrets) {
     options
         .setSsl(true)
         .setUseAlpn(true)
@@ -67,22 +74,37 @@ final class ServerOptions {
   }
 
   /** The settings that come from files, which can be read again while the port is open. */
-  static ServerSSLOptions secrets(GatewaySettings.Tls tls, GatewaySettings.Timeouts timeouts) {
+  static ServerSSLOptions secrets(GatewaySettings.Tls tls, GatewaySettings.Timeouts timeouts)
+      throws GatewayException {
     ServerSSLOptions options = new ServerSSLOptions();
     options
         .setUseAlpn(true)
         .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
         .setSslHandshakeTimeout(timeouts.headerMillis())
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)
-        .setKeyCertOptions(
-            new PemKeyCertOptions()
-                .setCertPath(tls.certificateFile().toString())
-                .setKeyPath(tls.keyFile().toString()))
         .setClientAuth(clientAuth(tls.clientCertificates()));
-    tls.clientCaFile()
-        .ifPresent(
-            file -> options.setTrustOptions(new PemTrustOptions().addCertPath(file.toString())));
+    try {
+      options.setKeyCertOptions(
+          new PemKeyCertOptions()
+              .setCertValue(certificates(tls.certificateFile()))
+              .setKeyValue(Buffer.buffer(PemFile.read(tls.keyFile()).privateKey().pem())));
+      if (tls.clientCaFile().isPresent()) {
+        options.setTrustOptions(
+            new PemTrustOptions().addCertValue(certificates(tls.clientCaFile().get())));
+      }
+    } catch (IOException | CertificateEncodingException e) {
+      throw new GatewayException("the files of tls.* cannot be used: " + e.getMessage(), e);
+    }
     return options;
+  }
+
+  private static Buffer certificates(Path file) throws IOException, CertificateEncodingException {
+    Buffer pem = Buffer.buffer();
+    for (Certificate certificate : PemFile.read(file).certificates()) {
+      String base64 = Base64.getMimeEncoder().encodeToString(certificate.getEncoded());
+      pem.appendString(new PemFile.Block("CERTIFICATE", base64).pem());
+    }
+    return pem;
   }
 
   private static ClientAuth clientAuth(ClientCertificates wanted) {

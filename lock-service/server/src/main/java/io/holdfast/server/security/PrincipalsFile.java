@@ -1,15 +1,16 @@
 package io.holdfast.server.security;
 
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.api.Permission;
+import io.holdfast.server.config.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +40,22 @@ import org.jspecify.annotations.Nullable;
  * unnoticed.
  */
 public final class PrincipalsFile {
-  private static final long BYTES_MAX = 4 * 1024 * 1024;
+  private static final int BYTES_MAX = 4 * 1024 * 1024;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,128}");
   private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern WORD = Pattern.compile("[A-Za-z_ -]{0,24}(256)?");
+
+  /** From a part of Jackson's message to the cause. */
+  private static final Map<String, String> SYNTAX_ERRORS =
+      Map.of(
+          "character ('/'", "JSON has no comments",
+          "character ('#'", "JSON has no comments",
+          "character ('''", "use double quotes",
+          "character (']'", "is there a comma after the last element?",
+          "character ('}'", "is there a comma after the last field?",
+          "end-of-input", "the file ends too early",
+          "Trailing token", "there is text after the closing brace");
+
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
@@ -61,12 +76,10 @@ public final class PrincipalsFile {
    */
   public static Principals read(Path file) throws PrincipalsException {
     try {
-      if (Files.size(file) > BYTES_MAX) {
-        throw new IOException("it is longer than " + BYTES_MAX + " bytes");
-      }
-      return parse(Files.readString(file, StandardCharsets.UTF_8));
+      return parse(TextFile.read(file, BYTES_MAX));
     } catch (IOException e) {
-      throw new PrincipalsException("principals file " + file + " cannot be read: " + e, e);
+      throw new PrincipalsException(
+          "principals file " + file + " cannot be read: " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new PrincipalsException("principals file " + file + ": " + e.getMessage(), e);
     }
@@ -81,14 +94,29 @@ public final class PrincipalsFile {
     try {
       return new PrincipalsFile().readAll(JSON.readTree(text));
     } catch (JsonProcessingException e) {
-      // The message leaves the text out: it may contain a token in place of its hash.
-      throw new IllegalArgumentException(
-          "not JSON at line "
-              + e.getLocation().getLineNr()
-              + ", column "
-              + e.getLocation().getColumnNr(),
-          e);
+      throw new IllegalArgumentException(describe(e), e);
     }
+  }
+
+  /** Leaves the text out: it may contain a token in place of its hash. */
+  private static String describe(JsonProcessingException failure) {
+    JsonLocation location = failure.getLocation();
+    if (location == null || failure instanceof StreamConstraintsException) {
+      return "it is nested too deeply, or a name or number in it is too long";
+    }
+    String place = " at line " + location.getLineNr() + ", column " + location.getColumnNr();
+    String original = failure.getOriginalMessage();
+    if (original.startsWith("Duplicate field")) {
+      return "a field is repeated" + place;
+    }
+    String cause =
+        SYNTAX_ERRORS.entrySet().stream()
+            .filter(known -> original.contains(known.getKey()))
+            .map(known -> ": " + known.getValue())
+            .sorted()
+            .findFirst()
+            .orElse("");
+    return "not JSON" + place + cause;
   }
 
   private Principals readAll(JsonNode root) {
@@ -119,12 +147,35 @@ public final class PrincipalsFile {
       known = true;
     }
     for (String subject : texts(node, "certificateSubjects", place)) {
-      refuseShared(bySubject.put(subject, principal), place + ".certificateSubjects");
+      String own = place + ".certificateSubjects";
+      for (String spelling : List.of(subject, asRfc2253(subject, own))) {
+        Principal other = bySubject.put(spelling, principal);
+        if (!principal.equals(other)) {
+          refuseShared(other, own);
+        }
+      }
       known = true;
     }
     if (!known) {
       throw wrong(place, "a tokenSha256 or a certificateSubject by which it is known");
     }
+  }
+
+  /** The spelling in which the gateway looks up a certificate's subject. */
+  private static String asRfc2253(String subject, String place) {
+    try {
+      return new X500Principal(subject).getName();
+    } catch (IllegalArgumentException malformed) {
+      throw wrong(
+          place,
+          "a subject such as CN=operator,O=Example, as 'openssl x509 -noout -subject -nameopt"
+              + " RFC2253' prints it after 'subject='");
+    }
+  }
+
+  /** Quotes a misspelt word, but nothing that may be a token. */
+  private static String quoted(String text) {
+    return WORD.matcher(text).matches() ? "\"" + text + "\"" : "(hidden)";
   }
 
   private static List<Principal.Grant> readGrants(JsonNode node, String place) {
@@ -150,7 +201,7 @@ public final class PrincipalsFile {
         .filter(permission -> permission.wireName().equals(name))
         .findFirst()
         .orElseThrow(
-            () -> wrong(place, "one of " + permissionNames() + " instead of \"" + name + "\""));
+            () -> wrong(place, "one of " + permissionNames() + " instead of " + quoted(name)));
   }
 
   private static String permissionNames() {
@@ -166,7 +217,7 @@ public final class PrincipalsFile {
     List<String> names = List.of(known);
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       if (!names.contains(field.getKey())) {
-        throw wrong(place, "only the fields " + names + " and not \"" + field.getKey() + "\"");
+        throw wrong(place, "only the fields " + names + " and not " + quoted(field.getKey()));
       }
     }
   }

@@ -1,16 +1,19 @@
 package io.holdfast.server.transport;
 
 import io.holdfast.raft.PeerId;
+import io.holdfast.server.config.ForeignSyntax;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.UnrecoverableKeyException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ServerSocketFactory;
@@ -70,8 +73,22 @@ final class PeerCertificates {
     KeyStore store = KeyStore.getInstance("PKCS12");
     try (InputStream bytes = Files.newInputStream(file)) {
       store.load(bytes, password);
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be used: " + causeOf(e, password), e);
     }
     return store;
+  }
+
+  private static String causeOf(IOException failure, char[] password) {
+    if (failure.getCause() instanceof UnrecoverableKeyException) {
+      return "peer-tls.store-password is wrong"
+          + ForeignSyntax.in(new String(password))
+              .map(syntax -> "; " + syntax.explanation())
+              .orElse("");
+    }
+    return failure instanceof FileSystemException
+        ? "it cannot be opened"
+        : "it is not a PKCS #12 store; convert PEM files with 'openssl pkcs12 -export'";
   }
 
   /** Whether the certificate at the other end of an incoming connection is any peer's. */

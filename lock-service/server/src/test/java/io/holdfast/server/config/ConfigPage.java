@@ -16,9 +16,14 @@ public final class ConfigPage {
       3. a file: `--config FILE`
       4. the defaults
 
-      A file is UTF-8 text with one `key = value` a line. White space around key and value is ignored. A
-      line that begins with `#` is a comment. There are no quotes, escapes or continued lines, and each
-      key may stand once.
+      A file has one `key = value` a line, in UTF-8, or in UTF-16 with a byte order mark. White space
+      around key and value is ignored. A line that begins with `#` is a comment. There are no quotes,
+      escapes or continued lines, and each key may appear once.
+
+      Values are literal, also in flags and variables. A value with a trailing comment, quotes, `~` or
+      `$NAME` is refused, because a peer that starts on another directory starts empty. If a path exists
+      under exactly that name, the peer uses it and logs a warning. A password may contain anything, and
+      no message quotes it.
 
       ```
       cluster.id         = orders

@@ -78,12 +78,12 @@ class ConfigTest {
 
           cluster.peers = 1=127.0.0.1:7800:7070 , 2=[::1]:7801:7071
         peer.id=2
-        data.dir = /var/lib/hold fast # kept
+        data.dir = /var/lib/hold fast#kept
         """);
     Config config = load();
     assertThat(config.get(ConfigKeys.CLUSTER_PEERS).toString())
         .isEqualTo("1=127.0.0.1:7800:7070,2=[::1]:7801:7071");
-    assertThat(config.get(ConfigKeys.DATA_DIR)).isEqualTo(Path.of("/var/lib/hold fast # kept"));
+    assertThat(config.get(ConfigKeys.DATA_DIR)).isEqualTo(Path.of("/var/lib/hold fast#kept"));
   }
 
   @Test
@@ -99,11 +99,11 @@ class ConfigTest {
         .containsExactlyInAnyOrder(
             "peer.conf line 1: unknown key raft.hartbeat-millis; did you mean"
                 + " raft.heartbeat-millis?",
-            "peer.conf line 2: \"nonsense\" is not of the form key = value",
+            "peer.conf line 2: this is not of the form key = value; a comment begins with #",
             "peer.conf line 4: peer.id was already set on line 3; remove one of them",
             "environment variable HOLDFAST_LIMIT_SESIONS: unknown key HOLDFAST_LIMIT_SESIONS; did"
                 + " you mean HOLDFAST_LIMIT_SESSIONS?",
-            "flag --set: \"alone\" is not of the form key=value",
+            "flag --set: this is not of the form key=value",
             "flag --set tls.enabled: tls.enabled = \"yes\" is not valid: expected true or false",
             "flag --set limit.sessions: limit.sessions = \"0\" is not valid: expected a whole"
                 + " number from 1 to 10000000",

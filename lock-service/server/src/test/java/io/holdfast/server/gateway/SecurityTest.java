@@ -247,7 +247,7 @@ class SecurityTest {
                 Optional.empty()));
     assertThatThrownBy(() -> new GatewayHarness(settings.build()).close())
         .isInstanceOf(GatewayException.class)
-        .hasMessageContaining("cannot be opened")
+        .hasMessageContaining("server.pem holds no private key")
         .hasMessageContaining("tls.*");
   }
 

@@ -61,7 +61,7 @@ class PrincipalsFileTest {
         "[]                                       | the file: expected an object",
         "{}                                       | the file.principals: expected an array",
         "{\"principals\":[],\"x\":1}              | not \"x\"",
-        "{\"principals\":[],\"principals\":[]}    | not JSON",
+        "{\"principals\":[],\"principals\":[]}    | a field is repeated at line 1",
         "{\"principals\":[{}]}                    | principals[0].name: expected a text",
         "{\"principals\":[{\"name\":\"a b\"}]}    | principals[0].name: expected 1 to 128",
         "{\"principals\":[{\"name\":\"a\",\"permissions\":[]}]} | by which it is known",

@@ -1,0 +1,74 @@
+package io.holdfast.server.config;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/**
+ * Reads a small file as editors and shells save it: UTF-8 with or without a byte order mark, or
+ * UTF-16 with one. The message of an exception is the cause alone, without the file's name or any
+ * of its content.
+ */
+public final class TextFile {
+  private static final String BYTE_ORDER_MARK = Character.toString(0xFEFF);
+
+  private TextFile() {}
+
+  /**
+   * The text of a file or pipe, without byte order mark.
+   *
+   * @throws IOException if it cannot be read, is longer than {@code bytesMax}, or is not text
+   */
+  public static String read(Path file, int bytesMax) throws IOException {
+    byte[] bytes = bytes(file, bytesMax);
+    Charset charset = charsetOf(bytes);
+    String text;
+    try {
+      text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      throw new IOException("it is not UTF-8 text, nor UTF-16 with a byte order mark", e);
+    }
+    if (text.indexOf(0) >= 0) {
+      throw new IOException("it is binary, or UTF-16 without a byte order mark; save it as UTF-8");
+    }
+    return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+  }
+
+  /**
+   * The bytes of a file or pipe.
+   *
+   * @throws IOException if it cannot be read or is longer than {@code bytesMax}
+   */
+  public static byte[] bytes(Path file, int bytesMax) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException("it is a directory");
+    }
+    byte[] buffer = new byte[bytesMax + 1];
+    int length;
+    try (InputStream in = Files.newInputStream(file)) {
+      length = in.readNBytes(buffer, 0, buffer.length);
+    } catch (NoSuchFileException e) {
+      throw new IOException("no such file", e);
+    } catch (AccessDeniedException e) {
+      throw new IOException("permission denied", e);
+    }
+    if (length > bytesMax) {
+      throw new IOException("it is longer than " + bytesMax + " bytes");
+    }
+    return Arrays.copyOf(buffer, length);
+  }
+
+  /** The encoding that the byte order mark names; UTF-8 without one. */
+  public static Charset charsetOf(byte[] bytes) {
+    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
+    return mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+  }
+}
