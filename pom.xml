@@ -74,6 +74,7 @@
     <mapdb.version>3.1.0</mapdb.version>
     <mariadb.version>3.5.11</mariadb.version>
     <micrometer.version>1.16.8</micrometer.version>
+    <nullaway.version>0.12.10</nullaway.version>
     <opentelemetry.version>1.69.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
@@ -596,6 +597,22 @@
   </build>
 
   <profiles>
+    <!-- Names the tools of .ci/lint; not for building. -->
+    <profile>
+      <id>lint</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- What Maven Central wants beside the jars. Slow, so not part of every build; see docs/releasing.md. -->
     <profile>
       <id>release</id>
