@@ -40,28 +40,29 @@ final class Job {
   /**
    * How long a command may run.
    *
-   * @param ttl for how long the lock outlives this process
+   * @param ttl for how long the lock outlives this process, by the service's word
    * @param remaining for how long the lock is certainly held without a further keep-alive
    * @param grace between SIGTERM and SIGKILL when {@link #end} is called
    */
-  record Terms(Duration ttl, Supplier<Duration> remaining, Duration grace) {
+  record Terms(Supplier<Duration> ttl, Supplier<Duration> remaining, Duration grace) {
     /**
      * If this process is killed, the service keeps the lock for two thirds of the TTL at least. The
      * command must be gone by then.
      */
     Duration graceWithoutUs() {
-      Duration half = ttl.dividedBy(2);
+      Duration half = ttl.get().dividedBy(2);
       return half.compareTo(grace) < 0 ? half : grace;
     }
 
     long wordMillis() {
-      return Math.max(WORD_MILLIS_MIN, Math.min(WORD_MILLIS_MAX, ttl.toMillis() / WORDS_PER_TTL));
+      return Math.max(
+          WORD_MILLIS_MIN, Math.min(WORD_MILLIS_MAX, ttl.get().toMillis() / WORDS_PER_TTL));
     }
 
     /** For how long the command may run if this process says nothing more. */
     long silenceMillis() {
       long held = remaining.get().toMillis() - wordMillis(); // The clock may be late by that.
-      return Math.max(held, ttl.toMillis() / LAST_WORD_PARTS_PER_TTL);
+      return Math.max(held, ttl.get().toMillis() / LAST_WORD_PARTS_PER_TTL);
     }
   }
 
@@ -75,6 +76,7 @@ final class Job {
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     builder.environment().putAll(variables);
+    builder.environment().remove(JobSignals.SUSPEND_SIGNAL_VARIABLE);
     String locale = System.getProperty(CALLERS_LOCALE);
     if (locale != null) {
       builder.environment().put("LC_ALL", locale);
@@ -95,6 +97,26 @@ final class Job {
 
   boolean isAlive() {
     return command.isAlive();
+  }
+
+  /**
+   * Sends a signal to the command alone, unless it has ended.
+   *
+   * @param name without SIG
+   * @return false if it could not be sent
+   */
+  boolean signal(String name) {
+    try {
+      if (command.isAlive()) {
+        JobGuard.startShell("kill -s " + name + " " + command.pid()).waitFor();
+      }
+      return true;
+    } catch (IOException noShell) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /** Waits until the command has ended by itself or was ended, and returns its exit code. */

@@ -152,7 +152,7 @@ final class JobGuard {
         limit());
   }
 
-  private static Process startShell(String... scriptAndArguments) throws IOException {
+  static Process startShell(String... scriptAndArguments) throws IOException {
     List<String> words = new ArrayList<>(List.of("sh", "-c"));
     words.addAll(List.of(scriptAndArguments));
     return new ProcessBuilder(words)

@@ -8,14 +8,18 @@ import io.holdfast.client.LossReason;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,6 +36,10 @@ import picocli.CommandLine.Spec;
           + " writes to. It gets standard input, output and error but no other open file, and"
           + " the variables that sh passes on. Its arguments must be text, and it may start with"
           + " SIGQUIT blocked.",
+      "",
+      "SIGHUP, SIGUSR1, SIGUSR2 and a terminal's Ctrl-C go to the command, and the lock stays"
+          + " held until it exits. SIGTERM, and any other SIGINT, end the command as a lost"
+          + " lease does.",
       "",
       "When the lease is lost, the command and all that it started get SIGTERM, and"
           + " SIGKILL after --grace; the next holder may run by then. On Linux they also end,"
@@ -67,7 +75,8 @@ final class LockCommand implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "COMMAND",
-      description = "The command and its arguments; write -- before it.")
+      parameterConsumer = RestOfTheLine.class,
+      description = "The command and its arguments. Everything after its name belongs to it.")
   private List<String> command;
 
   @Option(
@@ -75,7 +84,8 @@ final class LockCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "10s",
       description =
-          "How long the lock outlives a crash of this process (default: ${DEFAULT-VALUE}).")
+          "How long the lock outlives a crash of this process, within the cluster's bounds"
+              + " (default: ${DEFAULT-VALUE}).")
   private Duration ttl;
 
   @Option(
@@ -98,16 +108,29 @@ final class LockCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     HoldfastClient client = connection.client(ttl).ownerName(describeProcess()).build();
     OrderlyExit exit = new OrderlyExit(client);
-    try (client) {
+    try (JobSignals signals = new JobSignals();
+        client) {
       exit.install();
       Optional<Lease> lease = acquire(client);
       if (lease.isEmpty()) {
         say(lock + " was not granted within " + wait.toMillis() + " ms");
         return ExitCodes.LOCK_NOT_GRANTED;
       }
-      return run(lease.get(), exit);
+      return run(lease.get(), exit, signals);
     } finally {
       exit.remove();
+    }
+  }
+
+  /** Takes the command's name and all that follows, whether or not it looks like an option. */
+  static final class RestOfTheLine implements IParameterConsumer {
+    @Override
+    public void consumeParameters(Stack<String> words, ArgSpec command, CommandSpec unused) {
+      List<String> rest = new ArrayList<>();
+      while (!words.isEmpty()) {
+        rest.add(words.pop());
+      }
+      command.setValue(rest);
     }
   }
 
@@ -138,10 +161,11 @@ final class LockCommand implements Callable<Integer> {
     return wait.equals(Durations.FOREVER) ? Optional.of(wanted.acquire()) : wanted.tryAcquire(wait);
   }
 
-  private int run(Lease lease, OrderlyExit exit) throws InterruptedException {
+  private int run(Lease lease, OrderlyExit exit, JobSignals signals) throws InterruptedException {
     Job job;
     try {
-      job = exit.start(command, variablesOf(lease), new Job.Terms(ttl, lease::remaining, grace));
+      Job.Terms terms = new Job.Terms(lease::sessionTtl, lease::remaining, grace);
+      job = signals.start(() -> exit.start(command, variablesOf(lease), terms));
     } catch (IOException e) {
       lease.close();
       say("the command could not be started: " + e.getMessage());

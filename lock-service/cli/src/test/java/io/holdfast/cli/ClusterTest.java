@@ -324,7 +324,7 @@ class ClusterTest {
     }
   }
 
-  private static void signal(String name, long target) throws Exception {
+  static void signal(String name, long target) throws Exception {
     new ProcessBuilder("kill", "-s", name, "--", Long.toString(target)).start().waitFor();
   }
 

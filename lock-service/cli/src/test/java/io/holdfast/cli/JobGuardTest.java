@@ -33,7 +33,7 @@ class JobGuardTest {
 
   @BeforeEach
   void startGuard() throws IOException {
-    guard = new JobGuard(new Job.Terms(LONG, () -> LONG, Durations.FOREVER));
+    guard = new JobGuard(new Job.Terms(() -> LONG, () -> LONG, Durations.FOREVER));
   }
 
   @AfterEach

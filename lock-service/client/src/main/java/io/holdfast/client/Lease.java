@@ -60,6 +60,11 @@ public final class Lease implements AutoCloseable {
     return core.session().id();
   }
 
+  /** The TTL of that session, which the service may have raised or lowered to its bounds. */
+  public Duration sessionTtl() {
+    return Duration.ofNanos(core.session().ttlNanos());
+  }
+
   /** Whether the lock is certainly held now. Never waits. */
   public boolean isValid() {
     return !released && core.isValid();

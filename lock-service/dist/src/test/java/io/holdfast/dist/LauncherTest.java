@@ -93,6 +93,12 @@ class LauncherTest {
         .isEqualTo("C.UTF-8");
   }
 
+  @Test
+  void onlyTheLockCommandTakesUsr2FromTheJvm() throws IOException {
+    assertThat(seenByJava("sh $0 lock x true", "x$_JAVA_SR_SIGNUM")).isEqualTo("x26");
+    assertThat(seenByJava("sh $0 status", "x$_JAVA_SR_SIGNUM")).isEqualTo("x");
+  }
+
   private String seenByJava(String call, String variables) throws IOException {
     Files.writeString(home.resolve("runtime/bin/java"), "#!/bin/sh\necho " + variables + "\n");
     return lastLine(new ProcessBuilder("sh", "-c", call, home.resolve("bin/holdfast").toString()));
