@@ -27,7 +27,9 @@ public sealed interface Event extends ServerMessage {
     /** {@link LeaderChanged}. */
     LEADER_CHANGED("leader"),
     /** {@link GoingAway}. */
-    GOING_AWAY("goingAway");
+    GOING_AWAY("goingAway"),
+    /** {@link HoldsReset}. */
+    HOLDS_RESET("holdsReset");
 
     private final String wireName;
 
@@ -76,18 +78,38 @@ public sealed interface Event extends ServerMessage {
     FORCED
   }
 
-  /** A waiting acquire was granted. */
-  record Granted(long session, RequestId requestId, String lock, long token, long index)
+  /**
+   * A waiting acquire was granted.
+   *
+   * @param ended whether the hold has ended since
+   */
+  record Granted(
+      long session, RequestId requestId, String lock, long token, long index, boolean ended)
       implements Event {
+    /** A grant that is reported as it happens. */
+    public Granted(long session, RequestId requestId, String lock, long token, long index) {
+      this(session, requestId, lock, token, index, false);
+    }
+
     @Override
     public Type type() {
       return Type.GRANTED;
     }
   }
 
-  /** A waiting all-or-nothing acquire was granted. */
-  record GrantedAll(long session, RequestId requestId, List<Grant> grants, long index)
+  /**
+   * A waiting all-or-nothing acquire was granted.
+   *
+   * @param ended whether one of the holds has ended since
+   */
+  record GrantedAll(
+      long session, RequestId requestId, List<Grant> grants, long index, boolean ended)
       implements Event {
+    /** Grants that are reported as they happen. */
+    public GrantedAll(long session, RequestId requestId, List<Grant> grants, long index) {
+      this(session, requestId, grants, index, false);
+    }
+
     public GrantedAll {
       grants = List.copyOf(grants);
     }
@@ -181,8 +203,14 @@ public sealed interface Event extends ServerMessage {
    * Another peer leads, or none.
    *
    * @param leader the leader, or null while there is none
+   * @param cluster as in {@link Reply.Welcome}; the event also comes when the peer learns it
    */
-  record LeaderChanged(@Nullable LeaderHint leader) implements Event {
+  record LeaderChanged(@Nullable LeaderHint leader, @Nullable String cluster) implements Event {
+    /** Without the identity of the cluster. */
+    public LeaderChanged(@Nullable LeaderHint leader) {
+      this(leader, null);
+    }
+
     @Override
     public Type type() {
       return Type.LEADER_CHANGED;
@@ -194,6 +222,17 @@ public sealed interface Event extends ServerMessage {
     @Override
     public Type type() {
       return Type.GOING_AWAY;
+    }
+  }
+
+  /**
+   * The peer skipped entries of the log, so a {@link Revoked} of this session may be missing.
+   * Attach again and compare the holds.
+   */
+  record HoldsReset(long session) implements Event {
+    @Override
+    public Type type() {
+      return Type.HOLDS_RESET;
     }
   }
 }

@@ -17,6 +17,7 @@ final class EventJson {
         json.writeStringField("lock", granted.lock());
         json.writeNumberField("token", granted.token());
         json.writeNumberField("index", granted.index());
+        ReplyJson.held(json, granted.ended() ? false : null);
       }
       case GRANTED_ALL -> {
         Event.GrantedAll granted = (Event.GrantedAll) event;
@@ -24,6 +25,7 @@ final class EventJson {
         RequestJson.requestId(json, granted.requestId());
         ReplyJson.grants(json, granted.grants());
         json.writeNumberField("index", granted.index());
+        ReplyJson.held(json, granted.ended() ? false : null);
       }
       case WAIT_ENDED -> {
         Event.WaitEnded ended = (Event.WaitEnded) event;
@@ -57,7 +59,12 @@ final class EventJson {
         json.writeNumberField("watch", reset.watch());
         json.writeNumberField("index", reset.index());
       }
-      case LEADER_CHANGED -> ClusterJson.leader(json, ((Event.LeaderChanged) event).leader());
+      case LEADER_CHANGED -> {
+        Event.LeaderChanged changed = (Event.LeaderChanged) event;
+        ClusterJson.leader(json, changed.leader());
+        RequestJson.optional(json, "cluster", changed.cluster());
+      }
+      case HOLDS_RESET -> json.writeNumberField("session", ((Event.HoldsReset) event).session());
       case GOING_AWAY -> {
         // Has no fields.
       }
@@ -89,13 +96,15 @@ final class EventJson {
               fields.requiredRequestId("requestId"),
               fields.requiredLock("lock"),
               ReplyJson.positive(fields, "token"),
-              ReplyJson.index(fields));
+              ReplyJson.index(fields),
+              !fields.optionalBoolean("held", true));
       case GRANTED_ALL ->
           new Event.GrantedAll(
               ReplyJson.session(fields),
               fields.requiredRequestId("requestId"),
               ReplyJson.takeGrants(fields.requiredObjects("grants", Limits.LOCKS_PER_ACQUIRE_MAX)),
-              ReplyJson.index(fields));
+              ReplyJson.index(fields),
+              !fields.optionalBoolean("held", true));
       case WAIT_ENDED ->
           new Event.WaitEnded(
               ReplyJson.session(fields),
@@ -127,7 +136,10 @@ final class EventJson {
       case WATCH_RESET ->
           new Event.WatchReset(ReplyJson.positive(fields, "watch"), ReplyJson.index(fields));
       case LEADER_CHANGED ->
-          new Event.LeaderChanged(ClusterJson.takeLeader(fields.optionalObject("leader")));
+          new Event.LeaderChanged(
+              ClusterJson.takeLeader(fields.optionalObject("leader")),
+              ReplyJson.takeCluster(fields));
+      case HOLDS_RESET -> new Event.HoldsReset(ReplyJson.session(fields));
       case GOING_AWAY -> new Event.GoingAway();
     };
   }

@@ -23,9 +23,21 @@ public sealed interface Reply {
    * @param leader who leads as far as the peer knows, or null
    * @param level {@link Limits#FEATURE_LEVEL} of the peer; 0 from peers of the first release, which
    *     refuse newer fields
+   * @param cluster the identity of the cluster, drawn when it was bootstrapped or restored; null if
+   *     the peer does not know it yet, or is below level 4
    */
-  record Welcome(String peer, @Nullable LeaderHint leader, ServerLimits limits, int level)
+  record Welcome(
+      String peer,
+      @Nullable LeaderHint leader,
+      ServerLimits limits,
+      int level,
+      @Nullable String cluster)
       implements Reply {
+    /** Without the identity of the cluster. */
+    public Welcome(String peer, @Nullable LeaderHint leader, ServerLimits limits, int level) {
+      this(peer, leader, limits, level, null);
+    }
+
     @Override
     public ReplyKind kind() {
       return ReplyKind.WELCOME;
@@ -48,8 +60,15 @@ public sealed interface Reply {
    * Answers {@link Request.KeepAlive}.
    *
    * @param ttlMillis the session lives at least this long after the keep-alive was sent
+   * @param index no grant with a higher log index was committed when the keep-alive was sent; 0
+   *     from a peer below level 4
    */
-  record KeptAlive(long session, long ttlMillis) implements Reply {
+  record KeptAlive(long session, long ttlMillis, long index) implements Reply {
+    /** Without a log index. */
+    public KeptAlive(long session, long ttlMillis) {
+      this(session, ttlMillis, 0);
+    }
+
     @Override
     public ReplyKind kind() {
       return ReplyKind.KEPT_ALIVE;
@@ -88,9 +107,17 @@ public sealed interface Reply {
    * @param token the fencing token
    * @param session the session that holds it (tells a caller that had none)
    * @param index log index of the grant
+   * @param held false if the hold has ended since, true if a repeated grant still stands; null for
+   *     a new grant, and from a peer below level 4
    */
-  record Granted(String lock, long token, long session, long index, boolean repeated)
+  record Granted(
+      String lock, long token, long session, long index, boolean repeated, @Nullable Boolean held)
       implements Reply {
+    /** An answer that does not say whether the hold still stands. */
+    public Granted(String lock, long token, long session, long index, boolean repeated) {
+      this(lock, token, session, index, repeated, null);
+    }
+
     /** A first answer. */
     public Granted(String lock, long token, long session, long index) {
       this(lock, token, session, index, false);
@@ -102,9 +129,19 @@ public sealed interface Reply {
     }
   }
 
-  /** Answers {@link Request.AcquireAll}: all are held. */
-  record GrantedAll(List<Grant> grants, long session, long index, boolean repeated)
+  /**
+   * Answers {@link Request.AcquireAll}: all are held.
+   *
+   * @param held as in {@link Granted}; false if any of the holds has ended
+   */
+  record GrantedAll(
+      List<Grant> grants, long session, long index, boolean repeated, @Nullable Boolean held)
       implements Reply {
+    /** An answer that does not say whether the holds still stand. */
+    public GrantedAll(List<Grant> grants, long session, long index, boolean repeated) {
+      this(grants, session, index, repeated, null);
+    }
+
     /** A first answer. */
     public GrantedAll(List<Grant> grants, long session, long index) {
       this(grants, session, index, false);
@@ -171,8 +208,17 @@ public sealed interface Reply {
    * @param outcome the result for the acquire
    * @param grants locks that were granted before the withdrawal, which the client must release;
    *     empty unless the outcome is {@link CancelOutcome#GRANTED}
+   * @param index log index of the grants; 0 without grants, and from a peer below level 4
+   * @param held whether all these holds still stand; null where the index is 0
    */
-  record WaitCancelled(CancelOutcome outcome, List<Grant> grants) implements Reply {
+  record WaitCancelled(
+      CancelOutcome outcome, List<Grant> grants, long index, @Nullable Boolean held)
+      implements Reply {
+    /** An answer that says nothing more of its grants. */
+    public WaitCancelled(CancelOutcome outcome, List<Grant> grants) {
+      this(outcome, grants, 0, null);
+    }
+
     public WaitCancelled {
       grants = List.copyOf(grants);
     }
@@ -187,7 +233,7 @@ public sealed interface Reply {
   enum CancelOutcome implements WireNamed {
     /** The acquire was waiting. Now it will never be granted. */
     WITHDRAWN,
-    /** It had already been granted, and the hold exists. */
+    /** It had already been granted. */
     GRANTED,
     /** The session neither waits nor holds anything by that request. */
     ENDED

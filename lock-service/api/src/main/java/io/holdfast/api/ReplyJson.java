@@ -31,6 +31,7 @@ final class ReplyJson {
         Reply.KeptAlive kept = (Reply.KeptAlive) reply;
         json.writeNumberField("session", kept.session());
         json.writeNumberField("ttlMillis", kept.ttlMillis());
+        RequestJson.optional(json, "index", kept.index());
       }
       case SESSION_CLOSED ->
           json.writeNumberField("session", ((Reply.SessionClosed) reply).session());
@@ -52,6 +53,8 @@ final class ReplyJson {
         if (!cancelled.grants().isEmpty()) {
           grants(json, cancelled.grants());
         }
+        RequestJson.optional(json, "index", cancelled.index());
+        held(json, cancelled.held());
       }
       case PUBLISHED -> json.writeStringField("lock", ((Reply.Published) reply).lock());
       case CHECKED -> {
@@ -124,6 +127,21 @@ final class ReplyJson {
     json.writeNumberField("frameBytesMax", limits.frameBytesMax());
     json.writeEndObject();
     RequestJson.optional(json, "level", welcome.level());
+    RequestJson.optional(json, "cluster", welcome.cluster());
+  }
+
+  static void held(JsonGenerator json, @Nullable Boolean held) throws IOException {
+    if (held != null) {
+      json.writeBooleanField("held", held);
+    }
+  }
+
+  static @Nullable Boolean takeHeld(JsonFields fields) {
+    return fields.has("held") ? fields.requiredBoolean("held") : null;
+  }
+
+  static @Nullable String takeCluster(JsonFields fields) {
+    return fields.optionalText("cluster", Limits.LABEL_BYTES_MAX);
   }
 
   private static void granted(JsonGenerator json, Reply.Granted granted) throws IOException {
@@ -131,12 +149,14 @@ final class ReplyJson {
     json.writeNumberField("token", granted.token());
     json.writeNumberField("session", granted.session());
     json.writeNumberField("index", granted.index());
+    held(json, granted.held());
   }
 
   private static void grantedAll(JsonGenerator json, Reply.GrantedAll granted) throws IOException {
     grants(json, granted.grants());
     json.writeNumberField("session", granted.session());
     json.writeNumberField("index", granted.index());
+    held(json, granted.held());
   }
 
   private static void queued(JsonGenerator json, Reply.Queued queued) throws IOException {
@@ -284,7 +304,10 @@ final class ReplyJson {
               fields.requiredLong("ttlMillis", 1, Long.MAX_VALUE),
               repeated(fields));
       case KEPT_ALIVE ->
-          new Reply.KeptAlive(session(fields), fields.requiredLong("ttlMillis", 1, Long.MAX_VALUE));
+          new Reply.KeptAlive(
+              session(fields),
+              fields.requiredLong("ttlMillis", 1, Long.MAX_VALUE),
+              optional(fields, "index"));
       case SESSION_CLOSED -> new Reply.SessionClosed(session(fields));
       case ATTACHED ->
           new Reply.Attached(
@@ -298,13 +321,15 @@ final class ReplyJson {
               positive(fields, "token"),
               session(fields),
               index(fields),
-              repeated(fields));
+              repeated(fields),
+              takeHeld(fields));
       case GRANTED_ALL ->
           new Reply.GrantedAll(
               takeGrants(fields.requiredObjects("grants", Limits.LOCKS_PER_ACQUIRE_MAX)),
               session(fields),
               index(fields),
-              repeated(fields));
+              repeated(fields),
+              takeHeld(fields));
       case QUEUED ->
           new Reply.Queued(fields.requiredLock("lock"), count(fields, "position"), session(fields));
       case BUSY ->
@@ -317,7 +342,9 @@ final class ReplyJson {
       case WAIT_CANCELLED ->
           new Reply.WaitCancelled(
               fields.requiredOneOf("outcome", WireNames.CANCEL_OUTCOMES),
-              takeGrants(fields.optionalObjects("grants", Limits.LOCKS_PER_ACQUIRE_MAX)));
+              takeGrants(fields.optionalObjects("grants", Limits.LOCKS_PER_ACQUIRE_MAX)),
+              optional(fields, "index"),
+              takeHeld(fields));
       case PUBLISHED -> new Reply.Published(fields.requiredLock("lock"), repeated(fields));
       case CHECKED ->
           new Reply.Checked(
@@ -376,7 +403,8 @@ final class ReplyJson {
             positive(limits, "ttlMillisMax"),
             limits.requiredInt("requestsInFlightMax", 1, Integer.MAX_VALUE),
             limits.requiredInt("frameBytesMax", 1, Integer.MAX_VALUE)),
-        fields.optionalInt("level", 0, Integer.MAX_VALUE, 0));
+        fields.optionalInt("level", 0, Integer.MAX_VALUE, 0),
+        takeCluster(fields));
   }
 
   private static Reply takeLockState(JsonFields fields) {

@@ -86,7 +86,13 @@ final class Samples {
           new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 1),
           new Reply.SessionOpened(5, 10_000, false),
           new Reply.SessionOpened(5, 10_000, true),
+          new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 4, "00ff"),
           new Reply.KeptAlive(5, 10_000),
+          new Reply.KeptAlive(5, 10_000, 77),
+          new Reply.Granted("orders/42", 41, 5, 1_000, true, false),
+          new Reply.GrantedAll(List.of(new Grant("a", 1)), 5, 1_000, true, true),
+          new Reply.WaitCancelled(
+              Reply.CancelOutcome.GRANTED, List.of(new Grant("a", 1)), 9, false),
           new Reply.SessionClosed(5),
           new Reply.Attached(5, null),
           new Reply.Attached(5, List.of()),
@@ -185,6 +191,10 @@ final class Samples {
           new Event.WatchReset(3, 1_005),
           new Event.LeaderChanged(LEADER),
           new Event.LeaderChanged(null),
+          new Event.LeaderChanged(null, "00ff"),
+          new Event.HoldsReset(5),
+          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, true),
+          new Event.GrantedAll(5, RequestId.of(9), List.of(new Grant("a", 2)), 1_002, true),
           new Event.GoingAway());
 
   private Samples() {}

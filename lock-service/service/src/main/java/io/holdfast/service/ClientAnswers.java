@@ -9,14 +9,20 @@ final class ClientAnswers {
   private final PeerContext context;
   private final Subscriptions subscriptions;
   private final Queries queries;
+  private final Replies replies;
   private final Connections connections;
   private final Redaction redaction;
 
   ClientAnswers(
-      PeerContext context, Subscriptions subscriptions, Queries queries, Connections connections) {
+      PeerContext context,
+      Subscriptions subscriptions,
+      Queries queries,
+      Replies replies,
+      Connections connections) {
     this.context = context;
     this.subscriptions = subscriptions;
     this.queries = queries;
+    this.replies = replies;
     this.connections = connections;
     this.redaction = new Redaction(context.settings().authority());
   }
@@ -34,7 +40,7 @@ final class ClientAnswers {
     Reply told =
         reply instanceof Reply.Attached attached
             ? attach(channel, attached, index)
-            : redaction.of(call, reply);
+            : redaction.of(call, replies.asOfNow(reply));
     channel.reply(client.id(), told);
     connections.toFlush(channel);
     if (reply instanceof Reply.Attached attached) {

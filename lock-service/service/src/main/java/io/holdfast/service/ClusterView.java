@@ -9,12 +9,15 @@ import io.holdfast.locks.LimitsInForce;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.driver.NodeStatus;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The cluster as this peer sees it, for clients. */
 final class ClusterView {
@@ -31,7 +34,21 @@ final class ClusterView {
             limits.get(Limit.TTL_CEILING_MILLIS),
             told.requestsInFlightMax(),
             told.frameBytesMax()),
-        io.holdfast.api.Limits.FEATURE_LEVEL);
+        io.holdfast.api.Limits.FEATURE_LEVEL,
+        identity(founding(context)));
+  }
+
+  /** The number that the cluster drew, once it is committed: until then it may be replaced. */
+  static long founding(PeerContext context) {
+    RaftCore core = context.node().core();
+    return core.configurationAt(core.commitIndex()).configuration().founding();
+  }
+
+  /** The identity of the cluster as clients see it; null while it has none. */
+  static @Nullable String identity(long founding) {
+    return founding == 0 || founding == Configuration.RESTORED
+        ? null
+        : HexFormat.of().toHexDigits(founding);
   }
 
   static Reply of(PeerContext context) {

@@ -186,7 +186,8 @@ final class LeaderRequests {
             finish(call, foreign(session));
           } else {
             context.metrics().add(PeerCounter.KEEP_ALIVES);
-            finish(call, new Reply.KeptAlive(session, view.get().ttlMillis()));
+            finish(
+                call, new Reply.KeptAlive(session, view.get().ttlMillis(), context.appliedIndex()));
           }
         });
   }

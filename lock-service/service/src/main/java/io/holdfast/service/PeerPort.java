@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.RequestMessage;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The peer behind a gateway, as the gateway needs it. All methods may be called by any thread. */
@@ -44,6 +45,11 @@ public interface PeerPort {
 
   /** {@code host:port} where clients reach the members, as far as this peer knows. */
   List<String> clientAddresses();
+
+  /** The identity of the cluster; empty while this peer does not know it. */
+  default Optional<String> clusterIdentity() {
+    return Optional.empty();
+  }
 
   /** What happened in each minute of the last hour, the newest last. */
   List<Minute> recentMinutes();

@@ -56,6 +56,7 @@ public final class PeerService implements EventLoop {
   private final Admission admission;
   private final AtomicBoolean wakeAsked = new AtomicBoolean();
   private @Nullable LeaderHint toldLeader;
+  private volatile long toldFounding;
   private boolean wasMember;
   private long measuredNanos;
   private volatile PeerState state = PeerState.STARTING;
@@ -79,7 +80,7 @@ public final class PeerService implements EventLoop {
     this.forwarder = new Forwarder(context, calls, this::takeInTurn);
     this.calls.bind(forwarder);
     this.subscriptions = new Subscriptions(context, replies, this::push, calls::isAsking);
-    this.answers = new ClientAnswers(context, subscriptions, queries, connections);
+    this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
     this.watches = new Watches(context, this::push);
     this.admission = new Admission(context, calls, subscriptions);
     this.backups = new Backups(context, (asker, request) -> accept(asker, "", 1, request));
@@ -103,6 +104,11 @@ public final class PeerService implements EventLoop {
   /** Where clients reach the members, as far as this peer knows. Any thread. */
   public List<String> clientAddresses() {
     return clientAddresses;
+  }
+
+  /** The identity of the cluster; empty while this peer does not know it. Any thread. */
+  public Optional<String> clusterIdentity() {
+    return Optional.ofNullable(ClusterView.identity(toldFounding));
   }
 
   /** What happened in each minute of the last hour, the newest last. Any thread. */
@@ -432,9 +438,12 @@ public final class PeerService implements EventLoop {
     wasMember = member;
     context.findLeaderHint();
     LeaderHint leader = context.leaderHint();
-    if (!Objects.equals(leader, toldLeader)) {
+    long founding = ClusterView.founding(context);
+    if (!Objects.equals(leader, toldLeader) || founding != toldFounding) {
       toldLeader = leader;
-      connections.channels().forEach(channel -> push(channel, new Event.LeaderChanged(leader)));
+      toldFounding = founding;
+      Event changed = new Event.LeaderChanged(leader, ClusterView.identity(founding));
+      connections.channels().forEach(channel -> push(channel, changed));
     }
   }
 

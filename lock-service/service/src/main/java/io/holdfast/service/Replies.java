@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Op;
@@ -95,7 +96,7 @@ final class Replies {
    * Marks an answer as repeated. A refusal says so in its text, for people who never change their
    * request id; a client that counts its requests knows what it sends again.
    */
-  private static Reply repeated(Request request, Reply reply) {
+  private Reply repeated(Request request, Reply reply) {
     return switch (reply.kind()) {
       case SESSION_OPENED -> {
         Reply.SessionOpened opened = (Reply.SessionOpened) reply;
@@ -104,11 +105,17 @@ final class Replies {
       case GRANTED -> {
         Reply.Granted granted = (Reply.Granted) reply;
         yield new Reply.Granted(
-            granted.lock(), granted.token(), granted.session(), granted.index(), true);
+            granted.lock(),
+            granted.token(),
+            granted.session(),
+            granted.index(),
+            true,
+            stand(grantsOf(granted)));
       }
       case GRANTED_ALL -> {
         Reply.GrantedAll all = (Reply.GrantedAll) reply;
-        yield new Reply.GrantedAll(all.grants(), all.session(), all.index(), true);
+        yield new Reply.GrantedAll(
+            all.grants(), all.session(), all.index(), true, stand(all.grants()));
       }
       case BUSY -> {
         Reply.Busy busy = (Reply.Busy) reply;
@@ -138,12 +145,50 @@ final class Replies {
     };
   }
 
-  private static Reply ofCancel(CommandResult result) {
+  /** Whether all these holds stand, as far as this peer has applied the log. */
+  boolean stand(List<Grant> grants) {
+    return grants.stream()
+        .allMatch(
+            it ->
+                context.machine().isCurrent(LockName.of(it.lock()), new FencingToken(it.token())));
+  }
+
+  /**
+   * Marks a grant whose hold has ended while the answer was on its way from the leader. The event
+   * of that end came before the client knew of the hold, or went to another connection.
+   */
+  Reply asOfNow(Reply reply) {
+    if (reply instanceof Reply.Granted one && haveEnded(grantsOf(one), one.index())) {
+      return new Reply.Granted(
+          one.lock(), one.token(), one.session(), one.index(), one.repeated(), false);
+    }
+    if (reply instanceof Reply.GrantedAll all && haveEnded(all.grants(), all.index())) {
+      return new Reply.GrantedAll(all.grants(), all.session(), all.index(), all.repeated(), false);
+    }
+    if (reply instanceof Reply.WaitCancelled late && haveEnded(late.grants(), late.index())) {
+      return new Reply.WaitCancelled(late.outcome(), late.grants(), late.index(), false);
+    }
+    return reply;
+  }
+
+  private boolean haveEnded(List<Grant> grants, long grantIndex) {
+    return grantIndex > 0 && context.appliedIndex() > grantIndex && !stand(grants);
+  }
+
+  private static List<Grant> grantsOf(Reply.Granted granted) {
+    return List.of(new Grant(granted.lock(), granted.token()));
+  }
+
+  private Reply grantedBeforeCancel(List<Grant> grants, long index) {
+    return new Reply.WaitCancelled(Reply.CancelOutcome.GRANTED, grants, index, stand(grants));
+  }
+
+  private Reply ofCancel(CommandResult result) {
     if (result instanceof CommandResult.Granted granted) {
-      return new Reply.WaitCancelled(Reply.CancelOutcome.GRANTED, List.of(grant(granted)));
+      return grantedBeforeCancel(List.of(grant(granted)), granted.index());
     }
     if (result instanceof CommandResult.GrantedAll all) {
-      return new Reply.WaitCancelled(Reply.CancelOutcome.GRANTED, grants(all));
+      return grantedBeforeCancel(grants(all), indexOf(all));
     }
     if (result instanceof CommandResult.WaitCancelled cancelled
         && cancelled.reason() == io.holdfast.api.WaitEnd.CANCELLED) {
@@ -332,7 +377,7 @@ final class Replies {
     return all.grants().stream().mapToLong(CommandResult.Granted::index).max().orElse(0);
   }
 
-  private static Grant grant(CommandResult.Granted granted) {
+  static Grant grant(CommandResult.Granted granted) {
     return new Grant(granted.lock().value(), granted.token().value());
   }
 

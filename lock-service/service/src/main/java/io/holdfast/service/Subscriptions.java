@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.Event;
+import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -199,7 +200,10 @@ final class Subscriptions {
     }
   }
 
-  /** Events were lost. Looks up every subscription in the state. */
+  /**
+   * Events were lost. Looks up every subscription in the state. Only a client knows which holds it
+   * believes it has, so each is asked to compare them.
+   */
   void reviewAll() {
     for (RequestRef request : List.copyOf(waiters.keySet())) {
       reviewWait(request);
@@ -207,6 +211,7 @@ final class Subscriptions {
     for (long session : List.copyOf(attached.keySet())) {
       reviewSession(session);
     }
+    attached.forEach((session, channel) -> pusher.accept(channel, new Event.HoldsReset(session)));
   }
 
   void closed(ClientChannel channel) {
@@ -292,18 +297,20 @@ final class Subscriptions {
     }
   }
 
-  private static @Nullable Event pushOf(RequestRef request, CommandResult answer) {
+  private @Nullable Event pushOf(RequestRef request, CommandResult answer) {
     if (answer instanceof CommandResult.Granted granted) {
       return new Event.Granted(
           request.session(),
           request.id(),
           granted.lock().value(),
           granted.token().value(),
-          granted.index());
+          granted.index(),
+          !replies.stand(List.of(Replies.grant(granted))));
     }
     if (answer instanceof CommandResult.GrantedAll all) {
+      List<Grant> grants = Replies.grants(all);
       return new Event.GrantedAll(
-          request.session(), request.id(), Replies.grants(all), Replies.indexOf(all));
+          request.session(), request.id(), grants, Replies.indexOf(all), !replies.stand(grants));
     }
     return null;
   }

@@ -403,7 +403,8 @@ class PeerServiceTest {
     Reply.Granted again = client.call(Reply.Granted.class, ask);
 
     assertThat(again)
-        .isEqualTo(new Reply.Granted("x", first.token(), first.session(), first.index(), true));
+        .isEqualTo(
+            new Reply.Granted("x", first.token(), first.session(), first.index(), true, true));
     assertThat(first.session()).isPositive();
     assertThat(cluster.leader().machine().counts().sessions()).isEqualTo(1);
   }

@@ -57,6 +57,7 @@ final class HttpHandler {
     Optional<Principal> principal = identify(call, endpoint);
     if (!endpoint.open()) {
       call.enter();
+      ClusterHeader.check(call);
     }
     switch (endpoint) {
       case STREAM -> streams.open(call);

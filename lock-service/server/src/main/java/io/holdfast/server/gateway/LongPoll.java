@@ -100,13 +100,25 @@ final class LongPoll implements HttpCall.Responder {
           finish(
               call,
               new Reply.Granted(
-                  granted.lock(), granted.token(), granted.session(), granted.index()));
+                  granted.lock(),
+                  granted.token(),
+                  granted.session(),
+                  granted.index(),
+                  false,
+                  granted.ended() ? false : null));
         }
       }
       case GRANTED_ALL -> {
         Event.GrantedAll granted = (Event.GrantedAll) event;
         if (isMine(granted.session(), granted.requestId())) {
-          finish(call, new Reply.GrantedAll(granted.grants(), granted.session(), granted.index()));
+          finish(
+              call,
+              new Reply.GrantedAll(
+                  granted.grants(),
+                  granted.session(),
+                  granted.index(),
+                  false,
+                  granted.ended() ? false : null));
         }
       }
       case WAIT_ENDED -> {
@@ -121,7 +133,7 @@ final class LongPoll implements HttpCall.Responder {
           finish(call, sessionEnded(ended.session()));
         }
       }
-      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, GOING_AWAY, REVOKED -> {
+      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, GOING_AWAY, REVOKED, HOLDS_RESET -> {
         // A wait does not depend on it.
       }
     }

@@ -206,6 +206,11 @@ public final class Peer implements PeerPort, AutoCloseable {
   }
 
   @Override
+  public Optional<String> clusterIdentity() {
+    return service.clusterIdentity();
+  }
+
+  @Override
   public List<Minute> recentMinutes() {
     return service.recentMinutes();
   }

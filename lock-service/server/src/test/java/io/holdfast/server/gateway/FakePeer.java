@@ -29,6 +29,7 @@ import io.holdfast.service.PeerState;
 import io.holdfast.service.StateDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -191,6 +192,13 @@ final class FakePeer implements PeerPort, AutoCloseable {
     backupsResumed.release();
   }
 
+  volatile Optional<String> clusterIdentity = Optional.empty();
+
+  @Override
+  public Optional<String> clusterIdentity() {
+    return clusterIdentity;
+  }
+
   @Override
   public List<String> clientAddresses() {
     return List.of("127.0.0.1:7071", "unknown\r\nx: y:1");
@@ -227,14 +235,15 @@ final class FakePeer implements PeerPort, AutoCloseable {
           new Reply.Welcome("peer-1", LEADER, new ServerLimits(1_000, 86_400_000, 64, 1024), 0);
       case OPEN_SESSION ->
           new Reply.SessionOpened(7, ((Request.OpenSession) request).ttlMillis(), true);
-      case KEEP_ALIVE -> new Reply.KeptAlive(((Request.KeepAlive) request).session(), 10_000);
+      case KEEP_ALIVE -> new Reply.KeptAlive(((Request.KeepAlive) request).session(), 10_000, 41);
       case CLOSE_SESSION -> new Reply.SessionClosed(((Request.CloseSession) request).session());
       case ATTACH -> new Reply.Attached(((Request.Attach) request).session(), null);
-      case ACQUIRE -> new Reply.Granted(((Request.Acquire) request).lock(), 3, 7, 42, true);
-      case ACQUIRE_ALL -> new Reply.GrantedAll(List.of(new Grant("a", 3)), 7, 42, true);
+      case ACQUIRE -> new Reply.Granted(((Request.Acquire) request).lock(), 3, 7, 42, true, true);
+      case ACQUIRE_ALL -> new Reply.GrantedAll(List.of(new Grant("a", 3)), 7, 42, true, true);
       case RELEASE -> new Reply.Released(((Request.Release) request).lock(), true);
       case CANCEL_WAIT ->
-          new Reply.WaitCancelled(Reply.CancelOutcome.GRANTED, List.of(new Grant("a", 3)));
+          new Reply.WaitCancelled(
+              Reply.CancelOutcome.GRANTED, List.of(new Grant("a", 3)), 42, true);
       case PUBLISH -> new Reply.Published(((Request.Publish) request).lock(), true);
       case CHECK -> new Reply.Checked(true, 3, List.of(HOLDER));
       case GET_LOCK ->
