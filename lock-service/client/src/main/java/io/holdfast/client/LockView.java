@@ -69,8 +69,16 @@ final class LockView implements ThreadLock {
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
+    requireNoInterrupt();
     if (!enterAtOnce()) {
       holds.enter(key, lock.acquire());
+    }
+  }
+
+  /** {@code Lock} asks for this on entry, also of a thread that holds the lock. */
+  private void requireNoInterrupt() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException("interrupted before " + key + " was asked for");
     }
   }
 
@@ -81,6 +89,7 @@ final class LockView implements ThreadLock {
 
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+    requireNoInterrupt();
     // In nanoseconds, because that conversion is limited to the range of a long.
     Duration wait = Duration.ofNanos(unit.toNanos(Math.max(0, time)));
     return !isInTheWayOfItself() && (enterAtOnce() || entered(lock.tryAcquire(wait)));
