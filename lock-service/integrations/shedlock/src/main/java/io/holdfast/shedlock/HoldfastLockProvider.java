@@ -1,6 +1,9 @@
 package io.holdfast.shedlock;
 
+import io.holdfast.api.Limits;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.LockNames;
+import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -32,7 +35,8 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
   /**
    * A provider whose locks have a prefix before the names that ShedLock gives them.
    *
-   * @param prefix for instance {@code "billing/"}; the whole name has at most 512 bytes of UTF-8
+   * @param prefix for instance {@code "billing/"}; a whole name that is not valid is {@linkplain
+   *     LockNames#escape escaped}
    */
   public HoldfastLockProvider(HoldfastClient client, String prefix) {
     this.client = client;
@@ -40,18 +44,46 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
   }
 
   /**
+   * Checks the durations of a job.
+   *
+   * @throws IllegalArgumentException if {@code lockAtMostFor} is over 365 days or {@code
+   *     lockAtLeastFor} is over one day
+   */
+  public static void requireSupported(String job, Duration lockAtMostFor, Duration lockAtLeastFor) {
+    if (lockAtMostFor.compareTo(Duration.ofMillis(Limits.HOLD_MILLIS_MAX)) > 0) {
+      throw new IllegalArgumentException(
+          "lockAtMostFor of '%s' is %s, but Holdfast allows at most 365 days; write \"365d\""
+              .formatted(job, lockAtMostFor));
+    }
+    if (lockAtLeastFor.compareTo(Duration.ofMillis(Limits.KEEP_MILLIS_MAX)) > 0) {
+      throw new IllegalArgumentException(
+          "lockAtLeastFor of '%s' is %s, but Holdfast allows at most one day; write \"1d\""
+              .formatted(job, lockAtLeastFor));
+    }
+  }
+
+  static void requireSupported(LockConfiguration configuration) {
+    requireSupported(
+        configuration.getName(),
+        configuration.getLockAtMostFor(),
+        configuration.getLockAtLeastFor());
+  }
+
+  /**
    * Takes the lock if it is free.
    *
    * @return empty if it is not
    * @throws io.holdfast.client.HoldfastException if the service refuses or cannot be reached
+   * @throws IllegalArgumentException if a duration is too long; the lock is not taken
    * @throws LockException if the thread is interrupted
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
+    requireSupported(configuration);
     long askedNanos = System.nanoTime();
     try {
       return client
-          .lock(prefix + configuration.getName())
+          .lock(LockNames.of(prefix, configuration.getName()))
           .tryAcquire()
           .map(lease -> LeaseLock.begin(configuration, lease, askedNanos));
     } catch (InterruptedException interrupted) {

@@ -1,6 +1,7 @@
 package io.holdfast.shedlock;
 
 import io.holdfast.client.CurrentLease;
+import io.holdfast.client.InvalidRequestException;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.OutcomeUnknownException;
@@ -31,17 +32,25 @@ final class LeaseLock extends AbstractSimpleLock {
   }
 
   static SimpleLock begin(LockConfiguration configuration, Lease lease, long fromNanos) {
-    lease.endAfter(configuration.getLockAtMostFor());
+    try {
+      lease.endAfter(configuration.getLockAtMostFor());
+    } catch (RuntimeException failed) {
+      lease.close();
+      throw failed;
+    }
     return new LeaseLock(configuration, lease, CurrentLease.enter(lease), fromNanos);
   }
 
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
+    HoldfastLockProvider.requireSupported(configuration);
     long nowNanos = System.nanoTime();
     try {
       lease.endAfter(configuration.getLockAtMostFor());
       return Optional.of(new LeaseLock(configuration, lease, scope, nowNanos));
     } catch (LeaseLostException lost) {
+      // ShedLock does not unlock a lock whose extension failed.
+      scope.close();
       return Optional.empty();
     }
   }
@@ -56,6 +65,10 @@ final class LeaseLock extends AbstractSimpleLock {
       LOG.log(
           Level.WARNING,
           "the job ran on without its lock, perhaps beside another run: " + lost.getMessage());
+    } catch (InvalidRequestException notKept) {
+      lease.close();
+      LOG.log(
+          Level.WARNING, "the lock is released without lockAtLeastFor: " + notKept.getMessage());
     } catch (OutcomeUnknownException | UnavailableException unheard) {
       LOG.log(
           Level.WARNING,

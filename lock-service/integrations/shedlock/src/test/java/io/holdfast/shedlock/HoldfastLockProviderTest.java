@@ -108,6 +108,42 @@ class HoldfastLockProviderTest {
   }
 
   @Test
+  void durationsBeyondTheBoundsAreRefusedBeforeTheLockIsTaken() throws Exception {
+    assertThatThrownBy(() -> provider.lock(config("report", Duration.ofDays(366), HOUR)))
+        .hasMessageContaining("lockAtMostFor of 'report'");
+    Duration overADay = Duration.ofDays(1).plusMillis(1);
+    assertThatThrownBy(() -> provider.lock(config("report", overADay, overADay)))
+        .hasMessageContaining("lockAtLeastFor of 'report'");
+    assertThat(client.lock("billing/report").tryAcquire().orElseThrow().token()).isEqualTo(1);
+    provider.lock(config("most", Duration.ofDays(365), Duration.ofDays(1))).orElseThrow().unlock();
+  }
+
+  @Test
+  void anExtensionBeyondTheBoundsLeavesALockThatCanBeUnlocked() {
+    SimpleLock lock = provider.lock(report()).orElseThrow();
+    assertThatThrownBy(() -> lock.extend(Duration.ofDays(7), Duration.ofDays(6)))
+        .hasMessageContaining("lockAtLeastFor");
+    lock.unlock();
+    other.lock(report()).orElseThrow().unlock();
+  }
+
+  @Test
+  void aFailedExtensionLeavesNoLeaseOnTheThread() throws Exception {
+    SimpleLock lock = provider.lock(config("extended", HOUR, Duration.ZERO)).orElseThrow();
+    holdfast.newClient().forceRelease("billing/extended");
+    assertThat(lock.extend(HOUR, Duration.ZERO)).isEmpty();
+    assertThat(CurrentLease.of("billing/extended")).isEmpty();
+  }
+
+  @Test
+  void anyTextNamesAJob() {
+    LockConfiguration job = config("https://example.org/feed", HOUR, Duration.ZERO);
+    SimpleLock lock = provider.lock(job).orElseThrow();
+    assertThat(other.lock(job)).isEmpty();
+    lock.unlock();
+  }
+
+  @Test
   void anInterruptedThreadRunsNoJob() {
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> provider.lock(report())).isInstanceOf(LockException.class);

@@ -2,6 +2,7 @@ package io.holdfast.spring.integration;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.LeaseLostException;
+import io.holdfast.client.LockNames;
 import java.time.Duration;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
@@ -28,11 +29,12 @@ public final class HoldfastLockRegistry
   }
 
   /**
-   * @param lockKey its text, behind the prefix, is the lock's name
+   * @param lockKey names the lock by its content; see {@link LockNames#of}
+   * @throws IllegalArgumentException if the key's text would show its identity
    */
   @Override
   public RegistryLock obtain(Object lockKey) {
-    return new RegistryLock(client.lock(prefix + lockKey).asLock());
+    return new RegistryLock(client.lock(LockNames.of(prefix, lockKey)).asLock());
   }
 
   /** Does nothing: the registry keeps nothing for locks that are free. */

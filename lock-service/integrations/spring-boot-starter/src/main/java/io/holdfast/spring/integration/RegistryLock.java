@@ -1,5 +1,6 @@
 package io.holdfast.spring.integration;
 
+import io.holdfast.api.Limits;
 import io.holdfast.client.Lease;
 import io.holdfast.client.ThreadLock;
 import java.time.Duration;
@@ -31,16 +32,27 @@ public final class RegistryLock implements DistributedLock {
 
   @Override
   public void lock(Duration ttl) {
+    requireInRange(ttl);
     lock.lock();
     endAfter(ttl);
+  }
+
+  private static void requireInRange(Duration ttl) {
+    if (ttl.isNegative() || ttl.compareTo(Duration.ofMillis(Limits.HOLD_MILLIS_MAX)) > 0) {
+      throw new IllegalArgumentException("ttl must be from 0 ms to 365 days; it is " + ttl);
+    }
   }
 
   private void endAfter(Duration ttl) {
     try {
       lease().endAfter(ttl);
-    } catch (IllegalArgumentException outOfRange) {
-      lock.unlock();
-      throw outOfRange;
+    } catch (RuntimeException failed) {
+      try {
+        lock.unlock();
+      } catch (RuntimeException notReleased) {
+        failed.addSuppressed(notReleased);
+      }
+      throw failed;
     }
   }
 
@@ -61,6 +73,7 @@ public final class RegistryLock implements DistributedLock {
 
   @Override
   public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
+    requireInRange(ttl);
     boolean locked = lock.tryLock(TimeUnit.NANOSECONDS.convert(waitTime), TimeUnit.NANOSECONDS);
     if (locked) {
       endAfter(ttl);

@@ -172,4 +172,40 @@ class HoldfastLockRegistryTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertFree("orders");
   }
+
+  @Test
+  void anyTextAndAnyArrayIsAKeyButAnIdentityIsNot() {
+    for (String key :
+        List.of("/data/a.csv", "https://shop.example/7", "q83v//8=", "a/", "", "x".repeat(600))) {
+      RegistryLock lock = registry.obtain(key);
+      lock.lock();
+      assertThat(lock.lease().lock()).startsWith("si/");
+      assertThat(elsewhere.obtain(key).tryLock()).isFalse();
+      assertFree(key + "x");
+      lock.unlock();
+    }
+    registry.obtain(new byte[] {4, 2}).lock();
+    assertThat(elsewhere.obtain(new byte[] {4, 2}).tryLock()).isFalse();
+    assertThatThrownBy(() -> registry.obtain(new Object())).hasMessageContaining("identity");
+  }
+
+  @Test
+  void aTimeToLiveOutOfRangeIsRefusedWithoutWaitingForTheLock() {
+    elsewhere.obtain("orders").lock();
+    assertThatThrownBy(() -> registry.obtain("orders").tryLock(Duration.ZERO, Duration.ofDays(366)))
+        .hasMessageContaining("ttl must be");
+  }
+
+  @Test
+  void anInterruptIsNoticedOnReentry() {
+    RegistryLock lock = registry.obtain("orders");
+    lock.lock();
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS))
+        .isInstanceOf(InterruptedException.class);
+    lock.unlock();
+    assertFree("orders");
+  }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class ServerProcess implements AutoCloseable {
   /** Runs a program to its end. */
   void run(Path program, String... arguments) throws IOException, InterruptedException {
     Process once = begin(program, arguments);
-    String said = new String(once.getInputStream().readAllBytes());
+    String said = new String(once.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (once.waitFor() != 0) {
       throw new IOException(program + ": " + said);
     }
