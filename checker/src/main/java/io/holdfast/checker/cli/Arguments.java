@@ -1,150 +1,255 @@
 package io.holdfast.checker.cli;
 
+import io.holdfast.checker.CheckOptions;
+import io.holdfast.checker.input.Format;
+import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.model.Models;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/**
- * The arguments of the command line. They are parsed by hand, because a library for options takes
- * longer to load than the check of a hundred histories.
- *
- * @param values the value of each option; empty if it takes none
- * @param files the histories
- */
-record Arguments(Map<String, String> values, List<Path> files) {
-  private static final int WIDTH = 100;
-  private static final int INDENT = 26;
+/** The arguments of the command line. */
+@Command(
+    name = "holdfast check",
+    description = "Judges whether recorded histories are linearizable, and shows why.",
+    sortOptions = false,
+    abbreviateSynopsis = true,
+    usageHelpWidth = 100,
+    footer = {
+      "",
+      "Exit codes: 0 valid, 1 invalid, 2 bad input, usage or an internal error, 3 unknown.",
+      "Of several files the worst counts: 2, then 1, then 3.",
+      "",
+      "Examples:",
+      "  holdfast check history.jsonl",
+      "  holdfast check store/latest",
+      "  holdfast check --model cas-register --json etcd_*.log",
+      "  holdfast check --model leased-lock --report why.html history.jsonl"
+    })
+final class Arguments {
+  private static final Pattern BYTES = Pattern.compile("(\\d{1,9})([kmg])");
+
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "1..*",
+      description =
+          "A history, gzipped or not; the folder of a Jepsen run or store; or - for standard input.")
+  List<Path> paths = new ArrayList<>();
+
+  @Option(
+      names = "--model",
+      paramLabel = "MODEL",
+      description =
+          "Judge by this model; guessed when left out. Parameters follow a colon: register:0 and"
+              + " cas-register:0 for the initial value, semaphore:3 for its permits, leased-lock:0.01"
+              + " for the part of the TTL by which a lease may end early. The models are listed below.")
+  @Nullable String model;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      completionCandidates = FormatNames.class,
+      description = "Read this format; guessed when left out. One of ${COMPLETION-CANDIDATES}.")
+  @Nullable String format;
+
+  @Option(
+      names = "--independent",
+      description = "Read values as Jepsen's [key value] pairs; recognized when left out.")
+  boolean independent;
+
+  @Option(names = "--no-independent", description = "Read pairs as values of one object.")
+  boolean notIndependent;
+
+  @Option(
+      names = "--strict",
+      description =
+          "Judge reads of nil and failures without an error. Default in all formats but Jepsen's.")
+  boolean strict;
+
+  @Option(names = "--no-strict", description = "Do not judge them, as Knossos does not.")
+  boolean notStrict;
+
+  @Option(
+      names = "--time-limit",
+      paramLabel = "TIME",
+      description =
+          "Give up on a file after this time, such as 500ms, 60s or 5m; what is undecided by then"
+              + " is unknown. Default 60s.")
+  @Nullable String timeLimit;
+
+  @Option(
+      names = "--memory-limit",
+      paramLabel = "SIZE",
+      description =
+          "Let the searches hold no more than this, such as 512m or 4g. Default: most of the free"
+              + " heap.")
+  @Nullable String memoryLimit;
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Check this many keys in parallel. Default: all processors.")
+  @Nullable String threads;
+
+  @Option(
+      names = "--report",
+      paramLabel = "OUT.html",
+      description =
+          "Write a report as one HTML file. With several histories, one report each, named after"
+              + " them.")
+  @Nullable Path report;
+
+  @Option(
+      names = "--junit",
+      paramLabel = "OUT.xml",
+      description = "Write the verdicts as JUnit XML, one test case for each history.")
+  @Nullable Path junit;
+
+  @Option(
+      names = "--verdict-only",
+      description = "Do not explain what is invalid; a report does all the same.")
+  boolean verdictOnly;
+
+  @Option(names = "--json", description = "Print the verdicts as JSON to standard output.")
+  boolean json;
+
+  @Option(
+      names = "--witness",
+      description = "Put the order found for a valid key into the JSON in full.")
+  boolean witness;
+
+  @Option(
+      names = "--all-keys",
+      description = "Go on with the other keys when one is found invalid.")
+  boolean allKeys;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Print this help.")
+  boolean help;
+
+  static final class FormatNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Arrays.stream(Format.values()).map(Format::title).iterator();
+    }
+  }
 
   /**
-   * An option.
+   * Reads and checks the words.
    *
-   * @param label stands for its value in the help; empty when it takes none
-   */
-  private record Option(String name, String label, String description) {}
-
-  private static final List<Option> OPTIONS =
-      List.of(
-          new Option(
-              "--model",
-              "MODEL",
-              "Judge by this model; guessed when left out. One of "
-                  + String.join(", ", Models.NAMES)
-                  + ". Parameters follow a colon: register:0 and cas-register:0 for the value at"
-                  + " first, semaphore:3 for its permits, leased-lock:0.01 for the part of the TTL"
-                  + " by which a lease may end early."),
-          new Option(
-              "--format",
-              "FORMAT",
-              "Read this format; guessed when left out. One of jsonl, edn, jepsen-log, kv-log."),
-          new Option(
-              "--time-limit",
-              "TIME",
-              "Give up on a file after this time, such as 500ms, 60s or 5m; what is undecided by"
-                  + " then is unknown. Default 60s."),
-          new Option(
-              "--memory-limit",
-              "SIZE",
-              "Let the searches hold no more than this, such as 512m or 4g. Default: most of the"
-                  + " free heap."),
-          new Option(
-              "--threads", "N", "Look at this many keys in parallel. Default: all processors."),
-          new Option(
-              "--report",
-              "OUT.html",
-              "Write a report as one HTML file. With several histories, one report each, named"
-                  + " after them."),
-          new Option(
-              "--verdict-only", "", "Do not explain what is invalid; a report does all the same."),
-          new Option("--json", "", "Print the verdicts as JSON to standard output."),
-          new Option("--witness", "", "Put the order found for a valid key into the JSON in full."),
-          new Option("--all-keys", "", "Go on with the other keys when one is found invalid."),
-          new Option("--help", "", "Print this help."));
-
-  /**
-   * Reads the words.
-   *
-   * @throws IllegalArgumentException when an option is unknown or lacks its value, or no file is
-   *     named
+   * @throws CommandLine.ParameterException when an option is unknown or no file is named
+   * @throws IllegalArgumentException when the value of an option is wrong
    */
   static Arguments parse(String... words) {
-    Map<String, String> values = new HashMap<>();
-    List<Path> files = new ArrayList<>();
-    boolean optionsOver = false;
-    for (int i = 0; i < words.length; i++) {
-      String word = words[i].equals("-h") ? "--help" : words[i];
-      if (optionsOver || !word.startsWith("--")) {
-        files.add(Path.of(word));
-      } else if (word.equals("--")) {
-        optionsOver = true;
-      } else {
-        int equals = word.indexOf('=');
-        Option option = named(equals < 0 ? word : word.substring(0, equals));
-        boolean takesNext = equals < 0 && !option.label().isEmpty();
-        if (takesNext && i + 1 == words.length) {
-          throw new IllegalArgumentException(option.name() + " lacks its " + option.label());
-        }
-        if (equals >= 0 && option.label().isEmpty()) {
-          throw new IllegalArgumentException(option.name() + " takes no value, but got " + word);
-        }
-        values.put(option.name(), takesNext ? words[++i] : word.substring(equals + 1));
-      }
+    Arguments arguments = new Arguments();
+    // These converters are loaded by reflection, and no option needs them.
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    new CommandLine(arguments)
+        .setExpandAtFiles(false)
+        .setOverwrittenOptionsAllowed(true)
+        .parseArgs(words);
+    if (arguments.model != null) {
+      Models.named(arguments.model);
     }
-    if (files.isEmpty() && !values.containsKey("--help")) {
-      throw new IllegalArgumentException("no FILE is named; expected recorded histories");
+    arguments.readOptions();
+    arguments.checkOptions();
+    return arguments;
+  }
+
+  static String usage() {
+    StringBuilder models = new StringBuilder("Models:");
+    for (int i = 0; i < Models.NAMES.size(); i++) {
+      models.append(i % 6 == 0 ? "\n  " : ", ").append(Models.NAMES.get(i));
     }
-    return new Arguments(values, List.copyOf(files));
+    return new CommandLine(new Arguments())
+        .getUsageMessage(CommandLine.Help.Ansi.OFF)
+        .replace("Exit codes:", models + "\n\nExit codes:");
   }
 
-  private static Option named(String name) {
-    return OPTIONS.stream()
-        .filter(option -> option.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("unknown option " + name));
+  ReadOptions readOptions() {
+    return new ReadOptions(
+        Optional.ofNullable(format).map(Arguments::format),
+        either("independent", independent, notIndependent),
+        either("strict", strict, notStrict));
   }
 
-  boolean has(String option) {
-    return values.containsKey(option);
-  }
-
-  Optional<String> value(String option) {
-    return Optional.ofNullable(values.get(option));
-  }
-
-  static String help() {
-    StringBuilder text = new StringBuilder("Usage: holdfast check [OPTIONS] FILE...\n\n");
-    text.append("Judges whether recorded histories are linearizable, and shows why.\n\nOptions:\n");
-    for (Option option : OPTIONS) {
-      String label = option.label().isEmpty() ? "" : "=" + option.label();
-      describe(text, "  " + option.name() + label, option.description());
+  CheckOptions checkOptions() {
+    CheckOptions options = CheckOptions.defaults().withFailFast(!allKeys);
+    if (timeLimit != null) {
+      options = options.withTimeLimit(duration(timeLimit));
     }
-    return text.append(
-            """
-
-            Exit codes: 0 valid, 1 invalid, 2 bad input or usage, 3 unknown; of several files the worst:
-            bad input, then invalid, then unknown.
-
-            Examples:
-              holdfast check history.jsonl
-              holdfast check --model cas-register --json etcd_*.log
-              holdfast check --model leased-lock --report why.html history.jsonl
-            """)
-        .toString();
+    if (memoryLimit != null) {
+      options = options.withMemoryLimitBytes(bytes(memoryLimit));
+    }
+    if (threads != null) {
+      options = options.withThreads(threads(threads));
+    }
+    return verdictOnly && report == null ? options.withExplanationLimit(Duration.ZERO) : options;
   }
 
-  /** The name, and the description in lines beside it. */
-  private static void describe(StringBuilder text, String name, String description) {
-    StringBuilder line = new StringBuilder(name).append(" ".repeat(INDENT - name.length()));
-    for (String word : description.split(" ", -1)) {
-      if (line.length() + word.length() > WIDTH) {
-        text.append(line.toString().stripTrailing()).append('\n');
-        line = new StringBuilder(" ".repeat(INDENT));
-      }
-      line.append(word).append(' ');
+  private static Optional<Boolean> either(String name, boolean yes, boolean no) {
+    if (yes && no) {
+      throw new IllegalArgumentException("--" + name + " and --no-" + name + " exclude each other");
     }
-    text.append(line.toString().stripTrailing()).append('\n');
+    return yes || no ? Optional.of(yes) : Optional.empty();
+  }
+
+  private static Format format(String name) {
+    return Format.named(name)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "unknown format \""
+                        + name
+                        + "\"; expected one of "
+                        + String.join(", ", new FormatNames())));
+  }
+
+  private static int threads(String text) {
+    if (!text.matches("[1-9]\\d{0,3}")) {
+      throw new IllegalArgumentException(
+          "--threads " + text + "; expected a number from 1 to 9999");
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** Reads durations like the JDK, and also milliseconds. */
+  private static Duration duration(String text) {
+    boolean isTime = text.matches("\\d{1,9}(ms|s|m|h)");
+    if (!isTime) {
+      throw new IllegalArgumentException(
+          "--time-limit " + text + "; expected a number and a unit, such as 500ms, 60s or 5m");
+    }
+    return text.endsWith("ms")
+        ? Duration.ofMillis(Long.parseLong(text.substring(0, text.length() - 2)))
+        : Duration.parse("PT" + text);
+  }
+
+  private static long bytes(String text) {
+    Matcher matcher = BYTES.matcher(text.toLowerCase(Locale.ROOT));
+    if (!matcher.matches()) {
+      throw new IllegalArgumentException(
+          "--memory-limit " + text + "; expected a number and a unit, such as 512m or 4g");
+    }
+    long number = Long.parseLong(matcher.group(1));
+    return switch (matcher.group(2)) {
+      case "k" -> number << 10;
+      case "m" -> number << 20;
+      default -> number << 30;
+    };
   }
 }

@@ -1,18 +1,25 @@
 package io.holdfast.checker.cli;
 
+import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.input.InputException;
+import io.holdfast.checker.input.Note;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.report.HtmlReport;
 import io.holdfast.checker.report.ReportContext;
 import io.holdfast.checker.verdict.Conclusion;
+import io.holdfast.checker.verdict.Evidence;
+import io.holdfast.checker.verdict.Method;
+import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,107 +27,194 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 /** {@code holdfast check}: judges recorded histories and explains the verdicts. */
 public final class CheckCommand {
   private static final int VALID = 0;
   private static final int INVALID = 1;
-  private static final int BAD_INPUT = 2;
+  private static final int ERROR = 2;
   private static final int UNKNOWN = 3;
 
+  private static final String STANDARD_INPUT = "-";
+
+  private final InputStream in;
   private final PrintStream out;
   private final PrintStream err;
   private final List<Checked> checked = new ArrayList<>();
-  private final List<String> errors = new ArrayList<>();
+  private final List<Failure> failures = new ArrayList<>();
+  private Arguments arguments = new Arguments();
+  private CheckOptions options = CheckOptions.defaults();
+  private String command = "";
 
-  CheckCommand(PrintStream out, PrintStream err) {
+  /** A file that could not be judged or written, and why. */
+  record Failure(String file, String message) {}
+
+  CheckCommand(InputStream in, PrintStream out, PrintStream err) {
+    this.in = in;
     this.out = out;
     this.err = err;
   }
 
   /** Runs the command and exits with its code. */
-  public static void main(String[] arguments) {
-    int code = new CheckCommand(System.out, System.err).run(arguments);
-    System.out.flush();
-    System.exit(code);
+  public static void main(String[] words) {
+    // An uncaught throwable would make the JVM exit with 1, which means invalid.
+    int code = ERROR;
+    try {
+      code = new CheckCommand(System.in, System.out, System.err).run(words);
+    } catch (RuntimeException | Error e) {
+      System.err.println("holdfast check: " + unexpected(e));
+    } finally {
+      System.out.flush();
+      System.exit(code);
+    }
   }
 
   /** Runs the command; the exit code. */
-  int run(String... arguments) {
-    Settings settings;
+  int run(String... words) {
     try {
-      Arguments parsed = Arguments.parse(arguments);
-      if (parsed.has("--help")) {
-        out.print(Arguments.help());
-        return VALID;
-      }
-      settings = Settings.of(parsed);
-      settings.model().ifPresent(Models::named);
-    } catch (IllegalArgumentException e) {
+      arguments = Arguments.parse(words);
+      options = arguments.checkOptions();
+    } catch (CommandLine.ParameterException | IllegalArgumentException e) {
       err.println("holdfast check: " + e.getMessage());
       err.println("Run holdfast check --help for the options.");
-      return BAD_INPUT;
+      return ERROR;
     }
-    for (Path file : settings.files()) {
-      checkFile(settings, file, String.join(" ", arguments));
+    if (arguments.help) {
+      out.print(Arguments.usage());
+      return VALID;
     }
-    return finish(settings);
+    command = "holdfast check " + String.join(" ", words);
+    List<Path> files = new ArrayList<>();
+    for (Path path : arguments.paths) {
+      try {
+        files.addAll(isStandardInput(path) ? List.of(path) : HistoryFiles.of(path));
+      } catch (InputException e) {
+        fail(path, String.valueOf(e.getMessage()));
+      }
+    }
+    List<Path> reports =
+        arguments.report == null ? List.of() : ReportNames.of(arguments.report, files);
+    if (wouldOverwrite(files, arguments.report) || wouldOverwrite(files, arguments.junit)) {
+      return ERROR;
+    }
+    for (int i = 0; i < files.size(); i++) {
+      checkGuarded(files.get(i), reports.isEmpty() ? null : reports.get(i));
+    }
+    return finish();
   }
 
-  private void checkFile(Settings settings, Path file, String arguments) {
+  private boolean wouldOverwrite(List<Path> files, @Nullable Path output) {
+    for (Path file : files) {
+      if (output != null && isSameFile(file, output)) {
+        err.println("holdfast check: " + output + " is a history; expected a new file to write");
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isSameFile(Path one, Path other) {
     try {
-      long began = System.nanoTime();
-      HistoryReader.Reading reading = HistoryReader.read(file, settings.format());
-      Duration took = Duration.ofNanos(System.nanoTime() - began);
-      Model<?> model = model(settings, file, reading.history());
-      announce(settings, file, reading, model);
-      History history = reading.history();
-      Checked result =
-          new Checked(
-              file.toString(),
-              reading.format(),
-              settings.format().isEmpty(),
-              history.size(),
-              settings.model().isEmpty(),
-              took,
-              check(settings, file, model, history));
-      if (!settings.json()) {
-        new TextOutput(out).print(result);
-      }
-      if (settings.report().isPresent()) {
-        writeReport(settings, result, model, history, arguments);
-      }
-      checked.add(result);
-    } catch (InputException e) {
-      fail(e.getMessage());
+      return Files.isSameFile(one, other);
+    } catch (IOException oneIsMissing) {
+      return false;
     }
   }
 
-  private static Model<?> model(Settings settings, Path file, History history) {
-    String name =
-        settings
-            .model()
-            .or(() -> Models.guess(history))
-            .orElseThrow(
-                () ->
-                    new InputException(
-                        file.toString(),
-                        history.invokedLine(0),
-                        0,
-                        "no model fits the operations "
-                            + String.join(", ", history.functions())
-                            + "; expected one to be told with --model"));
-    return Models.named(name);
+  /** Whatever goes wrong with one file, the others are still judged. */
+  private void checkGuarded(Path file, @Nullable Path report) {
+    int before = checked.size();
+    try {
+      checkFile(file, report);
+    } catch (InputException e) {
+      fail(file, String.valueOf(e.getMessage()));
+    } catch (RuntimeException | Error e) {
+      if (isFullHeap(e) && checked.size() == before) {
+        record(outOfMemory(file));
+      } else {
+        fail(file, file + ": " + unexpected(e));
+      }
+    }
   }
 
-  /** Says what was guessed; empty if nothing was. */
-  private void announce(
-      Settings settings, Path file, HistoryReader.Reading reading, Model<?> model) {
+  private void checkFile(Path file, @Nullable Path report) {
+    long began = System.nanoTime();
+    HistoryReader.Reading reading =
+        isStandardInput(file)
+            ? HistoryReader.readStream(STANDARD_INPUT, in, arguments.readOptions())
+            : HistoryReader.readFile(file, arguments.readOptions());
+    Duration took = Duration.ofNanos(System.nanoTime() - began);
+    History history = reading.history();
+    Model<?> model = Models.named(arguments.model == null ? guess(file, reading) : arguments.model);
+    announce(file, reading, model);
+    Verdict verdict = check(file, model, history);
+    Checked.Basis basis =
+        new Checked.Basis(
+            reading.format().title(),
+            arguments.format == null,
+            arguments.model == null,
+            Checked.Counts.of(history, model),
+            reading.notes().stream()
+                // A refusal alone can prove a history invalid.
+                .filter(
+                    note ->
+                        note.kind() != Note.Kind.NO_EFFECT
+                            || verdict.conclusion() != Conclusion.INVALID)
+                .toList());
+    Checked result = new Checked(file.toString(), basis, took, verdict);
+    record(result);
+    if (report != null) {
+      writeReport(report, result, model, history);
+    }
+  }
+
+  private void record(Checked result) {
+    if (!arguments.json) {
+      out.print(TextOutput.of(result));
+    }
+    checked.add(result);
+  }
+
+  private static boolean isStandardInput(Path file) {
+    return file.toString().equals(STANDARD_INPUT);
+  }
+
+  private static String guess(Path file, HistoryReader.Reading reading) {
+    History history = reading.history();
+    Optional<String> guess = Models.guess(history);
+    if (guess.isEmpty()) {
+      throw new InputException(
+          file.toString(),
+          history.invokedLine(0),
+          0,
+          "no model fits the operations "
+              + String.join(", ", history.functions())
+              + "; expected one to be named with --model");
+    }
+    for (Note note : reading.notes()) {
+      if (note.kind() == Note.Kind.POSSIBLE_TOKENS && guess.get().endsWith("mutex")) {
+        throw new InputException(
+            file.toString(),
+            0,
+            0,
+            "the values of acquire are not understood: "
+                + note.text()
+                + ", otherwise use --model "
+                + guess.get());
+      }
+    }
+    return guess.get();
+  }
+
+  /** Says what was guessed, before a check that may take long. */
+  private void announce(Path file, HistoryReader.Reading reading, Model<?> model) {
     List<String> guesses = new ArrayList<>();
-    if (settings.format().isEmpty()) {
+    if (arguments.format == null) {
       guesses.add("format " + reading.format().title());
     }
-    if (settings.model().isEmpty()) {
+    if (arguments.model == null) {
       guesses.add("model " + model.name());
     }
     if (!guesses.isEmpty()) {
@@ -128,76 +222,114 @@ public final class CheckCommand {
     }
   }
 
-  private Verdict check(Settings settings, Path file, Model<?> model, History history) {
+  private Verdict check(Path file, Model<?> model, History history) {
     // The launcher sets it, because Java before 22 does not know whether standard error is a
     // terminal.
-    boolean terminal = Boolean.getBoolean("holdfast.terminal") && !settings.json();
+    boolean terminal = Boolean.getBoolean("holdfast.terminal") && !arguments.json;
     ProgressLine progress = new ProgressLine(err, terminal);
     try {
-      return new LinearizabilityChecker(settings.options().withProgress(progress))
-          .check(model, history);
+      return new LinearizabilityChecker(options.withProgress(progress)).check(model, history);
     } catch (HistoryException e) {
-      throw new InputException(file.toString(), e.line(), 0, e.getMessage());
+      throw new InputException(file.toString(), e.line(), 0, String.valueOf(e.getMessage()));
     } finally {
       progress.finish();
     }
   }
 
-  private void writeReport(
-      Settings settings, Checked result, Model<?> model, History history, String arguments) {
-    Path report = settings.report().orElseThrow();
-    Path target = settings.files().size() == 1 ? report : named(report, result.file());
+  private void writeReport(Path target, Checked result, Model<?> model, History history) {
     ReportContext context =
         new ReportContext(
             result.file(),
-            "holdfast check " + arguments,
+            command,
             List.of(
-                new ReportContext.Fact("Format", result.format().title()),
+                new ReportContext.Fact("Format", result.basis().format()),
                 new ReportContext.Fact("Model", result.verdict().model()),
+                new ReportContext.Fact("Operations", result.basis().counts().text()),
                 new ReportContext.Fact(
                     "Judged at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString()),
                 ReportContext.version(),
-                ReportContext.machine()));
+                ReportContext.machine()),
+            result.basis().notes().stream().map(Note::text).toList());
     try {
-      HtmlReport.write(target, history, result.verdict(), model, context);
+      HtmlReport.write(withFolder(target), history, result.verdict(), model, context);
       err.println(result.file() + ": report written to " + target);
     } catch (IOException e) {
-      fail(target + ": the report cannot be written: " + e.getMessage());
+      fail(target, target + ": the report cannot be written: " + e);
     }
   }
 
-  /** {@code why.html} for {@code runs/etcd.log} becomes {@code why-etcd.log.html}. */
-  private static Path named(Path report, String history) {
-    String name = report.getFileName().toString();
-    int dot = name.lastIndexOf('.');
-    String base = dot > 0 ? name.substring(0, dot) : name;
-    String ending = dot > 0 ? name.substring(dot) : "";
-    return report.resolveSibling(base + "-" + Path.of(history).getFileName() + ending);
+  private static Path withFolder(Path target) throws IOException {
+    Path folder = target.getParent();
+    if (folder != null && !Files.isDirectory(folder)) {
+      Files.createDirectories(folder);
+    }
+    return target;
   }
 
-  private void fail(String message) {
-    errors.add(message);
+  private static boolean isFullHeap(Throwable thrown) {
+    return thrown instanceof OutOfMemoryError
+        || (thrown.getCause() != null && isFullHeap(thrown.getCause()));
+  }
+
+  private static String fullHeap() {
+    return ("The Java heap of %s MiB is full. Give it more, as with HOLDFAST_JAVA_OPTS=-Xmx8g, or"
+            + " split the history by key.")
+        .formatted(Runtime.getRuntime().maxMemory() >> 20);
+  }
+
+  private Checked outOfMemory(Path file) {
+    Evidence why = new Evidence.Undecided(Evidence.Cause.MEMORY, fullHeap());
+    PartitionVerdict all =
+        new PartitionVerdict("", Conclusion.UNKNOWN, 0, Method.SEARCH, 0, Duration.ZERO, why);
+    String model = arguments.model == null ? "" : arguments.model;
+    return new Checked(
+        file.toString(),
+        new Checked.Basis("", false, false, new Checked.Counts(0, 0, 0), List.of()),
+        Duration.ZERO,
+        new Verdict(Conclusion.UNKNOWN, model, List.of(all), Duration.ZERO));
+  }
+
+  private static String unexpected(Throwable thrown) {
+    StackTraceElement[] stack = thrown.getStackTrace();
+    return isFullHeap(thrown)
+        ? fullHeap()
+        : "internal error, which says nothing about the history: "
+            + thrown
+            + (stack.length == 0 ? "" : " (in " + stack[0] + ")");
+  }
+
+  private void fail(Path file, String message) {
+    failures.add(new Failure(file.toString(), message));
     err.println("holdfast check: " + message);
   }
 
-  private int finish(Settings settings) {
+  private int finish() {
     Conclusion overall = Conclusion.VALID;
     for (Checked each : checked) {
       overall = overall.and(each.verdict().conclusion());
     }
-    if (settings.json()) {
-      Optional<Conclusion> told = errors.isEmpty() ? Optional.of(overall) : Optional.empty();
+    Path junit = arguments.junit;
+    if (junit != null) {
       try {
-        JsonOutput.write(out, told, checked, errors, settings.witness());
+        JunitOutput.write(withFolder(junit), checked, failures);
+      } catch (IOException e) {
+        fail(junit, junit + ": the JUnit file cannot be written: " + e);
+      }
+    }
+    if (arguments.json) {
+      Optional<Conclusion> told = failures.isEmpty() ? Optional.of(overall) : Optional.empty();
+      List<String> errors = failures.stream().map(Failure::message).toList();
+      try {
+        JsonOutput.write(out, told, checked, errors, arguments.witness);
       } catch (IOException e) {
         err.println("holdfast check: cannot write to standard output: " + e.getMessage());
-        return BAD_INPUT;
+        return ERROR;
       }
-    } else if (settings.files().size() > 1 && errors.isEmpty()) {
+    } else if (checked.size() > 1 && failures.isEmpty()) {
       out.println(overall.word() + "  over all");
     }
-    if (!errors.isEmpty()) {
-      return BAD_INPUT;
+    if (!failures.isEmpty()) {
+      return ERROR;
     }
     return switch (overall) {
       case VALID -> VALID;

@@ -2,6 +2,7 @@ package io.holdfast.checker.cli;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.holdfast.checker.input.Note;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.Moment;
@@ -52,11 +53,24 @@ final class JsonOutput {
     json.writeStartObject();
     json.writeStringField("file", checked.file());
     json.writeStringField("conclusion", checked.verdict().conclusion().word());
-    json.writeStringField("format", checked.format().title());
-    json.writeBooleanField("formatGuessed", checked.formatGuessed());
+    json.writeStringField("format", checked.basis().format());
+    json.writeBooleanField("formatGuessed", checked.basis().formatGuessed());
     json.writeStringField("model", checked.verdict().model());
-    json.writeBooleanField("modelGuessed", checked.modelGuessed());
-    json.writeNumberField("operations", checked.operations());
+    json.writeBooleanField("modelGuessed", checked.basis().modelGuessed());
+    Checked.Counts counts = checked.basis().counts();
+    json.writeNumberField("operations", counts.all());
+    json.writeNumberField("operationsJudged", counts.judged());
+    json.writeNumberField("operationsUnanswered", counts.unanswered());
+    json.writeNumberField("operationsIgnored", counts.ignored());
+    json.writeArrayFieldStart("notes");
+    for (Note note : checked.basis().notes()) {
+      json.writeStartObject();
+      json.writeStringField("kind", note.kind().title());
+      json.writeNumberField("count", note.count());
+      json.writeStringField("text", note.text());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
     json.writeNumberField("readMillis", checked.reading().toNanos() / NANOS_PER_MILLI);
     json.writeNumberField("checkMillis", checked.verdict().elapsed().toNanos() / NANOS_PER_MILLI);
     json.writeArrayFieldStart("keys");
@@ -100,6 +114,12 @@ final class JsonOutput {
       json.writeEndObject();
     }
     json.writeEndArray();
+    json.writeArrayFieldStart("sentences");
+    for (String sentence : why.sentences()) {
+      json.writeString(sentence);
+    }
+    json.writeEndArray();
+    writeIds(json, "contradicting", why.contradicting());
     json.writeNumberField("decisive", why.decisive());
     writeIds(json, "minimal", why.minimal());
     json.writeBooleanField("minimalProven", why.minimalProven());

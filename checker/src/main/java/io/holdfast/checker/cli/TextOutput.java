@@ -1,57 +1,82 @@
 package io.holdfast.checker.cli;
 
+import io.holdfast.checker.input.Note;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.Undecided;
 import io.holdfast.checker.verdict.Evidence.Unexplained;
 import io.holdfast.checker.verdict.PartitionVerdict;
-import java.io.PrintStream;
+import io.holdfast.checker.verdict.Verdict;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 
-/** Prints verdicts for people. */
+/** Puts verdicts into words for people. */
 final class TextOutput {
   private static final int SHOWN_MAX = 10;
 
-  private final PrintStream out;
+  private TextOutput() {}
 
-  TextOutput(PrintStream out) {
-    this.out = out;
+  /** The verdict, its reasons and what it rests on, in whole lines. */
+  static String of(Checked checked) {
+    Verdict verdict = checked.verdict();
+    Checked.Basis basis = checked.basis();
+    boolean read = !basis.format().isEmpty();
+    List<String> lines = new ArrayList<>();
+    String figures =
+        ": %s, %s, read in %s, checked in %s"
+            .formatted(
+                counted(basis.counts().all(), "operation"),
+                counted(verdict.partitions().size(), "key"),
+                millis(checked.reading().toNanos()),
+                millis(verdict.elapsed().toNanos()));
+    lines.add(
+        "%-7s  %s%s".formatted(verdict.conclusion().word(), checked.file(), read ? figures : ""));
+    verdict.partitions().stream()
+        .filter(partition -> partition.conclusion() != Conclusion.VALID)
+        // Keys that were abandoned after an invalid one must not crowd it out.
+        .sorted(Comparator.comparing(one -> one.conclusion() != Conclusion.INVALID))
+        .limit(SHOWN_MAX)
+        .forEach(partition -> explain(partition, lines));
+    if (read) {
+      lines.add(
+          "  format %s, model %s; operations: %s"
+              .formatted(basis.format(), verdict.model(), basis.counts().text()));
+    }
+    for (Note note : basis.notes()) {
+      lines.add("  note: " + note.text());
+    }
+    return String.join(System.lineSeparator(), lines) + System.lineSeparator();
   }
 
-  void print(Checked checked) {
-    out.printf(
-        Locale.ROOT,
-        "%-7s  %s: %s, %s, read in %s, checked in %s%n",
-        checked.verdict().conclusion().word(),
-        checked.file(),
-        counted(checked.operations(), "operation"),
-        counted(checked.verdict().partitions().size(), "key"),
-        millis(checked.reading().toNanos()),
-        millis(checked.verdict().elapsed().toNanos()));
-    int shown = 0;
-    for (PartitionVerdict partition : checked.verdict().partitions()) {
-      if (partition.conclusion() != Conclusion.VALID && shown < SHOWN_MAX) {
-        shown++;
-        print(partition);
+  /** Why the history is not valid, in one line. */
+  static String reason(Verdict verdict) {
+    for (PartitionVerdict partition : verdict.partitions()) {
+      List<String> lines = new ArrayList<>();
+      explain(partition, lines);
+      if (partition.conclusion() == verdict.conclusion() && !lines.isEmpty()) {
+        return lines.get(0).strip();
       }
     }
+    return verdict.conclusion().word();
   }
 
-  private void print(PartitionVerdict partition) {
+  private static void explain(PartitionVerdict partition, List<String> lines) {
     String key = partition.key().isEmpty() ? "" : "key " + partition.key() + ": ";
     if (partition.evidence() instanceof Undecided undecided) {
-      out.println("  " + key + "unknown: " + undecided.explanation());
+      lines.add("  " + key + "unknown: " + undecided.explanation());
     } else if (partition.evidence() instanceof Counterexample why) {
-      out.println("  " + key + why.violation().title());
-      out.println("    " + why.summary());
+      lines.add("  " + key + why.violation().title());
+      lines.add("    " + why.summary());
       for (String sentence : why.sentences()) {
-        out.println("    - " + sentence);
+        lines.add("    - " + sentence);
       }
       if (!why.minimalProven()) {
-        out.println("    There may be a shorter explanation; time for it ran out.");
+        lines.add("    There may be a shorter explanation; time for it ran out.");
       }
     } else if (partition.evidence() instanceof Unexplained && !key.isEmpty()) {
-      out.println("  " + key + "invalid");
+      lines.add("  " + key + "invalid");
     }
   }
 

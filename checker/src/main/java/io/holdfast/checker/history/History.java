@@ -37,6 +37,7 @@ public final class History {
   private final List<String> keys;
   private final List<Mark> marks;
   private final Map<Integer, String> errors;
+  private final Details details;
   private final boolean timed;
   private final boolean disordered;
   private volatile int @Nullable [][] operationsByKey;
@@ -62,6 +63,7 @@ public final class History {
     keys = List.of(keyNames);
     marks = List.copyOf(from.marks);
     errors = Collections.unmodifiableMap(new HashMap<>(from.errors));
+    details = from.details;
     timed = from.timed;
     disordered = from.disordered;
   }
@@ -125,6 +127,11 @@ public final class History {
   /** The recorded error of the operation, if there was one. */
   public @Nullable String error(int id) {
     return errors.get(id);
+  }
+
+  /** The further fields recorded with the operation, as text; {@code null} if there were none. */
+  public @Nullable String details(int id) {
+    return details.get(id);
   }
 
   /** The process of the operation. */

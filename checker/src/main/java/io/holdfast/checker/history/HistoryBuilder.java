@@ -21,7 +21,7 @@ public final class HistoryBuilder {
   private static final byte UNKNOWN = 0;
   private static final byte OK = 1;
   private static final byte FAIL = 2;
-  private static final byte NOT_DONE = 3;
+  static final byte NOT_DONE = 3;
 
   /** Processes from 0 to this are looked up in an array, others in a map. */
   private static final int DENSE_PROCESSES = 1 << 16;
@@ -41,9 +41,10 @@ public final class HistoryBuilder {
   ValueColumn inputs = new ValueColumn(64);
   ValueColumn outputs = new ValueColumn(64);
   final Names functions = new Names();
-  final Names keys = new Names();
+  Names keys = new Names();
   final List<Mark> marks = new ArrayList<>();
   final Map<Integer, String> errors = new HashMap<>();
+  final Details details = new Details();
   boolean timed;
 
   /** Whether some events had earlier times than those recorded before them. */
@@ -113,6 +114,18 @@ public final class HistoryBuilder {
                   + " info) of that one first")
               .formatted(process, functions.name(functionId), named(open)));
     }
+    int id = begin(process, functionId, keyId, input, timeNanos);
+    setOpen(process, id);
+    return id;
+  }
+
+  /**
+   * Adds an invocation that is completed by its id, with {@link #end}. Its process may have other
+   * open operations.
+   *
+   * @return the id of the new operation
+   */
+  public int begin(long process, int functionId, int keyId, ValueSlot input, long timeNanos) {
     if (size == processes.length) {
       resize(size * 2);
     }
@@ -128,7 +141,6 @@ public final class HistoryBuilder {
     invokedLines[id] = line;
     inputs.set(id, input);
     size++;
-    setOpen(process, id);
     return id;
   }
 
@@ -176,6 +188,13 @@ public final class HistoryBuilder {
           "process %s completes %s, but its open operation is %s"
               .formatted(process, functions.name(functionId), named(id)));
     }
+    end(id, outcome, output, timeNanos);
+    setOpen(process, -1);
+    return id;
+  }
+
+  /** Completes an operation that was added with {@link #begin}. */
+  public void end(int id, Outcome outcome, ValueSlot output, long timeNanos) {
     returnedNanos[id] = time(timeNanos);
     returnedLines[id] = line;
     int position = events++;
@@ -189,13 +208,24 @@ public final class HistoryBuilder {
           };
       outputs.set(id, output);
     }
-    setOpen(process, -1);
-    return id;
   }
 
   /** Records the error that the client saw. */
   public void error(int id, String text) {
     errors.put(id, text);
+  }
+
+  /**
+   * Adds to what a report shows about the operation besides its values, such as the peer that
+   * answered. It has no effect on the verdict.
+   */
+  public void detail(int id, String text) {
+    details.add(id, text);
+  }
+
+  /** The operations added so far, to be inspected and rewritten before {@link #build}. */
+  public Draft draft() {
+    return new Draft(this);
   }
 
   /** Adds an event that is no operation. */

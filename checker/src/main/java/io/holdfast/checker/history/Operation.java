@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One operation: the request of a process, its times and its result.
  *
- * <p>Values are {@code null}, {@link Boolean}, {@link Long}, {@link Double}, {@link String}, {@link
- * LockValue}, a {@code List} of such values or a {@code Map} from {@code String} to such values.
+ * <p>Values are {@code null}, {@link Boolean}, {@link Long}, {@link Double}, {@link
+ * java.math.BigInteger} beyond 64 bits, {@link String}, {@link LockValue}, a {@code List} of such
+ * values or a {@code Map} from {@code String} to such values.
  *
  * @param id position among the history's operations, in the order of their invocations, from 0
  * @param process the sequential client that ran it; negative for the service itself

@@ -13,7 +13,7 @@ final class ValueColumn {
   private byte[] kinds;
   private long[] firsts;
   private long[] seconds;
-  private final List<Object> objects = new ArrayList<>();
+  private final List<@Nullable Object> objects = new ArrayList<>();
 
   ValueColumn(int capacity) {
     kinds = new byte[capacity];
@@ -28,6 +28,9 @@ final class ValueColumn {
   }
 
   void set(int row, ValueSlot value) {
+    if (kinds[row] == ValueSlot.OBJECT) {
+      objects.set((int) firsts[row], null);
+    }
     kinds[row] = value.kind;
     if (value.kind == ValueSlot.OBJECT && value.object != null) {
       firsts[row] = objects.size();

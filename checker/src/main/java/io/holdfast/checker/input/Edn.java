@@ -1,9 +1,12 @@
 package io.holdfast.checker.input;
 
 import java.io.IOException;
-import java.io.PushbackReader;
 import java.io.Reader;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,25 +14,39 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads values in EDN, as far as operation maps need it: keywords and symbols become texts, sets
- * and lists become lists, tags are left out.
+ * Reads EDN, and the further forms that Clojure prints into Jepsen's files, such as {@code
+ * #object[...]}, ratios and regular expressions. Keywords and symbols become texts, sets and lists
+ * become lists, tags are left out.
  */
 final class Edn {
-  /** How deep values may be nested. */
-  private static final int DEPTH_MAX = 64;
+  /** How deep values and tags may be nested. */
+  private static final int DEPTH_MAX = 200;
 
-  private static final Pattern INTEGER = Pattern.compile("[+-]?\\d+");
-  private static final Object CLOSED = new Object();
+  private static final int NUMBER_LENGTH_MAX = 1_000;
+  private static final int LONG_DIGITS = 18;
+  private static final Pattern HEXADECIMAL = Pattern.compile("[+-]?0[xX]\\p{XDigit}+N?");
+  private static final Pattern RATIO = Pattern.compile("[+-]?\\d+/0*[1-9]\\d*");
+  private static final Pattern DECIMAL =
+      Pattern.compile("[+-]?\\d+(\\.\\d*)?([eE][+-]?\\d{1,9})?[NM]?");
 
-  private final String file;
-  private final PushbackReader in;
+  /** Makes the exception for a place in the file. */
+  interface Problems {
+    InputException at(int line, int column, String text);
+  }
+
+  private final Reader in;
+  private final Problems problems;
+  private final StringBuilder word = new StringBuilder();
+  private char[] buffer = new char[64];
+  private int position;
+  private int limit;
   private int line;
   private int column;
   private int depth;
 
-  Edn(String file, Reader in, int firstLine) {
-    this.file = file;
-    this.in = new PushbackReader(in, 1);
+  Edn(Reader in, int firstLine, Problems problems) {
+    this.in = in;
+    this.problems = problems;
     line = firstLine;
   }
 
@@ -37,20 +54,28 @@ final class Edn {
     return line;
   }
 
+  /** How many characters of the line are taken. */
   int column() {
     return column;
   }
 
-  /** Skips space and comments; the next character, not taken, or -1 at the end. */
+  /** Skips space, comments and discarded values; the next character, not taken, or -1. */
   int peek() throws IOException {
     while (true) {
-      int next = take();
+      int next = look(0);
       if (next == ';') {
-        while (next != '\n' && next != -1) {
-          next = take();
+        while (look(0) != '\n' && look(0) != '\r' && look(0) != -1) {
+          take();
         }
-      } else if (next == -1 || !(Character.isWhitespace(next) || next == ',')) {
-        giveBack(next);
+      } else if (next == '#' && look(1) == '_') {
+        take();
+        take();
+        enter();
+        read();
+        depth--;
+      } else if (isSpace(next)) {
+        take();
+      } else {
         return next;
       }
     }
@@ -63,81 +88,135 @@ final class Edn {
 
   /** The next value; the end of the file is an error here. */
   @Nullable Object read() throws IOException {
-    Object value = readOrClose();
-    if (value == CLOSED) {
-      throw problem("found a closing bracket; expected a value");
+    int next = peek();
+    if (isAtom(next) && next != '#' && next != '\\' && next != '^') {
+      return value(atom());
     }
+    take();
+    enter();
+    Object value =
+        switch (next) {
+          case -1 -> throw problem("the text ends in the middle; expected a value");
+          case '{' -> map("");
+          case '[' -> list(']');
+          case '(' -> list(')');
+          case '"' -> text(true);
+          case '#' -> dispatch();
+          case '\\' -> character();
+          case '^' -> {
+            read();
+            yield read();
+          }
+          default ->
+              throw problem("found " + (char) next + ", which closes nothing; expected a value");
+        };
+    depth--;
     return value;
   }
 
   InputException problem(String text) {
-    return new InputException(file, line, column, text);
-  }
-
-  private @Nullable Object readOrClose() throws IOException {
-    int next = peek();
-    take();
-    return switch (next) {
-      case -1 -> throw problem("the file ends in the middle; expected a value");
-      case '}', ']', ')' -> CLOSED;
-      case '{' -> map();
-      case '[', '(' -> list();
-      case '"' -> text();
-      case '#' -> dispatch();
-      case '\\' -> atom(take());
-      default -> atom(next);
-    };
+    return problems.at(line, column, text);
   }
 
   private @Nullable Object dispatch() throws IOException {
-    int next = take();
+    int next = look(0);
     if (next == '{') {
-      return list();
+      take();
+      // Equal sets are printed in any order.
+      List<@Nullable Object> set = list('}');
+      set.sort(Comparator.comparing(String::valueOf));
+      return set;
     }
-    if (next == '_') {
-      read();
-      return readOrClose();
+    if (next == '"') {
+      take();
+      return text(false);
+    }
+    if (next == '<') {
+      return unreadable();
     }
     if (!isAtom(next)) {
       throw problem("found # alone; expected a value, or ; before a comment");
     }
-    atom(next);
-    return read();
+    String tag = atom();
+    if (tag.startsWith(":") && peek() == '{') {
+      take();
+      return map(tag.substring(1) + "/");
+    }
+    return switch (tag) {
+      case "#Inf" -> Double.POSITIVE_INFINITY;
+      case "#-Inf" -> Double.NEGATIVE_INFINITY;
+      case "#NaN" -> Double.NaN;
+      default -> tag.startsWith("'") ? tag.substring(1) : read();
+    };
   }
 
-  private List<@Nullable Object> list() throws IOException {
-    enter();
-    List<@Nullable Object> list = new ArrayList<>();
-    for (Object value = readOrClose(); value != CLOSED; value = readOrClose()) {
-      list.add(value);
+  /** An object as Clojure printed it before version 1.7: {@code #<Class text>}. */
+  private String unreadable() throws IOException {
+    StringBuilder text = new StringBuilder();
+    int open = 0;
+    do {
+      int next = take();
+      if (next == -1 || next == '\n') {
+        throw problem("the line ends within #<; expected >");
+      }
+      open += next == '<' ? 1 : next == '>' ? -1 : 0;
+      text.append((char) next);
+    } while (open > 0);
+    return text.toString();
+  }
+
+  private String character() throws IOException {
+    int first = take();
+    if (first == -1) {
+      throw problem("the text ends in the middle; expected a character");
     }
-    depth--;
+    return (char) first + (Character.isLetter(first) ? atom() : "");
+  }
+
+  private List<@Nullable Object> list(char closing) throws IOException {
+    List<@Nullable Object> list = new ArrayList<>();
+    while (peek() != closing) {
+      list.add(read());
+    }
+    take();
     return list;
   }
 
-  private Object map() throws IOException {
-    enter();
+  private Object map(String namespace) throws IOException {
     Map<String, @Nullable Object> map = new LinkedHashMap<>();
-    for (Object key = readOrClose(); key != CLOSED; key = readOrClose()) {
-      map.put(String.valueOf(key), read());
+    while (peek() != '}') {
+      Object key = read();
+      if (peek() == '}') {
+        throw problem("a map ends after the key " + Values.shown(key) + "; expected its value");
+      }
+      Object value = read();
+      Object before = map.put(namespace.isEmpty() ? String.valueOf(key) : namespace + key, value);
+      if (before != null && !before.equals(value)) {
+        throw problem("two different values for " + Values.shown(key) + "; expected one");
+      }
     }
-    depth--;
+    take();
     return Values.ofMap(map);
   }
 
   private void enter() {
     if (++depth > DEPTH_MAX) {
-      throw problem("values nested deeper than " + DEPTH_MAX + "; expected an operation map");
+      throw problem("values or tags nested too deep; expected at most " + DEPTH_MAX + " levels");
     }
   }
 
-  private String text() throws IOException {
+  /** A text up to its closing quote; that of a regular expression keeps its backslashes. */
+  private String text(boolean unescape) throws IOException {
     StringBuilder text = new StringBuilder();
     for (int next = take(); next != '"'; next = take()) {
       if (next == -1) {
-        throw problem("the file ends in a text; expected \"");
+        throw problem("the input ends in a text; expected \"");
       }
-      text.append((char) (next == '\\' ? escaped() : next));
+      if (next == '\\' && !unescape) {
+        text.append('\\').append((char) take());
+      } else {
+        text.append((char) (next == '\\' ? escaped() : next));
+      }
     }
     return text.toString();
   }
@@ -148,6 +227,8 @@ final class Edn {
       case 'n' -> '\n';
       case 't' -> '\t';
       case 'r' -> '\r';
+      case 'b' -> '\b';
+      case 'f' -> '\f';
       case '"', '\\' -> next;
       case 'u' -> {
         int code = 0;
@@ -164,82 +245,93 @@ final class Edn {
     };
   }
 
-  private @Nullable Object atom(int first) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (int next = first; isAtom(next); next = take()) {
-      text.append((char) next);
+  private String atom() throws IOException {
+    word.setLength(0);
+    while (isAtom(look(0))) {
+      word.append((char) take());
     }
-    if (text.length() == 0) {
-      throw problem("found " + (char) first + "; expected a value");
-    }
-    return value(text.toString());
+    return word.toString();
   }
 
-  private boolean isAtom(int next) throws IOException {
-    boolean part = next != -1 && !Character.isWhitespace(next) && ",;\"{}[]()".indexOf(next) < 0;
-    if (!part) {
-      giveBack(next);
-    }
-    return part;
+  private static boolean isSpace(int next) {
+    return next == ',' || Character.isWhitespace(next) || Character.isSpaceChar(next);
+  }
+
+  private static boolean isAtom(int next) {
+    return switch (next) {
+      case -1, ';', '"', '{', '}', '[', ']', '(', ')' -> false;
+      default -> !isSpace(next);
+    };
   }
 
   private @Nullable Object value(String text) {
-    switch (text) {
-      case "nil" -> {
-        return null;
-      }
-      case "true" -> {
-        return true;
-      }
-      case "false" -> {
-        return false;
-      }
-      default -> {}
-    }
     char first = text.charAt(0);
     if (first == ':') {
       return text.substring(1);
     }
-    boolean number =
-        Character.isDigit(first)
-            || ((first == '-' || first == '+')
-                && text.length() > 1
-                && Character.isDigit(text.charAt(1)));
-    return number ? number(text) : text;
+    int sign = (first == '-' || first == '+') && text.length() > 1 ? 1 : 0;
+    if (Character.isDigit(text.charAt(sign))) {
+      return number(text, sign);
+    }
+    return switch (text) {
+      case "nil" -> null;
+      case "true" -> true;
+      case "false" -> false;
+      case "..." ->
+          throw problem("found ..., where Clojure cut a value short; expected the whole value");
+      default -> text;
+    };
   }
 
-  private Object number(String text) {
-    try {
-      String digits = text.endsWith("N") ? text.substring(0, text.length() - 1) : text;
-      if (INTEGER.matcher(digits).matches()) {
-        return Long.valueOf(digits);
-      }
-      return Double.valueOf(text.endsWith("M") ? text.substring(0, text.length() - 1) : text);
-    } catch (NumberFormatException e) {
-      throw problem("found " + text + "; expected a number that fits 64 bits");
+  private Object number(String text, int sign) {
+    int end = sign;
+    while (end < text.length() && text.charAt(end) >= '0' && text.charAt(end) <= '9') {
+      end++;
     }
+    if (end == text.length() && end <= LONG_DIGITS) {
+      return Long.valueOf(text);
+    }
+    if (text.length() <= NUMBER_LENGTH_MAX) {
+      if (DECIMAL.matcher(text).matches()) {
+        return Values.ofNumber(new BigDecimal(text.replaceFirst("[NM]$", "")));
+      }
+      if (HEXADECIMAL.matcher(text).matches()) {
+        return Values.ofNumber(new BigInteger(text.replaceAll("0[xX]|N", ""), 16));
+      }
+      if (RATIO.matcher(text).matches()) {
+        BigDecimal divisor = new BigDecimal(text.substring(end + 1));
+        return Values.ofNumber(
+            new BigDecimal(text.substring(0, end)).divide(divisor, MathContext.DECIMAL128));
+      }
+    }
+    throw problem("found " + Values.brief(text) + "; expected a number");
+  }
+
+  /** The character so many places ahead, 0 or 1, without taking it; -1 at the end. */
+  private int look(int ahead) throws IOException {
+    while (position + ahead >= limit) {
+      // A file soon gets a large buffer, and the one value of a log line does not pay for it.
+      char[] next = limit == buffer.length && limit < 1 << 14 ? new char[4 * limit] : buffer;
+      System.arraycopy(buffer, position, next, 0, limit - position);
+      buffer = next;
+      limit -= position;
+      position = 0;
+      int count = in.read(buffer, limit, buffer.length - limit);
+      if (count < 0) {
+        return -1;
+      }
+      limit += count;
+    }
+    return buffer[position + ahead];
   }
 
   private int take() throws IOException {
-    int next = in.read();
-    if (next == '\n') {
-      line++;
-      column = 0;
-    } else if (next != -1) {
-      column++;
+    int next = look(0);
+    if (next != -1) {
+      position++;
+      column = next == '\n' ? 0 : column + 1;
+      line += next == '\n' ? 1 : 0;
     }
     return next;
-  }
-
-  private void giveBack(int next) throws IOException {
-    if (next == -1) {
-      return;
-    }
-    in.unread(next);
-    if (next == '\n') {
-      line--;
-    } else {
-      column--;
-    }
   }
 }

@@ -8,10 +8,16 @@ public enum Format {
   JSON_LINES("jsonl", "one JSON object a line"),
   /** Jepsen's operation maps in EDN, in a vector or one after another. */
   EDN("edn", "Jepsen's operation maps in EDN"),
-  /** The lines that Jepsen's {@code jepsen.util} logs. */
-  JEPSEN_LOG("jepsen-log", "log lines of jepsen.util"),
+  /** Jepsen's {@code jepsen.log}: operations among other log lines. */
+  JEPSEN_LOG("jepsen-log", "log lines of jepsen.util or jepsen.print"),
   /** Porcupine's logs of a key-value store: EDN maps with a key, one a line. */
-  KV_LOG("kv-log", "EDN maps with :key, one a line");
+  KV_LOG("kv-log", "EDN maps with :key, one a line"),
+  /** Jepsen's operations in a JSON array, as elle-cli reads them. */
+  JSON_ARRAY("json", "a JSON array of objects"),
+  /** Jepsen's {@code history.txt}: process, type, function, value and error in columns. */
+  JEPSEN_TEXT("jepsen-txt", "lines of process, :type, :function and value"),
+  /** A table with a header, separated by commas, semicolons or tabs. */
+  CSV("csv", "a header and one row for each operation or event");
 
   private final String title;
   private final String explanation;

@@ -1,146 +1,148 @@
 package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.History;
-import java.io.BufferedInputStream;
-import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.zip.ZipException;
 
-/** Reads a history from a file, and guesses the format if it is not given. */
+/** Reads a history from a file or a stream, gzipped or not, and recognizes its format. */
 public final class HistoryReader {
-  private static final int SNIFFED_BYTES = 4096;
-  private static final int BUFFER_BYTES = 1 << 16;
-  private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+  private static final Pattern COMMENT = Pattern.compile("(?m)^\\h*;.*$");
+  private static final Pattern JSON_OBJECT = Pattern.compile("\\{\\s*[\"}]");
+  private static final Pattern JSON_ARRAY = Pattern.compile("\\[\\s*\\{\\s*\"");
+  private static final Pattern EDN_MAP = Pattern.compile("\\{\\s*:");
+  private static final Pattern OTHER_EDN =
+      Pattern.compile("[\\[(][\\s,]*(?:[{#;\\])]|$)|#_|#[\\w./-]+\\s*\\{");
+  private static final Pattern LOG = Pattern.compile("\\bjepsen[. ]");
 
   private HistoryReader() {}
 
   /**
-   * A history and the format it was in.
+   * A history and how it was read.
    *
    * @param history the history
-   * @param format told or guessed
+   * @param format given or recognized
+   * @param notes what was ignored or assumed; show them with the verdict
    */
-  public record Reading(History history, Format format) {}
+  public record Reading(History history, Format format, List<Note> notes) {
+    /** Keeps its own copy of the list. */
+    public Reading {
+      notes = List.copyOf(notes);
+    }
+
+    /** A reading without notes. */
+    public Reading(History history, Format format) {
+      this(history, format, List.of());
+    }
+  }
 
   /**
    * Reads the file.
    *
-   * @param format its format; empty to guess it from the beginning of the file
+   * @param format its format; empty to recognize it from the beginning of the file
    * @throws InputException when the file cannot be read or is no history
    */
   public static Reading read(Path file, Optional<Format> format) {
+    return readFile(file, new ReadOptions(format, Optional.empty(), Optional.empty()));
+  }
+
+  /**
+   * Reads the file, which may be a pipe.
+   *
+   * @throws InputException when the file cannot be read or is no history
+   */
+  public static Reading readFile(Path file, ReadOptions options) {
     String name = file.toString();
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-      skipByteOrderMark(in);
-      in.mark(SNIFFED_BYTES);
-      byte[] start = in.readNBytes(SNIFFED_BYTES);
-      in.reset();
-      rejectNonText(name, start);
-      Format known = format.isPresent() ? format.get() : guess(name, start);
-      History history = read(name, in, known);
-      if (history.size() == 0) {
-        throw new InputException(
-            name,
-            0,
-            0,
-            "no operations; expected " + known.explanation() + " (" + known.title() + ")");
-      }
-      return new Reading(history, known);
-    } catch (NoSuchFileException e) {
-      throw new InputException(name, 0, 0, "no such file");
-    } catch (CharacterCodingException e) {
-      throw new InputException(
-          name, 0, 0, "bytes that are no UTF-8; expected a text file in UTF-8");
+    try (InputStream in = Files.newInputStream(file)) {
+      return readStream(name, in, options);
     } catch (IOException e) {
-      throw new InputException(name, 0, 0, "cannot be read: " + e.getMessage());
+      throw refusal(name, e);
     }
   }
 
-  private static History read(String name, InputStream in, Format format) throws IOException {
-    return switch (format) {
-      case JSON_LINES -> new JsonLinesReader(name).read(in);
-      case EDN, KV_LOG -> new EdnReader(name).read(new BufferedReader(text(in)));
-      case JEPSEN_LOG -> new JepsenLogReader(name).read(new BufferedReader(text(in)));
-    };
-  }
-
-  private static Reader text(InputStream in) {
-    return new InputStreamReader(
-        in,
-        StandardCharsets.UTF_8
-            .newDecoder()
-            .onMalformedInput(CodingErrorAction.REPORT)
-            .onUnmappableCharacter(CodingErrorAction.REPORT));
-  }
-
-  /** Editors and shells of Windows put one before UTF-8. */
-  private static void skipByteOrderMark(InputStream in) throws IOException {
-    in.mark(BYTE_ORDER_MARK.length);
-    if (!Arrays.equals(in.readNBytes(BYTE_ORDER_MARK.length), BYTE_ORDER_MARK)) {
-      in.reset();
-    }
-  }
-
-  private static void rejectNonText(String name, byte[] start) {
-    if (start.length == 0) {
-      throw new InputException(name, 0, 0, "the file is empty; expected a history");
-    }
-    int line = 1;
-    int column = 0;
-    for (byte one : start) {
-      column++;
-      if (one == '\n') {
-        line++;
-        column = 0;
+  /**
+   * Reads the stream to its end. It may be closed afterwards.
+   *
+   * @param name stands for the stream in messages
+   * @throws InputException when the stream cannot be read or is no history
+   */
+  public static Reading readStream(String name, InputStream in, ReadOptions options) {
+    try {
+      TextInput text = TextInput.open(name, in);
+      Format format = options.format().orElseGet(() -> guess(name, text.start()));
+      Assembler assembler = new Assembler(name, format, options);
+      switch (format) {
+        case JSON_LINES, JSON_ARRAY -> JsonReader.read(text.reader(), assembler);
+        case EDN, KV_LOG -> EdnReader.read(text.reader(), assembler);
+        case JEPSEN_LOG -> JepsenLogReader.readLog(text.reader(), assembler);
+        case JEPSEN_TEXT -> JepsenLogReader.readText(text.reader(), assembler);
+        case CSV -> CsvReader.read(text.reader(), assembler);
       }
-      boolean control = one >= 0 && one < ' ' && !Character.isWhitespace(one);
-      if (control) {
-        throw new InputException(
-            name,
-            line,
-            column,
-            "a byte of value " + one + ", as binary files have; expected a text file in UTF-8");
-      }
+      return assembler.finish(format);
+    } catch (IOException e) {
+      throw refusal(name, e);
     }
   }
 
-  private static Format guess(String name, byte[] start) {
-    String text = new String(start, StandardCharsets.UTF_8);
-    if (text.contains("jepsen.util")) {
-      return Format.JEPSEN_LOG;
+  private static InputException refusal(String name, IOException cause) {
+    String problem = "cannot be read: " + cause.getMessage();
+    if (cause instanceof NoSuchFileException) {
+      problem = "no such file";
+    } else if (cause instanceof AccessDeniedException) {
+      problem = "cannot be read: permission denied";
+    } else if (cause instanceof CharacterCodingException) {
+      problem = "bytes that are no UTF-8; expected a text file in UTF-8";
+    } else if (cause instanceof EOFException) {
+      problem = "the gzip data ends too early; expected a whole file";
+    } else if (cause instanceof ZipException) {
+      problem = "the gzip data is damaged: " + cause.getMessage();
     }
-    String code = text.replaceAll("(?m)^\\s*;.*$", "").strip();
+    return new InputException(name, 0, 0, problem);
+  }
+
+  /** Goes by how the text begins, since values and stack traces may contain anything. */
+  private static Format guess(String name, String start) {
+    String code = COMMENT.matcher(start).replaceAll("").strip();
     if (code.isEmpty()) {
       throw new InputException(name, 0, 0, "nothing but space; expected a history");
     }
-    if (code.matches("(?s)\\{\\s*\".*") || code.matches("(?s)\\{\\s*\\}.*")) {
+    if (JSON_OBJECT.matcher(code).lookingAt()) {
       return Format.JSON_LINES;
     }
-    if (code.matches("(?s)\\{\\s*:.*")) {
+    if (JSON_ARRAY.matcher(code).lookingAt()) {
+      return Format.JSON_ARRAY;
+    }
+    if (EDN_MAP.matcher(code).lookingAt()) {
       return code.lines().findFirst().orElse("").contains(":key ") ? Format.KV_LOG : Format.EDN;
     }
-    if (code.matches("(?s)\\[\\s*\\{\\s*\".*")) {
-      throw new InputException(
-          name, 1, 1, "a JSON array; expected one JSON object a line, as `jq -c .[]` prints them");
-    }
-    if (code.startsWith("[") || code.startsWith("(") || code.startsWith("#")) {
+    if (OTHER_EDN.matcher(code).lookingAt()) {
       return Format.EDN;
+    }
+    if (JepsenLogReader.OPERATION.matcher(code).lookingAt()) {
+      return Format.JEPSEN_TEXT;
+    }
+    if (CsvReader.recognizes(start)) {
+      return Format.CSV;
+    }
+    if (LOG.matcher(code).find()) {
+      return Format.JEPSEN_LOG;
     }
     throw new InputException(
         name,
         1,
         1,
-        "no known format; expected JSON objects, EDN maps or log lines of jepsen.util, or tell the"
-            + " format");
+        "no known format begins with "
+            + Values.shown(code.lines().findFirst().orElse(""))
+            + "; expected JSON objects, EDN maps, Jepsen's history.txt or log, or CSV with a header"
+            + " such as client,f,input,output,call,return; --format names the format");
   }
 }

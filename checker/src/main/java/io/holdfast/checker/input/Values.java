@@ -3,16 +3,60 @@ package io.holdfast.checker.input;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.LockValue;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes lock values of maps that have the fields of one. */
+/** Gives values one representation, whatever the format they were read from. */
 final class Values {
   private static final Set<String> LOCK_FIELDS =
       Set.of("token", "owner", "ttl", "mode", "permits", "limit");
 
+  private static final int DIGITS_MAX = 400;
+  private static final int SHOWN_MAX = 80;
+
   private Values() {}
+
+  /** A whole number as an integer, so that 1.0 equals 1; any other as a double. */
+  static Object ofNumber(BigDecimal number) {
+    if (number.signum() == 0) {
+      return 0L;
+    }
+    long digits = (long) number.precision() - number.scale();
+    boolean whole = digits > 0 && digits <= DIGITS_MAX && number.stripTrailingZeros().scale() <= 0;
+    return whole ? ofNumber(number.toBigInteger()) : (Object) number.doubleValue();
+  }
+
+  static Object ofNumber(BigInteger number) {
+    return number.bitLength() < Long.SIZE ? (Object) number.longValue() : number;
+  }
+
+  /** The error as text; {@code null} for what recorders write when there was none. */
+  static @Nullable String error(@Nullable Object value) {
+    boolean none =
+        value == null
+            || value.equals(false)
+            || value.equals(0L)
+            || (value instanceof String text && text.isBlank())
+            || (value instanceof Collection<?> list && list.isEmpty())
+            || (value instanceof Map<?, ?> map && map.isEmpty());
+    return none ? null : String.valueOf(value);
+  }
+
+  /** The value for a message: short, and in quotes if it is a text. */
+  static String shown(@Nullable Object value) {
+    String text = brief(String.valueOf(value)).replaceAll("\\p{Cntrl}", " ");
+    return value instanceof String ? '"' + text + '"' : text;
+  }
+
+  static String brief(String text) {
+    return text.codePointCount(0, text.length()) <= SHOWN_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, SHOWN_MAX)) + "...";
+  }
 
   /** The map as it is, or as a lock value if it has only fields of one. */
   static Object ofMap(Map<String, @Nullable Object> map) {

@@ -17,8 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +41,9 @@ public final class HtmlReport {
   private static final int SENTENCE_MAX = 600;
   private static final int REFUSALS_MAX = 100;
   private static final int IDS_MAX = 1_000;
+
+  /** Characters of errors and further fields in one page; equal texts count once. */
+  private static final int DETAILS_MAX = 150_000;
 
   private final History history;
   private final Verdict verdict;
@@ -59,7 +66,8 @@ public final class HtmlReport {
       Path file, History history, Verdict verdict, Model<?> model, ReportContext context)
       throws IOException {
     String page = new HtmlReport(history, verdict, model, context).page();
-    Files.writeString(file, page, StandardCharsets.UTF_8);
+    // Unlike writeString, getBytes accepts half a surrogate pair, which a history may contain.
+    Files.write(file, page.getBytes(StandardCharsets.UTF_8));
   }
 
   private String page() throws IOException {
@@ -70,13 +78,14 @@ public final class HtmlReport {
         .replace(
             "/*STYLE*/",
             resource("holdfast.css") + resource("reports.css") + resource("report.css"))
-        .replace("/*DATA*/", data)
         .replace(
             "/*SCRIPT*/",
             resource("timeline.js")
                 + resource("plots.js")
                 + resource("report.js")
-                + resource("commands.js"));
+                + resource("commands.js"))
+        // Last, so that nothing in a history is taken for a placeholder.
+        .replace("/*DATA*/", data);
   }
 
   private String data() throws IOException {
@@ -93,6 +102,7 @@ public final class HtmlReport {
       json.writeEndArray();
       writeKeys(json, operations);
       writeOperations(json, operations);
+      writeDetails(json, partitions, operations);
       writeMarks(json);
       json.writeFieldName("plots");
       Plots.write(json, history);
@@ -109,6 +119,8 @@ public final class HtmlReport {
       writeRow(json, fact.name(), fact.value());
     }
     json.writeEndArray();
+    json.writeFieldName("notes");
+    writeRow(json, context.notes().stream().map(note -> shorten(note, SENTENCE_MAX)).toArray());
     json.writeStringField("conclusion", verdict.conclusion().word());
     json.writeStringField("model", verdict.model());
     json.writeNumberField("elapsedMillis", verdict.elapsed().toNanos() / 1e6);
@@ -207,6 +219,38 @@ public final class HtmlReport {
     json.writeEndArray();
   }
 
+  /** Errors and further fields: the distinct texts, and rows of id, error and fields by number. */
+  private void writeDetails(JsonGenerator json, List<PartitionVerdict> partitions, BitSet shown)
+      throws IOException {
+    Set<Integer> ids = new LinkedHashSet<>();
+    for (PartitionVerdict partition : partitions) {
+      if (partition.evidence() instanceof Evidence.Counterexample why) {
+        Arrays.stream(why.contradicting()).filter(shown::get).forEach(ids::add);
+      }
+    }
+    shown.stream().forEach(ids::add);
+    Map<String, Integer> texts = new LinkedHashMap<>(Map.of("", 0));
+    int length = 0;
+    json.writeArrayFieldStart("details");
+    for (int id : ids) {
+      String[] both = {history.error(id), history.details(id)};
+      int[] row = {id, 0, 0};
+      for (int i = 0; i < both.length; i++) {
+        String text = both[i] == null ? "" : shorten(both[i], 2 * TEXT_MAX);
+        if (length < DETAILS_MAX && texts.putIfAbsent(text, texts.size()) == null) {
+          length += text.length();
+        }
+        row[i + 1] = texts.getOrDefault(text, 0);
+      }
+      if (row[1] + row[2] > 0) {
+        json.writeArray(row, 0, row.length);
+      }
+    }
+    json.writeEndArray();
+    json.writeFieldName("detailTexts");
+    writeRow(json, texts.keySet().toArray());
+  }
+
   private void writeMarks(JsonGenerator json) throws IOException {
     json.writeArrayFieldStart("marks");
     List<Mark> marks = history.marks();
@@ -247,7 +291,11 @@ public final class HtmlReport {
   }
 
   private static String shorten(String text, int most) {
-    return text.length() <= most ? text : text.substring(0, most - 1) + "…";
+    if (text.length() <= most) {
+      return text;
+    }
+    int end = Character.isHighSurrogate(text.charAt(most - 2)) ? most - 2 : most - 1;
+    return text.substring(0, end) + "…";
   }
 
   private static String resource(String name) throws IOException {

@@ -8,11 +8,18 @@ import java.util.List;
  * @param title names the history, usually its file
  * @param command the exact command that checks the history again
  * @param facts further facts in the order of their display, for example seed and versions
+ * @param notes what was ignored or assumed in reading the history, each a sentence
  */
-public record ReportContext(String title, String command, List<Fact> facts) {
-  /** Keeps its own copy of the list. */
+public record ReportContext(String title, String command, List<Fact> facts, List<String> notes) {
+  /** Keeps its own copies of the lists. */
   public ReportContext {
     facts = List.copyOf(facts);
+    notes = List.copyOf(notes);
+  }
+
+  /** A context without notes. */
+  public ReportContext(String title, String command, List<Fact> facts) {
+    this(title, command, facts, List.of());
   }
 
   /** One line of the report's head. */

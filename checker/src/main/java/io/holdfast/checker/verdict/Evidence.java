@@ -1,6 +1,7 @@
 package io.holdfast.checker.verdict;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The reasons for a partition's verdict. Operations are named by their ids in the history. */
 public sealed interface Evidence {
@@ -42,6 +43,15 @@ public sealed interface Evidence {
     /** The steps as sentences. */
     public List<String> sentences() {
       return steps.stream().map(Moment::text).toList();
+    }
+
+    /** Ids of the operations that the steps speak of, the accused one last. */
+    public int[] contradicting() {
+      int accused = accused();
+      IntStream others = steps.stream().mapToInt(Moment::operation).filter(id -> id != accused);
+      return IntStream.concat(others.distinct(), IntStream.of(accused))
+          .filter(id -> id >= 0)
+          .toArray();
     }
 
     /** The same explanation, with another good prefix and what cannot follow it. */

@@ -1,6 +1,6 @@
 "use strict";
 
-const WORDS = { ok: "done", fail: "refused", unknown: "outcome unknown" };
+const WORDS = { ok: "done", fail: "refused", not_done: "not judged", unknown: "outcome unknown" };
 
 function describeLines(o, timed) {
   const from = formatSpan(o.invoked - origin, timed);
@@ -10,7 +10,17 @@ function describeLines(o, timed) {
     "asked " + from + ", " + to + (o.returned === null ? "" : " (took " + formatSpan(o.returned - o.invoked, timed) + ")"),
     WORDS[o.outcome] + (o.key ? ", key " + o.key : "") + (o.line ? ", line " + o.line : ""),
   ];
-  return lines;
+  return lines.concat(recorded(o));
+}
+
+/** What was recorded with the operation besides its values. */
+function recorded(o) {
+  return [o.error && "error: " + o.error, o.fields].filter(Boolean);
+}
+
+/** A text, and below it the operation's error and further fields. */
+function withRecorded(name, text, o) {
+  return element(name, {}, text, ...recorded(o).map((line) => element("span", { className: "quiet recorded", textContent: line })));
 }
 
 function element(name, properties, ...children) {
@@ -27,6 +37,9 @@ const operations = data.operations.map(
   })
 );
 const byId = new Map(operations.map((o) => [o.id, o]));
+for (const [id, error, fields] of data.details) {
+  Object.assign(byId.get(id), { error: data.detailTexts[error], fields: data.detailTexts[fields] });
+}
 const origin = data.timed ? data.plots.start : 0;
 const end = data.plots.start + data.plots.slice * data.plots.ok.length;
 const bands = faultBands(data.marks, end);
@@ -53,6 +66,8 @@ function writeHead() {
     "model " + data.model + " · " + data.operationCount.toLocaleString("en") + " operations · " +
     data.partitionCount.toLocaleString("en") + (data.partitionCount === 1 ? " object" : " objects") +
     " · judged in " + formatSpan(data.elapsedMillis * 1e6, true);
+  document.getElementById("notes").hidden = data.notes.length === 0;
+  document.getElementById("note-list").append(...data.notes.map((note) => element("li", { textContent: note })));
   document.getElementById("command").textContent = data.command;
   document.getElementById("facts").append(
     ...data.facts.map(([name, value]) =>
@@ -91,7 +106,7 @@ function story(partition) {
     bar.style.marginLeft = from + "%";
     bar.style.width = Math.max(2, place(last(o)) - from) + "%";
     bar.addEventListener("click", () => showInTimeline(o));
-    return element("li", {}, element("span", { textContent: text }), element("div", { className: "track" }, bar));
+    return element("li", {}, withRecorded("span", text, o), element("div", { className: "track" }, bar));
   }));
 }
 
@@ -134,7 +149,7 @@ function operationTable(ids, heading, reasons) {
     const row = element("tr", { className: "row", tabIndex: 0 },
       element("td", { className: "short", textContent: o.id }),
       element("td", { className: "short", textContent: o.process < 0 ? "service" : o.process }),
-      element("td", { textContent: o.text }),
+      withRecorded("td", o.text, o),
       element("td", { className: "short time", textContent: formatSpan(o.invoked - origin, data.timed) }),
       element("td", { className: "short time", textContent: o.returned === null ? "never" : formatSpan(o.returned - origin, data.timed) }));
     if (reasons) row.append(element("td", { textContent: reasons[index] }));

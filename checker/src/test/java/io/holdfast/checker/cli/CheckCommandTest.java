@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -23,6 +24,7 @@ class CheckCommandTest {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private byte[] standardInput = {};
 
   @Test
   void aValidHistoryExitsWithZeroAndPrintsWhatWasGuessed() {
@@ -45,7 +47,7 @@ class CheckCommandTest {
   @Test
   void theVerdictAloneComesWithoutReasons() {
     assertThat(run("--verdict-only", "--model", "fenced-lock", corpus(BAD))).isEqualTo(1);
-    assertThat(text(out)).startsWith("invalid").hasLineCount(2).doesNotContain("Process");
+    assertThat(text(out)).startsWith("invalid").hasLineCount(3).doesNotContain("Process");
   }
 
   @Test
@@ -87,7 +89,8 @@ class CheckCommandTest {
         {"process":1,"type":"ok","f":"acquire","value":{"token":"8"}}
         """);
     assertThat(run(file.toString())).isEqualTo(2);
-    assertThat(text(err)).contains("text-token.jsonl:2: acquire completes with value {token=8}");
+    assertThat(text(err))
+        .contains("text-token.jsonl:2: \"token\" in the value of acquire is \"8\"");
   }
 
   @Test
@@ -174,6 +177,7 @@ class CheckCommandTest {
     out.reset();
     err.reset();
     return new CheckCommand(
+            new ByteArrayInputStream(standardInput),
             new PrintStream(out, true, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8))
         .run(arguments);

@@ -200,8 +200,8 @@ class HistoryReaderTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "`{\"process\":1,\"type\":\"inv`|:2:25|the line ends in the middle",
-        "`{\"process\":1,\"type\":\"ok\",\"f\":\"acquire\"`|:2|the line ends in the middle",
+        "`{\"process\":1,\"type\":\"inv`|:2|the line ends in the middle",
+        "`{\"process\":1,\"type\":\"ok\",\"f\":\"acquire\"`|:2|the file ends in the middle",
         "`{\"process\":2,\"type\":\"ok\",\"f\":\"acquire\",\"time\":6}`|:2|which has no open"
             + " operation; expected an invocation",
         "`{\"process\":1,\"type\":\"invoke\",\"f\":\"read\",\"time\":6}`|:2|while its acquire of"
@@ -217,16 +217,16 @@ class HistoryReaderTest {
         "`{\"process\":1,\"type\":\"done\",\"f\":\"acquire\",\"time\":6}`|:2|expected invoke, ok,"
             + " fail or info",
         "`{\"type\":\"ok\",\"f\":\"acquire\",\"time\":6}`|:2|expected \"process\"",
-        "`{\"process\":1.5,\"type\":\"ok\",\"time\":6}`|:2:12|expected \"process\" to be an"
+        "`{\"process\":1.5,\"type\":\"ok\",\"time\":6}`|:2|\"process\" is 1.5; expected an"
             + " integer",
         "`{\"process\":7,\"type\":\"invoke\",\"time\":6}`|:2|expected the function's name",
         "`{\"process\":1,\"f\":\"acquire\",\"time\":6}`|:2|expected \"type\"",
-        "`{\"process\":1,\"type\":\"ok\",\"time\":\"noon\"}`|:2:33|expected time in nanoseconds as"
+        "`{\"process\":1,\"type\":\"ok\",\"time\":\"noon\"}`|:2|expected time in nanoseconds as"
             + " an integer",
-        "`{\"process\":1,\"type\":\"ok\",\"time\":99999999999999999999}`|:2|out of range",
-        "`[1]`|:2:1|expected a JSON object",
-        "`{\"process\":1,\"type\":\"ok\",\"time\":6} {}`|:2:36|expected the line to end",
-        "`hello`|:2|expected one JSON object a line",
+        "`{\"process\":1,\"type\":\"ok\",\"time\":99999999999999999999}`|:2|as an integer",
+        "`[1]`|:2:2|expected a JSON object",
+        "`{\"process\":1,\"type\":\"ok\",\"time\":6} {}`|:2:36|an event without process",
+        "`hello`|:2|expected JSON objects",
       })
   void badSecondLinesAreNamedWithWhatWasExpected(String line, String place, String words)
       throws IOException {
@@ -242,16 +242,16 @@ class HistoryReaderTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "`[{:process 0, :type :invoke, :f :read`|:1|the file ends in the middle",
+        "`[{:process 0, :type :invoke, :f :read`|:1|ends in the middle",
         "`[{:process 0, :type :invoke, :f :read}`|:1|expected ]",
         "`[{:process 0, :type :ok, :f :read}]`|:1:2|expected an invocation",
         "`[{:process 0, :type :invoke, :f :read} 7]`|:1:40|expected an operation map",
-        "`[{:process 0, :time :noon}]`|:1|:time is noon; expected an integer",
+        "`[{:process 0, :time :noon}]`|:1|expected time in nanoseconds as an integer",
         "`INFO jepsen.util - 0 :invoke`|:1:20|the line ends too early",
         "`INFO jepsen.util - 0 invoke :read nil`|:1:20|expected a keyword",
         "`INFO jepsen.util - 0 :ok :read nil`|:1|expected an invocation",
         "`some other text`|:1:1|no known format",
-        "`[{\"process\":1}]`|:1:1|a JSON array; expected one JSON object a line",
+        "`[{\"process\":1}]`|:1:2|an event without type",
       })
   void badEdnAndLogsAreNamedWithWhatWasExpected(String text, String place, String words)
       throws IOException {

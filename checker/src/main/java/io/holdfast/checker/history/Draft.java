@@ -1,0 +1,99 @@
+package io.holdfast.checker.history;
+
+import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of a {@link HistoryBuilder} by their ids, rewritten in place. Readers use it for
+ * what only a whole file shows, such as keys inside the values. Not thread-safe.
+ */
+public final class Draft {
+  private final HistoryBuilder builder;
+  private final ValueSlot slot = new ValueSlot();
+
+  Draft(HistoryBuilder builder) {
+    this.builder = builder;
+  }
+
+  /** How many operations there are. */
+  public int size() {
+    return builder.size;
+  }
+
+  /** The distinct functions. */
+  public List<String> functions() {
+    return List.copyOf(builder.functions.names());
+  }
+
+  /** The distinct keys. */
+  public List<String> keys() {
+    return List.copyOf(builder.keys.names());
+  }
+
+  /** The function of the operation. */
+  public String function(int id) {
+    return builder.functions.name(builder.functionIds[id]);
+  }
+
+  /** The key of the operation. */
+  public String key(int id) {
+    return builder.keys.name(builder.keyIds[id]);
+  }
+
+  /** The outcome of the operation. */
+  public Outcome outcome(int id) {
+    return HistoryBuilder.OUTCOMES[builder.outcomes[id]];
+  }
+
+  /** The value of its invocation. */
+  public @Nullable Object input(int id) {
+    return builder.inputs.get(id);
+  }
+
+  /** The value of its completion. */
+  public @Nullable Object output(int id) {
+    return builder.outputs.get(id);
+  }
+
+  /** The line of its invocation. */
+  public int invokedLine(int id) {
+    return builder.invokedLines[id];
+  }
+
+  /** The line of its completion; 0 if there is none. */
+  public int returnedLine(int id) {
+    return builder.returnedLines[id];
+  }
+
+  /** Whether the first operation returned before the second was invoked. */
+  public boolean precedes(int first, int second) {
+    return builder.returnedAt[first] < builder.invokedAt[second];
+  }
+
+  /** Replaces the value of its invocation. */
+  public void setInput(int id, @Nullable Object value) {
+    slot.set(value);
+    builder.inputs.set(id, slot);
+  }
+
+  /** Replaces the value of its completion. */
+  public void setOutput(int id, @Nullable Object value) {
+    slot.set(value);
+    builder.outputs.set(id, slot);
+  }
+
+  /** Makes a completed operation {@link Outcome#NOT_DONE}, so that it is not judged. */
+  public void dismiss(int id) {
+    builder.outcomes[id] = HistoryBuilder.NOT_DONE;
+  }
+
+  /** Replaces the key of every operation by the one that the function gives for its id. */
+  public void setKeys(IntFunction<String> keyOf) {
+    Names keys = new Names();
+    for (int id = 0; id < builder.size; id++) {
+      builder.keyIds[id] = keys.id(keyOf.apply(id));
+    }
+    builder.keys = keys;
+  }
+}

@@ -1,0 +1,235 @@
+package io.holdfast.checker.input;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.StringReader;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a table whose header names the fields. A cell holds a text, or a value in JSON or EDN. */
+final class CsvReader {
+  private static final int TITLE_LINES_MAX = 50;
+  private static final Set<String> NULLS = Set.of("", "null", "nil", "none");
+  private static final Set<String> TEXT_FUNCTIONS = Set.of("get", "put", "append");
+  private static final Pattern NUMBER =
+      Pattern.compile("[+-]?(0|[1-9]\\d{0,99})(\\.\\d{1,99})?([eE][+-]?\\d{1,3})?");
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("(?i)n/?a|nan|-|\\?|\\\\N|#[A-Z/0]+[!?]?");
+  private static final Pattern GROUPED = Pattern.compile("[1-9]\\d{0,2}\\.\\d{3}");
+
+  private final Assembler assembler;
+  private final Header header;
+  private final int headerLine;
+  private final Row row = new Row();
+
+  /** The first line with a time such as 1.200, which may mean 1200. */
+  private int groupedLine;
+
+  private boolean wholeTimes;
+  private boolean decimalTimes;
+
+  /** The names of the columns, and what each means. */
+  record Header(char separator, List<String> names, List<Optional<Field>> fields) {}
+
+  private CsvReader(Assembler assembler, Header header, int headerLine) {
+    this.assembler = assembler;
+    this.header = header;
+    this.headerLine = headerLine;
+  }
+
+  /** Whether one of the first lines is a header. */
+  static boolean recognizes(String start) {
+    return start.lines().limit(TITLE_LINES_MAX).anyMatch(line -> header(line).isPresent());
+  }
+
+  private static Optional<Header> header(String line) {
+    for (char separator : new char[] {',', ';', '\t', '|'}) {
+      List<String> names = new ArrayList<>();
+      List<Optional<Field>> fields = new ArrayList<>();
+      Set<Field> found = EnumSet.noneOf(Field.class);
+      for (String cell : line.split(Pattern.quote(String.valueOf(separator)), -1)) {
+        String name = trim(cell.replace('"', ' '));
+        Optional<Field> field =
+            Field.ofEvent(name).or(() -> Field.ofRecord(name)).map(Field.Match::field);
+        names.add(name);
+        fields.add(field);
+        field.ifPresent(found::add);
+      }
+      if (found.size() >= 3) {
+        return Optional.of(new Header(separator, names, fields));
+      }
+    }
+    return Optional.empty();
+  }
+
+  static void read(BufferedReader in, Assembler assembler) throws IOException {
+    for (int line = 1; line <= TITLE_LINES_MAX; line++) {
+      String text = in.readLine();
+      if (text == null) {
+        break;
+      }
+      Optional<Header> header = header(text);
+      if (header.isPresent()) {
+        new CsvReader(assembler, header.get(), line).readRows(in);
+        return;
+      }
+      if (!text.isBlank()) {
+        assembler.skipLine(line);
+      }
+    }
+    throw assembler.problem(
+        1, 0, "no header; expected column names such as client,f,input,output,call,return");
+  }
+
+  private void readRows(BufferedReader in) throws IOException {
+    List<String> cells = new ArrayList<>();
+    int line = headerLine + 1;
+    try (JsonParser parser = new CsvFactory().createParser(in)) {
+      parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(header.separator()));
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (token == JsonToken.END_ARRAY) {
+          addRow(cells, line);
+          line++;
+          for (String cell : cells) {
+            line += (int) cell.chars().filter(one -> one == '\n').count();
+          }
+          cells.clear();
+        } else if (token != JsonToken.START_ARRAY) {
+          cells.add(parser.getText());
+        }
+      }
+    } catch (JsonProcessingException e) {
+      throw assembler.problem(line, 0, e.getOriginalMessage() + "; expected a row of CSV");
+    }
+    if (groupedLine > 0 && wholeTimes && !decimalTimes) {
+      throw assembler.problem(
+          groupedLine,
+          0,
+          "the point in this time may separate thousands; expected times without separators, or"
+              + " all with decimals");
+    }
+  }
+
+  private void addRow(List<String> cells, int line) throws IOException {
+    int filled = cells.size();
+    while (filled > 0 && trim(cells.get(filled - 1)).isEmpty()) {
+      filled--;
+    }
+    if (filled == 0) {
+      return;
+    }
+    List<String> names = header.names();
+    if (cells.get(0).startsWith("#") && cells.size() != names.size()) {
+      assembler.skipLine(line);
+      return;
+    }
+    int named = names.size();
+    while (names.get(named - 1).isEmpty()) {
+      named--;
+    }
+    if (cells.size() < named || filled > names.size()) {
+      throw assembler.problem(
+          line,
+          0,
+          "a row of %s cells; expected %s as in the header, with quotes around a cell that has a '%s'"
+              .formatted(cells.size(), named, header.separator()));
+    }
+    row.begin(line, 0);
+    int function = header.fields().indexOf(Optional.of(Field.FUNCTION));
+    boolean texts = function >= 0 && TEXT_FUNCTIONS.contains(trim(cells.get(function)));
+    for (int i = 0; i < named; i++) {
+      row.put(names.get(i), cell(i, cells.get(i), texts));
+    }
+    assembler.add(row);
+  }
+
+  /**
+   * The value of a cell.
+   *
+   * @param texts whether the operation's values are texts, even if they look like numbers
+   */
+  private @Nullable Object cell(int column, String cell, boolean texts) throws IOException {
+    String text = trim(cell);
+    Field field = header.fields().get(column).orElse(null);
+    if (field == null || field == Field.KEY) {
+      return text.isEmpty() ? null : text;
+    }
+    String lower = text.toLowerCase(Locale.ROOT);
+    if (NULLS.contains(lower)) {
+      return null;
+    }
+    if (PLACEHOLDER.matcher(text).matches()) {
+      throw problem(column, text, "an empty cell for no value, or a text in JSON quotes");
+    }
+    boolean value = field == Field.VALUE || field == Field.INPUT || field == Field.OUTPUT;
+    if (value && "[{\"".indexOf(text.charAt(0)) >= 0) {
+      return structured(column, text);
+    }
+    if (value && texts) {
+      return text;
+    }
+    if (lower.equals("true") || lower.equals("false")) {
+      return lower.equals("true");
+    }
+    if (!NUMBER.matcher(text).matches()) {
+      return text;
+    }
+    if (field == Field.CALL || field == Field.RETURN || field == Field.TIME) {
+      checkTime(column, lower);
+    }
+    return Values.ofNumber(new BigDecimal(text));
+  }
+
+  private void checkTime(int column, String text) {
+    if (text.contains("e+")) {
+      throw problem(column, text, "all digits: a spreadsheet rounds numbers that it writes so");
+    }
+    if (GROUPED.matcher(text).matches()) {
+      groupedLine = groupedLine == 0 ? row.line : groupedLine;
+    } else if (text.contains(".")) {
+      decimalTimes = true;
+    } else {
+      wholeTimes |= !text.equals("0") && text.length() <= 3 && !text.equals("-1");
+    }
+  }
+
+  private @Nullable Object structured(int column, String text) throws IOException {
+    try {
+      return JsonReader.parse(text);
+    } catch (JsonProcessingException notJson) {
+      Edn edn =
+          new Edn(
+              new StringReader(text), 1, (line, at, why) -> problem(column, text, "JSON or EDN"));
+      Object value = edn.read();
+      // JSON with a slip would often pass as EDN of another meaning.
+      if (edn.peek() != -1 || text.contains("\":") || text.contains("'") || text.contains("=")) {
+        throw problem(column, text, "JSON or EDN");
+      }
+      return value;
+    }
+  }
+
+  private InputException problem(int column, String text, String expected) {
+    return assembler.problem(
+        row.line,
+        0,
+        "\"%s\" is %s; expected %s"
+            .formatted(header.names().get(column), Values.brief(text), expected));
+  }
+
+  private static String trim(String cell) {
+    return cell.replace('\u00a0', ' ').strip();
+  }
+}

@@ -1,0 +1,185 @@
+package io.holdfast.checker.input;
+
+import static io.holdfast.checker.history.LockValue.NONE;
+
+import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.ValueSlot;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Adds rows that are events: invocations and completions, in the order of their recording. */
+final class Events {
+  private static final Pattern NUMBER = Pattern.compile("\\s*-?\\d+\\s*");
+  private static final int ERRORS_MAX = 10_000;
+
+  private final HistoryBuilder builder;
+  private final Notes notes;
+  private final LockValues lockValues;
+  private final boolean jepsen;
+  private final Fields fields = new Fields(Field::ofEvent);
+  private final ValueSlot slot = new ValueSlot();
+
+  /** Errors repeat, so each text is stored once. */
+  private final Map<String, String> errors = new HashMap<>();
+
+  private long lastIndex = -1;
+
+  /**
+   * Makes it for one file.
+   *
+   * @param jepsen whether Jepsen recorded it, which stamps an event before it appends it, and
+   *     writes -1 for a missing time or index
+   */
+  Events(HistoryBuilder builder, Notes notes, LockValues lockValues, boolean jepsen) {
+    this.builder = builder;
+    this.notes = notes;
+    this.lockValues = lockValues;
+    this.jepsen = jepsen;
+    if (jepsen) {
+      builder.tolerateDisorder();
+    }
+  }
+
+  void add(Row row) {
+    fields.load(row);
+    builder.atLine(row.line);
+    long time = integer(Field.TIME, "time in nanoseconds as an integer");
+    Object process = fields.get(Field.PROCESS);
+    if (process instanceof String name) {
+      mark(name, time, row.line);
+      return;
+    }
+    if (process == null) {
+      throw new HistoryException(
+          "an event without process (its fields: "
+              + fields.names()
+              + "); expected \"process\", an"
+              + " integer, or a whole operation with \"call\" and \"return\" times");
+    }
+    if (!(process instanceof Long client)) {
+      throw fields.unexpected(Field.PROCESS, "an integer, or a name such as \"nemesis\"");
+    }
+    checkIndex();
+    int id =
+        switch (type()) {
+          case "invoke" -> invoke(client, time);
+          case "ok" -> complete(client, Outcome.OK, time, row.line);
+          case "fail" -> complete(client, Outcome.FAIL, time, row.line);
+          case "info" -> complete(client, Outcome.UNKNOWN, time, row.line);
+          default ->
+              throw new HistoryException(
+                  "an event without type; expected \"type\" invoke, ok, fail or info, or a whole"
+                      + " operation with \"call\" and \"return\" times");
+        };
+    lockValues.attachDetails(id);
+    String further = fields.further(notes);
+    if (further != null) {
+      builder.detail(id, further);
+    }
+  }
+
+  private int invoke(long process, long time) {
+    String function = function();
+    if (function == null) {
+      throw new HistoryException("an invocation without \"f\"; expected the function's name");
+    }
+    slot.set(lockValues.early(function, fields.get(Field.VALUE)));
+    int key = builder.keyId(Objects.toString(fields.get(Field.KEY), ""));
+    return builder.invoke(process, builder.functionId(function), key, slot, time);
+  }
+
+  private int complete(long process, Outcome told, long time, int line) {
+    Object key = fields.get(Field.KEY);
+    String openKey = builder.openKey(process);
+    if (key != null && openKey != null && !openKey.equals(key.toString())) {
+      throw new HistoryException(
+          "process %s completes an operation of key \"%s\", but its open one is of key \"%s\""
+              .formatted(process, key, openKey));
+    }
+    String function = function();
+    String error = Values.error(fields.get(Field.ERROR));
+    Object value = fields.get(Field.VALUE);
+    String open = builder.openFunction(process);
+    slot.set(told == Outcome.OK && open != null ? lockValues.early(open, value) : value);
+    Outcome outcome = told == Outcome.FAIL && error != null ? Outcome.NOT_DONE : told;
+    int named = function == null ? -1 : builder.functionId(function);
+    int id = builder.complete(process, outcome, named, slot, time);
+    if (error != null) {
+      builder.error(
+          id, errors.size() < ERRORS_MAX ? errors.computeIfAbsent(error, same -> same) : error);
+      if (told == Outcome.OK) {
+        notes.add(Note.Kind.OK_WITH_ERROR, line);
+      }
+    }
+    return id;
+  }
+
+  private void mark(String process, long time, int line) {
+    if (NUMBER.matcher(process).matches()) {
+      throw new HistoryException(
+          "process \"" + process + "\" as text; expected a number without quotes");
+    }
+    String type = type();
+    if ((type.equals("ok") || type.equals("fail")) && !process.equals("nemesis")) {
+      throw new HistoryException(
+          "process "
+              + Values.shown(process)
+              + " completes an operation; expected a number for each client, since a name marks"
+              + " what happened beside the operations");
+    }
+    builder.mark(
+        process,
+        Objects.toString(fields.get(Field.FUNCTION), ""),
+        Objects.toString(fields.get(Field.VALUE), ""),
+        time);
+    notes.add(Note.Kind.MARKS, line, Values.brief(process));
+  }
+
+  /** The type; empty if there is none. */
+  private String type() {
+    Object type = fields.get(Field.TYPE);
+    if (type == null) {
+      return "";
+    }
+    return switch (type instanceof String word ? word : "") {
+      case "invoke", "ok", "fail", "info" -> (String) type;
+      default -> throw fields.unexpected(Field.TYPE, "invoke, ok, fail or info");
+    };
+  }
+
+  private @Nullable String function() {
+    Object function = fields.get(Field.FUNCTION);
+    if (function != null && !(function instanceof String)) {
+      throw fields.unexpected(Field.FUNCTION, "the function's name");
+    }
+    return (String) function;
+  }
+
+  private void checkIndex() {
+    long index = integer(Field.INDEX, "an integer");
+    if (index == NONE) {
+      return;
+    }
+    if (index <= lastIndex) {
+      throw new HistoryException(
+          "index " + index + " after " + lastIndex + "; expected indexes to increase");
+    }
+    lastIndex = index;
+  }
+
+  private long integer(Field field, String expected) {
+    Object value = fields.get(field);
+    if (value instanceof Long number) {
+      return jepsen && number == -1 ? NONE : number;
+    }
+    if (value != null) {
+      throw fields.unexpected(field, expected);
+    }
+    return NONE;
+  }
+}

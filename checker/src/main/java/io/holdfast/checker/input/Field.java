@@ -1,0 +1,91 @@
+package io.holdfast.checker.input;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The fields that the checker understands, and their names. */
+enum Field {
+  PROCESS("process", "process", "clientid", "client", "processid", "thread", "threadid", "worker"),
+  TYPE("type", "type"),
+  FUNCTION("f", "f", "op", "operation", "function", "method", "action", "kind"),
+  KEY("key", "key", "lock", "object", "resource"),
+  VALUE("value", "value"),
+  ERROR("error", "error", "err"),
+  TIME("time"),
+  INDEX("index"),
+  INPUT("", "input", "arg", "args", "argument"),
+  OUTPUT("", "output", "result"),
+  OUTCOME("", "outcome", "status", "ok", "success"),
+  CALL("", "call", "invoke", "invoked", "invocation", "start", "begin"),
+  RETURN("", "return", "returned", "ret", "end", "finish", "complete", "completed", "response");
+
+  private static final Pattern SEPARATORS = Pattern.compile("[\\s\\h_()\\[\\]-]");
+  private static final Pattern TIME_NAME =
+      Pattern.compile(
+          "([a-z]+?)(?:timestamp|time|ts|at)?(ns|nanos|us|micros|ms|millis|s|seconds)?");
+
+  private final String inEvents;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+  private final List<String> inRecords;
+
+  /**
+   * A name's field.
+   *
+   * @param rank of several names for one field in a row, the lowest rank counts
+   * @param unitNanos the unit that the name of a time gives, or 0
+   */
+  record Match(Field field, int rank, long unitNanos) {}
+
+  /**
+   * Makes a field.
+   *
+   * @param inEvents its name in an event; empty if events do not have it
+   * @param inRecords its names in a record of a whole operation
+   */
+  Field(String inEvents, String... inRecords) {
+    this.inEvents = inEvents;
+    this.inRecords = List.of(inRecords);
+  }
+
+  /** The field of an event with this name, in any case. */
+  static Optional<Match> ofEvent(String name) {
+    for (Field field : values()) {
+      if (!field.inEvents.isEmpty() && field.inEvents.equalsIgnoreCase(name.strip())) {
+        return Optional.of(new Match(field, field.inEvents.equals(name) ? 0 : 1, 0));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The field of a record with this name, such as {@code ClientId} or {@code call_time_ms}. */
+  static Optional<Match> ofRecord(String name) {
+    String plain = SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+    Matcher time = TIME_NAME.matcher(plain);
+    for (Field field : values()) {
+      int place = field.inRecords.indexOf(plain);
+      if (place >= 0) {
+        return Optional.of(new Match(field, 4 * place + (plain.equals(name) ? 0 : 1), 0));
+      }
+      boolean suffixed = (field == CALL || field == RETURN) && time.matches();
+      place = suffixed ? field.inRecords.indexOf(time.group(1)) : -1;
+      if (place >= 0) {
+        String unit = time.group(2);
+        return Optional.of(new Match(field, 4 * place + 2, unit == null ? 0 : nanos(unit)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static long nanos(String unit) {
+    return switch (unit) {
+      case "ns", "nanos" -> 1;
+      case "us", "micros" -> 1_000;
+      case "ms", "millis" -> 1_000_000;
+      default -> 1_000_000_000;
+    };
+  }
+}

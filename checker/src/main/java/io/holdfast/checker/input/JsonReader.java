@@ -1,0 +1,143 @@
+package io.holdfast.checker.input;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads JSON objects, one after another or in arrays. */
+final class JsonReader {
+  private static final int DEPTH_MAX = 200;
+
+  /** Python writes NaN and Infinity. */
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
+
+  private JsonReader() {}
+
+  static void read(Reader in, Assembler assembler) throws IOException {
+    Row row = new Row();
+    boolean inRow = false;
+    try (JsonParser parser = FACTORY.createParser(in)) {
+      try {
+        for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+          boolean outermost = parser.getParsingContext().getNestingDepth() <= 1;
+          if (token == JsonToken.END_ARRAY || (token == JsonToken.START_ARRAY && outermost)) {
+            continue;
+          }
+          JsonLocation at = parser.currentTokenLocation();
+          row.begin(at.getLineNr(), at.getColumnNr() > 1 ? at.getColumnNr() : 0);
+          if (token != JsonToken.START_OBJECT) {
+            throw assembler.problem(
+                row.line,
+                row.column,
+                "found " + Values.brief(parser.getText()) + "; expected a JSON object");
+          }
+          inRow = true;
+          for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            row.put(name, value(parser, 0));
+          }
+          inRow = false;
+          assembler.add(row);
+        }
+      } catch (JsonProcessingException e) {
+        JsonLocation at = Objects.requireNonNullElse(e.getLocation(), parser.currentLocation());
+        throw refusal(assembler, e.getOriginalMessage(), at, inRow ? row.line : at.getLineNr());
+      }
+    }
+  }
+
+  private static InputException refusal(
+      Assembler assembler, String message, JsonLocation at, int rowLine) {
+    String cause = message.replaceAll("\\s*\\((start marker|for \\w+ starting) at .*", "");
+    if (cause.startsWith("Unexpected end-of-input")) {
+      return assembler.problem(
+          rowLine, 0, "the file ends in the middle; expected whole JSON objects and arrays");
+    }
+    if (at.getLineNr() == rowLine && cause.contains("CTRL-CHAR, code 10")) {
+      return assembler.problem(
+          rowLine, 0, "the line ends in the middle of a text; expected a whole JSON object");
+    }
+    String open = at.getLineNr() > rowLine ? " in the object that begins at line " + rowLine : "";
+    return assembler.problem(
+        at.getLineNr(), at.getColumnNr(), cause + open + "; expected JSON objects");
+  }
+
+  /**
+   * The one value in the text.
+   *
+   * @throws JsonProcessingException if the text is anything else
+   */
+  static @Nullable Object parse(String text) throws IOException {
+    try (JsonParser parser = FACTORY.createParser(text)) {
+      parser.nextToken();
+      Object value = value(parser, 0);
+      if (parser.nextToken() != null) {
+        throw new JsonParseException(parser, "text after the value");
+      }
+      return value;
+    }
+  }
+
+  /** The value that begins at the current token. */
+  private static @Nullable Object value(JsonParser parser, int depth) throws IOException {
+    JsonToken token = parser.currentToken();
+    if (token == null || depth > DEPTH_MAX) {
+      throw new JsonParseException(
+          parser, token == null ? "no value" : "values nested deeper than " + DEPTH_MAX);
+    }
+    return switch (token) {
+      case VALUE_NULL -> null;
+      case VALUE_TRUE -> true;
+      case VALUE_FALSE -> false;
+      case VALUE_STRING -> parser.getText();
+      case VALUE_NUMBER_INT ->
+          parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+              ? parser.getBigIntegerValue()
+              : (Object) parser.getLongValue();
+      case VALUE_NUMBER_FLOAT -> decimal(parser);
+      case START_ARRAY -> {
+        List<@Nullable Object> list = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          list.add(value(parser, depth + 1));
+        }
+        yield list;
+      }
+      case START_OBJECT -> map(parser, depth);
+      default -> throw new JsonParseException(parser, "found " + token + " in place of a value");
+    };
+  }
+
+  private static Object decimal(JsonParser parser) throws IOException {
+    try {
+      return parser.isNaN() ? parser.getDoubleValue() : Values.ofNumber(parser.getDecimalValue());
+    } catch (NumberFormatException e) {
+      throw new JsonParseException(parser, "a number out of range", e);
+    }
+  }
+
+  private static Object map(JsonParser parser, int depth) throws IOException {
+    Map<String, @Nullable Object> map = new LinkedHashMap<>();
+    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      parser.nextToken();
+      Object value = value(parser, depth + 1);
+      Object before = map.put(name, value);
+      if (before != null && !before.equals(value)) {
+        throw new JsonParseException(parser, "two different values for " + Values.shown(name));
+      }
+    }
+    return Values.ofMap(map);
+  }
+}

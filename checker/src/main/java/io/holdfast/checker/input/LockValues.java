@@ -1,0 +1,197 @@
+package io.holdfast.checker.input;
+
+import static io.holdfast.checker.history.LockValue.NONE;
+
+import io.holdfast.checker.history.Draft;
+import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.input.Note.Kind;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the values of lock operations: takes the fields of a {@link LockValue}, refuses one of the
+ * wrong type, and notes the rest. Values of other objects are data and stay whole.
+ */
+final class LockValues {
+  static final Set<String> FUNCTIONS =
+      Set.of("acquire", "tryAcquire", "release", "keepAlive", "expire");
+
+  private static final List<String> NUMBERS =
+      List.of("token", "fence", "owner", "ttl", "permits", "limit");
+  private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
+  private static final Pattern TOKEN_LIKE =
+      Pattern.compile("(?i)token|fenc|revision|epoch|zxid|sequence|generation");
+
+  private final HistoryBuilder builder;
+  private final Draft draft;
+  private final Notes notes;
+
+  /** The further fields of the values read since the last {@link #attachDetails}. */
+  private final StringBuilder details = new StringBuilder();
+
+  /** For each key, the last grant with a number that may be a token. */
+  private final Map<String, Grant> lastGrants = new HashMap<>();
+
+  private record Grant(int id, long number) {}
+
+  LockValues(HistoryBuilder builder, Notes notes) {
+    this.builder = builder;
+    this.notes = notes;
+    draft = builder.draft();
+  }
+
+  /** Converts a value as soon as it is read if that is possible, so that no map is retained. */
+  @Nullable Object early(String function, @Nullable Object value) {
+    return value instanceof Map<?, ?> map && FUNCTIONS.contains(function) && hasLockField(map)
+        ? convert(function, map)
+        : value;
+  }
+
+  /** Gives the operation the further fields of the values just read. */
+  void attachDetails(int id) {
+    String text = takeDetails();
+    if (text != null) {
+      builder.detail(id, text);
+    }
+  }
+
+  @Nullable String takeDetails() {
+    String text = details.isEmpty() ? null : details.toString();
+    details.setLength(0);
+    return text;
+  }
+
+  /** Reads what is left once keys are split off and the history is known to be about locks. */
+  void finish() {
+    if (draft.functions().stream().noneMatch(FUNCTIONS::contains)) {
+      return;
+    }
+    for (int id = 0; id < draft.size(); id++) {
+      String function = draft.function(id);
+      boolean lock = FUNCTIONS.contains(function);
+      Object input = draft.input(id);
+      if (lock && input != null && !(input instanceof LockValue)) {
+        draft.setInput(id, readInput(id, function, input));
+      }
+      Object output = draft.outcome(id) == Outcome.OK ? draft.output(id) : null;
+      if (output != null && !(output instanceof LockValue) && (lock || function.equals("read"))) {
+        readOutput(id, function, input, output);
+      }
+      attachDetails(id);
+    }
+  }
+
+  private @Nullable Object readInput(int id, String function, Object input) {
+    if (input instanceof Map<?, ?> map) {
+      return convertAt(draft.invokedLine(id), function, map);
+    }
+    notes.add(Kind.UNREAD_VALUES, draft.invokedLine(id), function + " " + Values.shown(input));
+    // A number may be a token and a list a pair with a key: models with tokens must refuse them.
+    if (input instanceof List || integer(input) != NONE) {
+      return input;
+    }
+    detail("value", input);
+    return null;
+  }
+
+  private void readOutput(int id, String function, @Nullable Object input, Object output) {
+    int line = draft.returnedLine(id);
+    Object read = output;
+    if (output instanceof Map<?, ?> map) {
+      read = convertAt(line, function, map);
+      draft.setOutput(id, read == null ? map : read);
+    }
+    boolean grant = function.equals("acquire") || function.equals("tryAcquire");
+    boolean understood = read instanceof LockValue || read instanceof Boolean;
+    if (!grant || understood || output.equals(input)) {
+      return;
+    }
+    notes.add(Kind.UNREAD_VALUES, line, function + " returned " + Values.shown(output));
+    long number = possibleToken(output);
+    Grant last = number == NONE ? null : lastGrants.put(draft.key(id), new Grant(id, number));
+    if (last != null && number < last.number() && draft.precedes(last.id(), id)) {
+      notes.add(Kind.POSSIBLE_TOKENS, line, number + " after " + last.number());
+    }
+  }
+
+  private static long possibleToken(Object output) {
+    if (output instanceof Map<?, ?> map) {
+      for (Map.Entry<?, ?> field : map.entrySet()) {
+        if (TOKEN_LIKE.matcher(String.valueOf(field.getKey())).find()) {
+          return integer(field.getValue());
+        }
+      }
+    }
+    return integer(output);
+  }
+
+  private static long integer(@Nullable Object value) {
+    if (value instanceof String text && INTEGER.matcher(text).matches()) {
+      return Long.parseLong(text);
+    }
+    return value instanceof Long number ? number : NONE;
+  }
+
+  private static boolean hasLockField(Map<?, ?> map) {
+    return map.get("mode") != null
+        || NUMBERS.stream().anyMatch(name -> map.get(name) instanceof Long);
+  }
+
+  private @Nullable LockValue convertAt(int line, String function, Map<?, ?> map) {
+    try {
+      return convert(function, map);
+    } catch (HistoryException e) {
+      throw new HistoryException(String.valueOf(e.getMessage()), line);
+    }
+  }
+
+  /** The lock's fields of the map; {@code null} if it has none. */
+  private @Nullable LockValue convert(String function, Map<?, ?> map) {
+    Map<String, @Nullable Object> known = new HashMap<>();
+    for (Map.Entry<?, ?> field : map.entrySet()) {
+      String written = String.valueOf(field.getKey());
+      String name = written.strip().toLowerCase(Locale.ROOT);
+      Object value = field.getValue();
+      boolean shadowed =
+          (!name.equals(written) && map.containsKey(name))
+              || (name.equals("fence") && map.get("token") != null)
+              // Only a read is judged by its owner. Elsewhere services put a name there.
+              || (name.equals("owner") && !(value instanceof Long) && !function.equals("read"));
+      if (shadowed || !(NUMBERS.contains(name) || name.equals("mode"))) {
+        notes.add(Kind.UNKNOWN_FIELDS, 0, "value." + Values.brief(written));
+        detail(written, value);
+      } else if (value != null) {
+        checkType(function, name, value);
+        known.put(name.equals("fence") ? "token" : name, value);
+      }
+    }
+    return Values.ofMap(known) instanceof LockValue lock ? lock : null;
+  }
+
+  private static void checkType(String function, String name, Object value) {
+    boolean mode = name.equals("mode");
+    if (mode ? !(value instanceof String) : !(value instanceof Long)) {
+      throw new HistoryException(
+          "\"%s\" in the value of %s is %s; expected %s"
+              .formatted(
+                  name,
+                  function,
+                  Values.shown(value),
+                  mode ? "\"shared\" or \"exclusive\"" : "a 64-bit integer without quotes"));
+    }
+  }
+
+  private void detail(String name, @Nullable Object value) {
+    details.append(details.isEmpty() ? "" : ", ").append(name).append(' ');
+    details.append(Objects.toString(value));
+  }
+}

@@ -1,0 +1,49 @@
+package io.holdfast.checker.input;
+
+import java.util.Locale;
+
+/**
+ * Something that reading ignored or assumed, and that a verdict therefore rests on.
+ *
+ * @param kind what it is about
+ * @param count how often it occurred
+ * @param text the same in a sentence, with the option that changes it if there is one
+ */
+public record Note(Kind kind, long count, String text) {
+  /** The kinds of notes. */
+  public enum Kind {
+    /** No operation succeeded, so the verdict says little. */
+    NO_EFFECT,
+    /** Values were split into key and value. */
+    INDEPENDENT_KEYS,
+    /** Values look like pairs of key and value, but were not split. */
+    UNSPLIT_PAIRS,
+    /** Reads of nil were not judged. */
+    NIL_READS,
+    /** Failures without an error were not judged. */
+    FAILURES,
+    /** Values of lock operations were not understood. */
+    UNREAD_VALUES,
+    /** Grants carry falling numbers that were not read as tokens. */
+    POSSIBLE_TOKENS,
+    /** Fields that have no meaning to the checker were ignored. */
+    UNKNOWN_FIELDS,
+    /** Events of named processes were not judged. */
+    MARKS,
+    /** Lines without an operation were skipped. */
+    OTHER_LINES,
+    /** Operations have no key although others have one. */
+    MISSING_KEYS,
+    /** Writes have no value. */
+    MISSING_VALUES,
+    /** Successful operations carry an error. */
+    OK_WITH_ERROR,
+    /** How times were interpreted. */
+    TIMES;
+
+    /** Its name in JSON output, such as {@code nil-reads}. */
+    public String title() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+}

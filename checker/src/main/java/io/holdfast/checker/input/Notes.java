@@ -1,0 +1,113 @@
+package io.holdfast.checker.input;
+
+import io.holdfast.checker.input.Note.Kind;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** Counts what is ignored or assumed while one file is read, and puts it into words. */
+final class Notes {
+  private static final int EXAMPLES_MAX = 8;
+
+  private final Map<Kind, Tally> tallies = new EnumMap<>(Kind.class);
+
+  private static final class Tally {
+    private final Set<String> examples = new LinkedHashSet<>();
+    private long count;
+    private boolean more;
+    private int line;
+  }
+
+  /** Counts one occurrence at this line. */
+  void add(Kind kind, int line) {
+    add(kind, line, "");
+  }
+
+  /** Counts one occurrence, with a name or value that the note lists. */
+  void add(Kind kind, int line, String example) {
+    Tally tally = tallies.computeIfAbsent(kind, first -> new Tally());
+    if (tally.count++ == 0) {
+      tally.line = line;
+    }
+    if (tally.examples.size() < EXAMPLES_MAX) {
+      tally.examples.add(example);
+    } else if (!tally.examples.contains(example)) {
+      tally.more = true;
+    }
+  }
+
+  List<Note> all() {
+    List<Note> all = new ArrayList<>();
+    tallies.forEach((kind, tally) -> all.add(new Note(kind, tally.count, text(kind, tally))));
+    return all;
+  }
+
+  private static String text(Kind kind, Tally tally) {
+    String examples = String.join(", ", tally.examples) + (tally.more ? ", ..." : "");
+    String first = (tally.count == 1 ? " (line " : " (the first at line ") + tally.line + ")";
+    return switch (kind) {
+      case NO_EFFECT ->
+          "no operation took effect as far as the history shows, so the verdict says little about"
+              + " the service";
+      case INDEPENDENT_KEYS ->
+          "values are read as Jepsen's independent [key value] pairs; --no-independent reads them"
+              + " as values of one object";
+      case UNSPLIT_PAIRS ->
+          "values that may be [key value] pairs are judged as values of one object; --independent"
+              + " splits them by key";
+      case NIL_READS ->
+          counted(tally, "read of nil was", "reads of nil were")
+              + " not judged, as in Knossos; with --strict, nil is a value like any other";
+      case FAILURES ->
+          counted(tally, "failure without an error was", "failures without an error were")
+              + " not judged ("
+              + examples
+              + "); with --strict, a failure is an observation";
+      case UNREAD_VALUES ->
+          counted(tally, "value of a lock operation was", "values of lock operations were")
+              + " not understood and not judged"
+              + first
+              + ": "
+              + examples
+              + "; expected fields such as {\"token\": n}";
+      case POSSIBLE_TOKENS ->
+          "a grant has a smaller number than an earlier one"
+              + first
+              + ": "
+              + examples
+              + "; if these are fencing tokens, write them as {\"token\": n}";
+      case UNKNOWN_FIELDS -> "unknown fields were ignored: " + examples;
+      case MARKS ->
+          counted(tally, "event", "events")
+              + " of "
+              + examples
+              + (tally.count == 1 ? " is a mark" : " are marks")
+              + " and not judged";
+      case OTHER_LINES ->
+          counted(tally, "line without an operation was", "lines without an operation were")
+              + " skipped"
+              + first;
+      case MISSING_KEYS ->
+          counted(tally, "operation without a key is", "operations without a key are")
+              + " judged as a separate object"
+              + first;
+      case MISSING_VALUES ->
+          counted(tally, "write without a value is", "writes without a value are")
+              + " judged as writing null"
+              + first;
+      case OK_WITH_ERROR ->
+          counted(tally, "ok with an error is", "oks with an error are")
+              + " judged as successful"
+              + first;
+      case TIMES -> examples;
+    };
+  }
+
+  private static String counted(Tally tally, String one, String many) {
+    return String.format(Locale.ROOT, "%,d %s", tally.count, tally.count == 1 ? one : many);
+  }
+}

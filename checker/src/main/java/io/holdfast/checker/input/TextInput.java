@@ -1,0 +1,102 @@
+package io.holdfast.checker.input;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * The text of a file or a pipe, unpacked and decoded.
+ *
+ * @param start its beginning, from which the format is recognized
+ * @param reader all of it
+ */
+record TextInput(String start, BufferedReader reader) {
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int MAGIC_BYTES = 4;
+
+  /** Other files that users may pass, by their first bytes. */
+  private static final Map<String, String> ARCHIVES =
+      Map.of(
+          "504b0304", "a zip archive or a spreadsheet",
+          "28b52ffd", "compressed with zstd",
+          "fd377a58", "compressed with xz",
+          "425a6839", "compressed with bzip2");
+
+  static TextInput open(String name, InputStream source) throws IOException {
+    InputStream in = new BufferedInputStream(new Blocking(source), BUFFER_BYTES);
+    if (magic(in).startsWith("1f8b")) {
+      in = new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES), BUFFER_BYTES);
+    }
+    String magic = magic(in);
+    String archive = ARCHIVES.get(magic);
+    if (archive != null) {
+      throw new InputException(
+          name, 0, 0, "the file is " + archive + "; expected text or gzip: unpack or export it");
+    }
+    Charset charset = StandardCharsets.UTF_8;
+    if (magic.startsWith("efbbbf")) {
+      in.skipNBytes(3);
+    } else if (magic.startsWith("fffe") || magic.startsWith("feff")) {
+      charset = StandardCharsets.UTF_16;
+    }
+    in.mark(BUFFER_BYTES);
+    String start = new String(in.readNBytes(BUFFER_BYTES), charset);
+    in.reset();
+    rejectNonText(name, start);
+    // A decoder reports malformed input, which a charset would replace.
+    return new TextInput(
+        start, new BufferedReader(new InputStreamReader(in, charset.newDecoder())));
+  }
+
+  private static String magic(InputStream in) throws IOException {
+    in.mark(MAGIC_BYTES);
+    byte[] bytes = in.readNBytes(MAGIC_BYTES);
+    in.reset();
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  private static void rejectNonText(String name, String start) {
+    if (start.isEmpty()) {
+      throw new InputException(name, 0, 0, "the file is empty; expected a history");
+    }
+    int line = 1;
+    int column = 0;
+    for (int i = 0; i < Math.min(start.length(), 4096); i++) {
+      char one = start.charAt(i);
+      column = one == '\n' ? 0 : column + 1;
+      line += one == '\n' ? 1 : 0;
+      if (one < ' ' && one != '\033' && !Character.isWhitespace(one)) {
+        throw new InputException(
+            name,
+            line,
+            column,
+            "a byte of value "
+                + (int) one
+                + ", as binary files have; expected a text file in UTF-8");
+      }
+    }
+  }
+
+  /**
+   * Claims that more is always available. Asking a pipe fails with "Illegal seek", and at 0 gzip
+   * would end silently between two members.
+   */
+  private static final class Blocking extends FilterInputStream {
+    Blocking(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int available() {
+      return 1;
+    }
+  }
+}
