@@ -142,7 +142,8 @@ final class Acquiring {
     if (refusal != null) {
       return refusal;
     }
-    Wait wait = new Wait(acquire, request, step.index(), create(acquire, locks));
+    Wait wait =
+        new Wait(acquire, request, step.index(), create(acquire, locks), state().time.start());
     step.enqueue(wait);
     return new CommandResult.Queued(wait.position());
   }

@@ -36,6 +36,12 @@ final class AdminCommands {
     return new CommandResult.Activated(step.state().level);
   }
 
+  CommandResult recordTime(Command.RecordTime record) {
+    RecordedTime time = step.state().time;
+    time.record(record, step.index());
+    return new CommandResult.TimeRecorded(time.recordedAt);
+  }
+
   CommandResult raiseTokenFloor(long by) {
     State state = step.state();
     long floor = Math.max(state.tokenFloor, state.tokenMax) + by;

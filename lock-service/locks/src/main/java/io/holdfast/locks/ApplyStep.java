@@ -99,6 +99,7 @@ final class ApplyStep {
     state.tokenMax = Math.max(state.tokenMax, lock.lastToken);
     Hold hold = new Hold(lock, requester, mode, lock.lastToken, index);
     hold.endsAfterMillis = holdMillis;
+    hold.start = holdMillis > 0 ? state.time.start() : null;
     state.link(hold);
     emit(new LockEvent.Granted(index, cause.request(), hold.view(), lock.name, cause.waited()));
     if (holdMillis > 0) {

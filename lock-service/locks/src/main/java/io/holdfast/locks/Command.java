@@ -34,7 +34,8 @@ public sealed interface Command {
     CONFIGURE(11),
     RAISE_TOKEN_FLOOR(12),
     END_HOLDS(13),
-    ACTIVATE(14);
+    ACTIVATE(14),
+    RECORD_TIME(15);
 
     private final int number;
 
@@ -71,6 +72,12 @@ public sealed interface Command {
 
   /** The feature level from which on a session tells the address of its client. */
   int ADDRESS_LEVEL = 3;
+
+  /**
+   * The feature level of {@link RecordTime}, of {@link EndHolds#sparesKept}, and of a {@code
+   * keepMillis} that does not depend on the TTL ceiling.
+   */
+  int TIMERS_LEVEL = 4;
 
   /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
@@ -267,7 +274,8 @@ public sealed interface Command {
    *
    * @param owner that of the hold, which peers of the first release compare
    * @param keepMillis how long the lock stays taken after its holder is done, even if the session
-   *     ends; 0 frees it now. At most the configured ceiling of a TTL
+   *     ends; 0 frees it now. At most {@link io.holdfast.api.Limits#KEEP_MILLIS_MAX}; below {@link
+   *     #TIMERS_LEVEL}, at most the configured ceiling of a TTL
    */
   record Release(Request request, LockName lock, String owner, FencingToken token, long keepMillis)
       implements Command {
@@ -293,10 +301,16 @@ public sealed interface Command {
    * holds that ended meanwhile.
    *
    * @param term the leader's term when it judged, as in {@link ExpireSessions}
+   * @param sparesKept whether it is the longest hold that is over. A lock that was released with
+   *     {@code keepMillis} meanwhile then stays taken
    */
-  record EndHolds(long term, List<HoldRef> holds) implements Command {
+  record EndHolds(long term, List<HoldRef> holds, boolean sparesKept) implements Command {
     /** Holds of one command at most. */
     public static final int HOLDS_MAX = 256;
+
+    public EndHolds(long term, List<HoldRef> holds) {
+      this(term, holds, false);
+    }
 
     public EndHolds {
       holds = List.copyOf(holds);
@@ -309,6 +323,37 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.END_HOLDS;
+    }
+  }
+
+  /**
+   * Records time that the leader measured, so that a peer which restarts or installs a snapshot
+   * knows how long timed holds and bounded waits have run. Both durations are lower bounds.
+   *
+   * @param previous the index of the record before, or 0; without effect unless that is the latest
+   * @param commitMillis from proposing that record to applying it; 0 if another leader proposed it
+   * @param millis from applying that record to proposing this one
+   */
+  record RecordTime(long previous, long commitMillis, long millis) implements Command {
+    public RecordTime {
+      if (previous < 0
+          || Math.min(commitMillis, millis) < 0
+          || Math.max(commitMillis, millis) > HOLD_MILLIS_MAX) {
+        throw new IllegalArgumentException(
+            "millis are "
+                + commitMillis
+                + " and "
+                + millis
+                + " after entry "
+                + previous
+                + "; allowed are 0 to "
+                + HOLD_MILLIS_MAX);
+      }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.RECORD_TIME;
     }
   }
 

@@ -38,6 +38,10 @@ public final class CommandCodec {
     if (command instanceof Command.OpenSession open && !open.address().isEmpty()) {
       return Command.ADDRESS_LEVEL;
     }
+    if (command instanceof Command.RecordTime
+        || (command instanceof Command.EndHolds end && end.sparesKept())) {
+      return Command.TIMERS_LEVEL;
+    }
     boolean isNew =
         switch (command.kind()) {
           case ACQUIRE -> {
@@ -53,7 +57,7 @@ public final class CommandCodec {
               ((Command.Configure) command)
                   .settings().stream()
                       .anyMatch(setting -> setting.limit().number() >= Limit.FORMER_COUNT);
-          case END_HOLDS, ACTIVATE -> true;
+          case END_HOLDS, ACTIVATE, RECORD_TIME -> true;
           case OPEN_SESSION,
               CLOSE_SESSION,
               EXPIRE_SESSIONS,
@@ -118,6 +122,10 @@ public final class CommandCodec {
         end.holds().forEach(hold -> ResultCodec.lockAndToken(out, hold.lock(), hold.token()));
       }
       case ACTIVATE -> out.number(((Command.Activate) command).level());
+      case RECORD_TIME -> {
+        Command.RecordTime record = (Command.RecordTime) command;
+        out.number(record.previous()).number(record.commitMillis()).number(record.millis());
+      }
     }
     return out.toByteArray();
   }
@@ -231,7 +239,10 @@ public final class CommandCodec {
       case FORGET -> new Command.Forget(Fields.lock(in));
       case CONFIGURE -> configure(in);
       case RAISE_TOKEN_FLOOR -> new Command.RaiseTokenFloor(in.number("by"));
-      case END_HOLDS -> endHolds(in);
+      case END_HOLDS -> endHolds(level, in);
+      case RECORD_TIME ->
+          new Command.RecordTime(
+              in.number("previous"), in.number("commitMillis"), in.number("millis"));
       case ACTIVATE -> new Command.Activate(in.number("level", Integer.MAX_VALUE));
     };
   }
@@ -246,14 +257,14 @@ public final class CommandCodec {
     return new ExpireSessions(term, sessions);
   }
 
-  private static Command endHolds(WireReader in) {
+  private static Command endHolds(int level, WireReader in) {
     long term = in.number("term");
     int count = in.number("holds", Command.EndHolds.HOLDS_MAX);
     List<HoldRef> holds = new ArrayList<>(Math.min(count, in.remaining()));
     for (int at = 0; at < count; at++) {
       holds.add(new HoldRef(Fields.lock(in), Fields.token(in)));
     }
-    return new Command.EndHolds(term, holds);
+    return new Command.EndHolds(term, holds, level == Command.TIMERS_LEVEL);
   }
 
   private static Command acquireAll(int level, WireReader in) {

@@ -43,6 +43,7 @@ public sealed interface CommandResult {
     HOLDS_ENDED(16),
     /** Only {@link LockStateMachine#apply} returns it; it is in no snapshot. */
     REPEATED(17),
+    TIME_RECORDED(18),
     /** A {@link Refusal}, which has a number of its own. */
     REFUSED(0);
 
@@ -189,6 +190,14 @@ public sealed interface CommandResult {
     @Override
     public Kind kind() {
       return Kind.REPEATED;
+    }
+  }
+
+  /** The latest {@link Command.RecordTime} that took effect is the entry with this index. */
+  record TimeRecorded(long index) implements CommandResult {
+    @Override
+    public Kind kind() {
+      return Kind.TIME_RECORDED;
     }
   }
 

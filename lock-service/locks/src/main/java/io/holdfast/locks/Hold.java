@@ -21,6 +21,9 @@ final class Hold {
   /** Its longest duration, or how long the lock stays taken; 0 without end. */
   long endsAfterMillis;
 
+  /** When {@link #endsAfterMillis} began; null without end. */
+  RecordedTime.@Nullable Start start;
+
   @Nullable LockValue value;
 
   @Nullable Hold previousOfLock;

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.FencingToken;
+import io.holdfast.api.Limits;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Answers.Answer;
 import io.holdfast.locks.LockEvent.FreeCause;
@@ -76,7 +77,7 @@ final class LockCommands {
       return notHolder(release.lock(), release.token());
     }
     if (release.keepMillis() > 0) {
-      CommandResult refusal = step.state().over(Limit.TTL_CEILING_MILLIS, release.keepMillis());
+      CommandResult refusal = refusalOfKeeping(release.keepMillis());
       if (refusal != null) {
         return refusal;
       }
@@ -86,6 +87,15 @@ final class LockCommands {
     step.free(hold, FreeCause.RELEASED);
     step.handOver(hold.lock);
     return new CommandResult.Released(release.lock(), release.token());
+  }
+
+  private @Nullable CommandResult refusalOfKeeping(long keepMillis) {
+    if (step.state().level < Command.TIMERS_LEVEL) {
+      return step.state().over(Limit.TTL_CEILING_MILLIS, keepMillis);
+    }
+    return keepMillis > Limits.KEEP_MILLIS_MAX
+        ? new CommandResult.LimitExceeded("keepMillis", keepMillis, Limits.KEEP_MILLIS_MAX)
+        : null;
   }
 
   CommandResult publish(Command.Publish publish) {
@@ -161,7 +171,9 @@ final class LockCommands {
     for (HoldRef ref : end.holds()) {
       LockRecord lock = step.state().locks.get(ref.lock());
       Hold hold = lock == null ? null : lock.holdOf(ref.token());
-      if (hold != null && hold.endsAfterMillis > 0) {
+      if (hold != null
+          && hold.endsAfterMillis > 0
+          && !(end.sparesKept() && hold.session.isKeeper())) {
         step.free(hold, hold.session.isKeeper() ? FreeCause.RELEASED : FreeCause.HOLD_EXPIRED);
         freed.add(hold.lock);
       }

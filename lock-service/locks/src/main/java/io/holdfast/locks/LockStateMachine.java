@@ -9,7 +9,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
           adminCommands.raiseTokenFloor(((Command.RaiseTokenFloor) command).by());
       case END_HOLDS -> lockCommands.endHolds((Command.EndHolds) command, id.term());
       case ACTIVATE -> adminCommands.activate(((Command.Activate) command).level());
+      case RECORD_TIME -> adminCommands.recordTime((Command.RecordTime) command);
     };
   }
 
@@ -153,6 +156,47 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   /** The holds that end by themselves. */
   public List<TimedHold> timedHolds() {
     return state.timed.stream().map(Hold::timed).toList();
+  }
+
+  /** The index of the latest {@link Command.RecordTime} that took effect; 0 if there is none. */
+  public long timeRecordedAt() {
+    return state.time.recordedAt;
+  }
+
+  /**
+   * How long a timed hold, or the keeping of its lock, had run at least when the entry {@link
+   * #timeRecordedAt} was proposed; 0 if nothing is recorded for it.
+   */
+  public long recordedMillis(HoldRef ref) {
+    LockRecord lock = state.locks.get(ref.lock());
+    Hold hold = lock == null ? null : lock.holdOf(ref.token());
+    return recordedMillis(hold == null ? null : hold.start);
+  }
+
+  /** The same for a bounded wait. */
+  public long recordedMillis(LockEvent.RequestRef ref) {
+    SessionRecord session = state.sessions.get(ref.session());
+    Wait wait = session == null ? null : session.waitOf(ref.id());
+    return recordedMillis(wait == null ? null : wait.start);
+  }
+
+  private long recordedMillis(RecordedTime.@Nullable Start start) {
+    return start == null ? 0 : state.time.reading().millisSince(start);
+  }
+
+  /** The waits that end by themselves. */
+  public Map<LockEvent.RequestRef, WaitView> boundedWaits() {
+    Map<LockEvent.RequestRef, WaitView> found = new LinkedHashMap<>();
+    for (SessionRecord live = state.sessions.above(0);
+        live != null;
+        live = state.sessions.above(live.id)) {
+      for (Wait wait : live.waitsByPlace()) {
+        if (wait.waitMillis > 0) {
+          found.put(wait.ref(), wait.view());
+        }
+      }
+    }
+    return found;
   }
 
   /**

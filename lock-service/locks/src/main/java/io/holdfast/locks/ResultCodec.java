@@ -89,6 +89,7 @@ final class ResultCodec {
       case TOKEN_FLOOR_RAISED -> out.number(((CommandResult.TokenFloorRaised) result).tokenFloor());
       case ACTIVATED -> out.number(((CommandResult.Activated) result).level());
       case HOLDS_ENDED -> out.number(((CommandResult.HoldsEnded) result).count());
+      case TIME_RECORDED -> out.number(((CommandResult.TimeRecorded) result).index());
       case REPEATED -> throw new IllegalStateException("a state has answers, not repetitions");
       case REFUSED -> throw new IllegalStateException("a refusal has a codec of its own");
     }
@@ -118,6 +119,7 @@ final class ResultCodec {
       case TOKEN_FLOOR_RAISED -> new CommandResult.TokenFloorRaised(in.number("tokenFloor"));
       case ACTIVATED -> new CommandResult.Activated(count(in));
       case HOLDS_ENDED -> new CommandResult.HoldsEnded(count(in));
+      case TIME_RECORDED -> new CommandResult.TimeRecorded(in.number("index"));
       case REPEATED -> throw new WireException("a state has answers, not repetitions");
       case REFUSED -> throw new WireException("a refusal does not say why");
     };

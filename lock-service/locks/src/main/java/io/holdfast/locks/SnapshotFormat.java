@@ -32,12 +32,14 @@ final class SnapshotFormat {
   static final int END = 6;
 
   private final int level;
+  private final RecordedTime.Reading time;
 
   /**
    * @param level the {@link Command.Activate feature level} in force
    */
-  SnapshotFormat(int level) {
+  SnapshotFormat(int level, RecordedTime.Reading time) {
     this.level = level;
+    this.time = time;
   }
 
   byte[] begin() {
@@ -51,6 +53,9 @@ final class SnapshotFormat {
     out.number(state.tokenFloor).number(state.raisedFloor).number(state.tokenMax);
     if (level > 0) {
       out.number(state.level);
+    }
+    if (level >= Command.TIMERS_LEVEL) {
+      out.number(state.time.recordedAt);
     }
     return frame(HEADER, out);
   }
@@ -82,6 +87,9 @@ final class SnapshotFormat {
       Fields.items(out, wait.view().items());
       if (level > 0) {
         Fields.actor(out.number(wait.holdMillis), wait.requester.actor());
+      }
+      if (level >= Command.TIMERS_LEVEL) {
+        time.write(out, wait.start);
       }
     }
     if (level >= Command.ADDRESS_LEVEL) {
@@ -118,6 +126,9 @@ final class SnapshotFormat {
       if (level > 0) {
         Fields.actor(out.number(hold.endsAfterMillis), hold.actor);
         out.flag(hold.session.isKeeper());
+      }
+      if (level >= Command.TIMERS_LEVEL && hold.start != null) {
+        time.write(out, hold.start);
       }
     }
     return frame(LOCK, out);

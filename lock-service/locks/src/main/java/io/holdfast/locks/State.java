@@ -27,6 +27,7 @@ final class State {
   final LockTable locks = new LockTable();
   final EndedSessions ended = new EndedSessions();
   final AdminAnswers adminAnswers = new AdminAnswers();
+  final RecordedTime time = new RecordedTime();
   final OpenViews views = new OpenViews();
 
   /** For texts that outlive their command: owners of holds and waits, principals of sessions. */
@@ -246,6 +247,7 @@ final class State {
     hold.session = keeper;
     hold.actor = null;
     hold.endsAfterMillis = millis;
+    hold.start = time.start();
     hold.session.addHold(hold);
     timed.add(hold);
   }

@@ -19,7 +19,8 @@ import java.util.List;
  */
 final class StateBuilder {
   /** A wait whose locks come later in the snapshot. */
-  private record ReadWait(AcquireRequest acquire, RequestId request, long queuedAt) {}
+  private record ReadWait(
+      AcquireRequest acquire, RequestId request, long queuedAt, RecordedTime.Start start) {}
 
   private final boolean former;
   private final State state = new State();
@@ -90,6 +91,13 @@ final class StateBuilder {
         throw new UnknownVersionException("a snapshot", state.level);
       }
     }
+    if (state.level >= Command.TIMERS_LEVEL) {
+      state.time.recordedAt = in.number("timeRecordedAt");
+    }
+  }
+
+  private RecordedTime.Start start(WireReader in) {
+    return state.level < Command.TIMERS_LEVEL ? state.time.start() : state.time.read(in);
   }
 
   private void ended(WireReader in) {
@@ -195,7 +203,8 @@ final class StateBuilder {
     return new ReadWait(
         new AcquireRequest(requester, items, all, waitMillis, holdMillis, fingerprint),
         request,
-        queuedAt);
+        queuedAt,
+        start(in));
   }
 
   private String requireOwner(String owner) {
@@ -238,6 +247,7 @@ final class StateBuilder {
     Hold hold = new Hold(lock, new Requester(session, owner, actor), mode, token, grantedAt);
     hold.value = value;
     hold.endsAfterMillis = endsAfterMillis;
+    hold.start = endsAfterMillis > 0 ? start(in) : null;
     state.link(hold);
   }
 
@@ -257,7 +267,7 @@ final class StateBuilder {
       if (session.waitOf(wait.request()) != null) {
         throw new WireException("request " + wait.request() + " waits twice");
       }
-      state.link(new Wait(wait.acquire(), wait.request(), wait.queuedAt(), locks));
+      state.link(new Wait(wait.acquire(), wait.request(), wait.queuedAt(), locks, wait.start()));
     }
   }
 }

@@ -47,7 +47,7 @@ final class StateView implements SnapshotView {
 
   StateView(State state) {
     this.state = state;
-    this.format = new SnapshotFormat(state.level);
+    this.format = new SnapshotFormat(state.level, state.time.reading());
     this.frame = format.begin();
     this.header = format.header(state);
     this.ended = state.ended.toArray();

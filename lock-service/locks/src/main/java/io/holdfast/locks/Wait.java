@@ -14,8 +14,14 @@ final class Wait {
   RequestId request;
   long waitMillis;
   final long holdMillis;
+  final RecordedTime.Start start;
 
-  Wait(AcquireRequest acquire, RequestId request, long queuedAt, LockRecord[] locks) {
+  Wait(
+      AcquireRequest acquire,
+      RequestId request,
+      long queuedAt,
+      LockRecord[] locks,
+      RecordedTime.Start start) {
     this.requester = acquire.requester();
     this.fingerprint = acquire.fingerprint();
     this.all = acquire.all();
@@ -23,6 +29,7 @@ final class Wait {
     this.waitMillis = acquire.waitMillis();
     this.holdMillis = acquire.holdMillis();
     this.queuedAt = queuedAt;
+    this.start = start;
     this.entries = new QueueEntry[locks.length];
     for (int at = 0; at < locks.length; at++) {
       entries[at] = new QueueEntry(this, locks[at], acquire.mode(at));

@@ -101,6 +101,24 @@ class HoldsTest {
   }
 
   @Test
+  void keepMillisIsBoundedByTheTtlCeilingOnlyWhileOlderPeersApplyTheLog() {
+    m.limit(Limit.TTL_CEILING_MILLIS, 20_000);
+    acquire(x, "a", 0, null);
+    assertThat(release(x, "a", 1, 86_400_000)).isInstanceOf(CommandResult.Released.class);
+
+    Machine mixed = new Machine();
+    mixed.apply(new Command.Activate(Command.TIMERS_LEVEL - 1));
+    mixed.limit(Limit.TTL_CEILING_MILLIS, 20_000);
+    long session = mixed.open();
+    mixed.lock(session, "a");
+    assertThat(
+            mixed.apply(
+                new Command.Release(
+                    mixed.next(session), LockName.of("a"), "o", new FencingToken(1), 20_001)))
+        .isEqualTo(new CommandResult.LimitExceeded("ttlCeilingMillis", 20_001, 20_000));
+  }
+
+  @Test
   void aKeptLockHasNoHolder() {
     acquire(x, "a", 0, null);
     release(x, "a", 1, 60_000);
@@ -110,10 +128,10 @@ class HoldsTest {
   }
 
   @Test
-  void aLockIsKeptNoLongerThanASessionCouldHoldItInSilence() {
+  void aLockIsKeptForADayAtMost() {
     acquire(x, "a", 0, null);
     assertThat(release(x, "a", 1, 86_400_001))
-        .isEqualTo(new CommandResult.LimitExceeded("ttlCeilingMillis", 86_400_001, 86_400_000));
+        .isEqualTo(new CommandResult.LimitExceeded("keepMillis", 86_400_001, 86_400_000));
     assertThat(m.holders("a")).containsExactly(x);
   }
 

@@ -95,6 +95,18 @@ class ModelTest {
           .as(what)
           .containsExactlyInAnyOrderElementsOf(model.timedHolds());
       if (random.nextInt(4) == 0) {
+        for (TimedHold timed : machine.timedHolds()) {
+          assertThat(machine.recordedMillis(timed.hold()))
+              .as(what)
+              .isEqualTo(model.recordedMillis(timed.hold()));
+        }
+        machine
+            .boundedWaits()
+            .forEach(
+                (request, wait) ->
+                    assertThat(machine.recordedMillis(request))
+                        .as(what)
+                        .isEqualTo(model.recordedMillisSince(wait.queuedAt())));
         assertThat(machine.locks("", "", 100).locks())
             .as(what)
             .extracting(LockView::name)

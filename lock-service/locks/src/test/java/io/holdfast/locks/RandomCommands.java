@@ -71,7 +71,12 @@ final class RandomCommands {
     if (!timed.isEmpty() && random.nextInt(20) == 0) {
       HoldRef due = timed.get(random.nextInt(timed.size())).hold();
       HoldRef gone = new HoldRef(lock(), token());
-      return new Command.EndHolds(random.nextInt(4) == 0 ? term + 1 : term, List.of(gone, due));
+      return new Command.EndHolds(
+          random.nextInt(4) == 0 ? term + 1 : term, List.of(gone, due), random.nextBoolean());
+    }
+    if (isActive() && random.nextInt(25) == 0) {
+      long previous = machine.timeRecordedAt() + (random.nextInt(5) == 0 ? 1 : 0);
+      return new Command.RecordTime(previous, random.nextInt(20), random.nextInt(5_000));
     }
     int dice = random.nextInt(1000);
     if (dice < 400) {

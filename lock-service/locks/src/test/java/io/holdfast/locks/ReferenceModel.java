@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ final class ReferenceModel {
     final @Nullable String actor;
     Holder holder;
     long endsAfterMillis;
+    long timedAt;
     @Nullable LockValue value;
 
     Held(LockName lock, Holder holder, @Nullable String actor) {
@@ -131,6 +133,7 @@ final class ReferenceModel {
   private final List<Waiting> waits = new ArrayList<>();
   private final Map<String, CommandResult> adminAnswers = new LinkedHashMap<>();
   private LimitsInForce limits = LimitsInForce.DEFAULTS;
+  private final TreeMap<Long, Command.RecordTime> records = new TreeMap<>();
   private int level;
   private long floor;
   private long raised;
@@ -180,6 +183,8 @@ final class ReferenceModel {
       return new CommandResult.Activated(level);
     } else if (command instanceof Command.EndHolds end) {
       return endHolds(end, term);
+    } else if (command instanceof Command.RecordTime record) {
+      return recordTime(record);
     }
     throw new AssertionError(command);
   }
@@ -639,6 +644,7 @@ final class ReferenceModel {
     Holder holder = new Holder(ref.session(), wait.owner(), token, item.mode(), index, false);
     Held held = new Held(lock.name, holder, wait.actor());
     held.endsAfterMillis = wait.holdMillis();
+    held.timedAt = index;
     holds.add(held);
     events.add(new LockEvent.Granted(index, ref, held.holder, lock.name, waited));
     if (held.endsAfterMillis > 0) {
@@ -734,7 +740,10 @@ final class ReferenceModel {
     if (held == null) {
       return new CommandResult.NotHolder(name, release.token(), shown(name), holders(name).size());
     }
-    if (release.keepMillis() > max(Limit.TTL_CEILING_MILLIS)) {
+    if (level >= 4 && release.keepMillis() > 86_400_000) {
+      return new CommandResult.LimitExceeded("keepMillis", release.keepMillis(), 86_400_000);
+    }
+    if (level < 4 && release.keepMillis() > max(Limit.TTL_CEILING_MILLIS)) {
       return exceeded(Limit.TTL_CEILING_MILLIS, release.keepMillis());
     }
     if (release.keepMillis() > 0) {
@@ -757,6 +766,7 @@ final class ReferenceModel {
             holder.grantedAt(),
             true);
     held.endsAfterMillis = millis;
+    held.timedAt = index;
     touch(held.lock);
     if (held.value != null) {
       held.value = null;
@@ -772,6 +782,7 @@ final class ReferenceModel {
     int count = 0;
     for (Held held : List.copyOf(holds)) {
       if (held.endsAfterMillis > 0
+          && !(end.sparesKept() && held.holder.kept())
           && end.holds().contains(new HoldRef(held.lock, held.holder.token()))) {
         free(held, held.holder.kept() ? FreeCause.RELEASED : FreeCause.HOLD_EXPIRED);
         count++;
@@ -779,6 +790,27 @@ final class ReferenceModel {
     }
     grantWhatCanBe();
     return new CommandResult.HoldsEnded(count);
+  }
+
+  private CommandResult recordTime(Command.RecordTime record) {
+    if (record.previous() == (records.isEmpty() ? 0 : records.lastKey())) {
+      records.put(index, record);
+    }
+    return new CommandResult.TimeRecorded(records.isEmpty() ? 0 : records.lastKey());
+  }
+
+  /** What was measured since the first record after the entry was applied. */
+  long recordedMillisSince(long entry) {
+    List<Command.RecordTime> later = List.copyOf(records.tailMap(entry).values());
+    return later.stream().skip(1).mapToLong(Command.RecordTime::millis).sum()
+        + later.stream().skip(2).mapToLong(Command.RecordTime::commitMillis).sum();
+  }
+
+  long recordedMillis(HoldRef hold) {
+    return holds.stream()
+        .filter(held -> held.timed().hold().equals(hold))
+        .mapToLong(held -> recordedMillisSince(held.timedAt))
+        .sum();
   }
 
   List<TimedHold> timedHolds() {

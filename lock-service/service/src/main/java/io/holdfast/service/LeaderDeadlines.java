@@ -5,13 +5,11 @@ import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockEvent.RequestRef;
 import io.holdfast.locks.SessionView;
-import io.holdfast.locks.WaitView;
 import io.holdfast.raft.driver.ProposalFailure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -37,8 +35,7 @@ final class LeaderDeadlines {
   private final PeerContext context;
   private final SessionClock clock;
   private final Proposer proposer;
-  private final DeadlineQueue<RequestRef> waits = new DeadlineQueue<>();
-  private final HoldClock holds;
+  private final Timers timers;
   private int endsUnderWay;
   private int expiriesUnderWay;
   private int timeoutsUnderWay;
@@ -53,22 +50,21 @@ final class LeaderDeadlines {
     void propose(Command command, Consumer<Optional<ProposalFailure>> outcome);
   }
 
-  LeaderDeadlines(PeerContext context, SessionClock clock, Proposer proposer) {
+  LeaderDeadlines(PeerContext context, SessionClock clock, Timers timers, Proposer proposer) {
     this.context = context;
     this.clock = clock;
     this.proposer = proposer;
-    this.holds = new HoldClock(context);
+    this.timers = timers;
   }
 
   void lead() {
-    holds.lead();
+    timers.reread();
   }
 
   /** This peer leads no more. Forgets all deadlines. */
   void rest() {
     clock.clear();
-    waits.clear();
-    holds.rest();
+    timers.rest();
     endsUnderWay = 0;
     expiriesUnderWay = 0;
     timeoutsUnderWay = 0;
@@ -76,23 +72,10 @@ final class LeaderDeadlines {
   }
 
   void event(LockEvent event) {
-    switch (event.kind()) {
-      case SESSION_OPENED -> {
-        LockEvent.SessionOpened opened = (LockEvent.SessionOpened) event;
-        clock.watch(opened.session(), opened.ttlMillis());
-      }
-      case SESSION_ENDED -> clock.forget(((LockEvent.SessionEnded) event).session());
-      case QUEUED -> {
-        LockEvent.Queued queued = (LockEvent.Queued) event;
-        watch(queued.request(), queued.waitMillis());
-      }
-      case WAIT_GRANTED -> waits.remove(((LockEvent.WaitGranted) event).request());
-      case WAIT_ENDED -> waits.remove(((LockEvent.WaitEnded) event).request());
-      case HOLD_TIMED -> holds.watch(((LockEvent.HoldTimed) event).hold());
-      case FREED -> holds.forget((LockEvent.Freed) event);
-      case GRANTED, VALUE_CHANGED, LOCK_FORGOTTEN, EVENTS_LOST -> {
-        // Has no time that the leader must watch.
-      }
+    if (event instanceof LockEvent.SessionOpened opened) {
+      clock.watch(opened.session(), opened.ttlMillis());
+    } else if (event instanceof LockEvent.SessionEnded ended) {
+      clock.forget(ended.session());
     }
   }
 
@@ -106,19 +89,11 @@ final class LeaderDeadlines {
       }
       expire(due);
     }
-    while (timeoutsUnderWay < TIMEOUTS_UNDER_WAY_MAX) {
-      RequestRef due = waits.pollDue(context.nowNanos());
-      if (due == null) {
-        break;
-      }
-      endWait(due);
-    }
-    while (endsUnderWay < EXPIRIES_UNDER_WAY_MAX) {
-      List<HoldRef> due = holds.takeDue();
-      if (due.isEmpty()) {
-        break;
-      }
-      endHolds(due);
+    timers.waits().takeDue(TIMEOUTS_UNDER_WAY_MAX - timeoutsUnderWay).forEach(this::endWait);
+    endHolds(timers.holds(), context.machine().level() >= Command.TIMERS_LEVEL);
+    endHolds(timers.kept(), false);
+    if (!paused) {
+      recordTime();
     }
   }
 
@@ -143,20 +118,24 @@ final class LeaderDeadlines {
   long untilNextWakeNanos() {
     long untilExpiry =
         expiriesUnderWay < EXPIRIES_UNDER_WAY_MAX ? clock.untilNextWakeNanos() : Long.MAX_VALUE;
+    untilExpiry = Math.min(untilExpiry, timers.untilRecordNanos());
     if (paused) {
       untilExpiry = Math.max(untilExpiry, pausedUntilNanos - context.nowNanos());
     }
     long untilTimeout =
         timeoutsUnderWay < TIMEOUTS_UNDER_WAY_MAX
-            ? waits.untilFirstNanos(context.nowNanos())
+            ? timers.waits().untilNextWakeNanos()
             : Long.MAX_VALUE;
     long untilHoldsEnd =
-        endsUnderWay < EXPIRIES_UNDER_WAY_MAX ? holds.untilNextWakeNanos() : Long.MAX_VALUE;
-    return Math.min(untilHoldsEnd, Math.min(untilExpiry, untilTimeout));
+        endsUnderWay < EXPIRIES_UNDER_WAY_MAX
+            ? Math.min(timers.holds().untilNextWakeNanos(), timers.kept().untilNextWakeNanos())
+            : Long.MAX_VALUE;
+    return Math.min(
+        Math.min(untilHoldsEnd, timers.untilNextWakeNanos()), Math.min(untilExpiry, untilTimeout));
   }
 
   int waitsWatched() {
-    return waits.size();
+    return timers.waits().scheduled();
   }
 
   private void expire(List<Long> due) {
@@ -168,17 +147,40 @@ final class LeaderDeadlines {
         () -> expiriesUnderWay--,
         () -> {
           clock.takeBack(sessions);
-          paused = true;
-          pausedUntilNanos = context.nowNanos() + context.settings().times().retryNanos();
+          pause();
         });
   }
 
-  private void endHolds(List<HoldRef> due) {
-    endsUnderWay++;
-    proposeDue(
-        new Command.EndHolds(context.term(), due),
-        () -> endsUnderWay--,
-        () -> holds.takeBack(due, context.settings().times().retryNanos()));
+  private void pause() {
+    paused = true;
+    pausedUntilNanos = context.nowNanos() + context.settings().times().retryNanos();
+  }
+
+  private void recordTime() {
+    Command record = timers.takeRecord();
+    if (record != null) {
+      proposeDue(
+          record,
+          () -> {},
+          () -> {
+            timers.takeBackRecord();
+            pause();
+          });
+    }
+  }
+
+  private void endHolds(Countdowns<HoldRef> holds, boolean sparesKept) {
+    while (endsUnderWay < EXPIRIES_UNDER_WAY_MAX) {
+      List<HoldRef> due = holds.takeDue(Command.EndHolds.HOLDS_MAX);
+      if (due.isEmpty()) {
+        break;
+      }
+      endsUnderWay++;
+      proposeDue(
+          new Command.EndHolds(context.term(), due, sparesKept),
+          () -> endsUnderWay--,
+          () -> holds.takeBack(due));
+    }
   }
 
   private void endWait(RequestRef due) {
@@ -186,7 +188,7 @@ final class LeaderDeadlines {
     proposeDue(
         new Command.CancelWait(due.session(), due.id(), Command.CancelReason.TIMEOUT),
         () -> timeoutsUnderWay--,
-        () -> waits.put(due, context.nowNanos() + context.settings().times().retryNanos()));
+        () -> timers.waits().takeBack(List.of(due)));
   }
 
   /**
@@ -208,15 +210,5 @@ final class LeaderDeadlines {
             }
           }
         });
-  }
-
-  void watch(long session, WaitView wait) {
-    watch(new RequestRef(session, wait.request()), wait.waitMillis());
-  }
-
-  private void watch(RequestRef request, long waitMillis) {
-    if (waitMillis > 0) {
-      waits.put(request, context.nowNanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis));
-    }
   }
 }

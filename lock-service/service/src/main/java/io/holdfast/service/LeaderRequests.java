@@ -13,7 +13,6 @@ import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockEvent.RequestRef;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.SessionView;
-import io.holdfast.locks.WaitView;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.driver.ProposalCallback;
 import io.holdfast.raft.driver.ProposalFailure;
@@ -53,7 +52,8 @@ final class LeaderRequests {
 
   private record KeepAlive(Call call, Runnable then) {}
 
-  LeaderRequests(PeerContext context, CallSink sink, Queries queries, Replies replies) {
+  LeaderRequests(
+      PeerContext context, CallSink sink, Queries queries, Replies replies, Timers timers) {
     this.context = context;
     this.sink = sink;
     this.queries = queries;
@@ -66,7 +66,7 @@ final class LeaderRequests {
     this.members = new MembershipRequests(context, sink, this::confirmed);
     this.shares = new StateShares(context, sink);
     this.clock = new SessionClock(context.settings().times().attendedStepNanos());
-    this.deadlines = new LeaderDeadlines(context, clock, this::proposeOwn);
+    this.deadlines = new LeaderDeadlines(context, clock, timers, this::proposeOwn);
     this.common = new CommonSettings(context, this::proposeOwn);
   }
 
@@ -78,7 +78,7 @@ final class LeaderRequests {
   }
 
   /**
-   * Starts to lead: every live session and every wait gets its whole time from now on.
+   * Starts to lead: every live session gets its whole TTL from now on; timers run on.
    *
    * @param levelOfAll the feature level that every member has announced
    */
@@ -89,8 +89,6 @@ final class LeaderRequests {
     while (!page.isEmpty()) {
       for (SessionView session : page) {
         clock.watch(session.id(), session.ttlMillis());
-        List<WaitView> pending = session.waits() > 0 ? machine.waits(session.id()) : List.of();
-        pending.forEach(wait -> deadlines.watch(session.id(), wait));
       }
       page = machine.sessions(page.get(page.size() - 1).id(), SESSIONS_PAGE);
     }

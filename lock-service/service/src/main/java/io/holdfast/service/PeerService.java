@@ -46,6 +46,7 @@ public final class PeerService implements EventLoop {
   private final ClientTurns turns = new ClientTurns();
   private final PendingCalls calls;
   private final LeaderRequests leaderRequests;
+  private final Timers timers;
   private final Forwarder forwarder;
   private final Queries queries;
   private final Subscriptions subscriptions;
@@ -76,7 +77,8 @@ public final class PeerService implements EventLoop {
     this.calls = new PendingCalls(context, turns, this::route, this::replied);
     Replies replies = new Replies(context);
     this.queries = new Queries(machine, replies);
-    this.leaderRequests = new LeaderRequests(context, calls, queries, replies);
+    this.timers = new Timers(context);
+    this.leaderRequests = new LeaderRequests(context, calls, queries, replies, timers);
     this.forwarder = new Forwarder(context, calls, this::takeInTurn);
     this.calls.bind(forwarder);
     this.subscriptions = new Subscriptions(context, replies, this::push, calls::isAsking);
@@ -240,6 +242,7 @@ public final class PeerService implements EventLoop {
     context.setNow(nowNanos);
     boolean hearsAnew = context.node().isHeardOut();
     leaderRequests.beginTurn(nowNanos, hearsAnew);
+    timers.beginTurn();
     wakeAsked.set(false);
     connections.beginTurn(hearsAnew);
     context.node().turn(nowNanos);
@@ -530,6 +533,7 @@ public final class PeerService implements EventLoop {
     }
 
     private void lookAgain(long index) {
+      timers.reread();
       watches.restartAfter(index);
       subscriptions.reviewAll();
     }
@@ -542,6 +546,7 @@ public final class PeerService implements EventLoop {
             context.machine().session(holder.session()).map(SessionView::principal).orElse("");
         context.settings().authority().lockTaken(freed.lock(), holder, principal);
       }
+      timers.event(event);
       if (context.isReady()) {
         leaderRequests.event(event);
       }

@@ -87,7 +87,12 @@ final class Replies {
       }
       case REPEATED ->
           repeated(request, of(request, session, ((CommandResult.Repeated) result).answer()));
-      case SESSIONS_EXPIRED, CONFIGURED, TOKEN_FLOOR_RAISED, ACTIVATED, HOLDS_ENDED ->
+      case SESSIONS_EXPIRED,
+          CONFIGURED,
+          TOKEN_FLOOR_RAISED,
+          ACTIVATED,
+          HOLDS_ENDED,
+          TIME_RECORDED ->
           throw new IllegalStateException("no client asks for what results in " + result);
     };
   }

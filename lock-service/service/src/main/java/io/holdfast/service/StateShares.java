@@ -156,6 +156,7 @@ final class StateShares {
           CONFIGURE,
           RAISE_TOKEN_FLOOR,
           END_HOLDS,
+          RECORD_TIME,
           ACTIVATE ->
           null;
     };

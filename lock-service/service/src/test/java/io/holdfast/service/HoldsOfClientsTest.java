@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** One acquire is one hold, as clients see it. */
 class HoldsOfClientsTest {
-  private static Request hold(long session, long sequence, String lock, long holdMillis) {
+  static Request hold(long session, long sequence, String lock, long holdMillis) {
     return new Request.Acquire(
         session,
         0,
@@ -34,12 +34,12 @@ class HoldsOfClientsTest {
         null);
   }
 
-  private static Request keep(long session, long sequence, String lock, long token, long millis) {
+  static Request keep(long session, long sequence, String lock, long token, long millis) {
     return new Request.Release(session, RequestId.of(sequence), 0, lock, "main", token, millis);
   }
 
   /** Waits until every peer knows that all understand the newest level, and it is in force. */
-  private static void activate(ServiceCluster cluster) {
+  static void activate(ServiceCluster cluster) {
     cluster.leader();
     assertThat(
             cluster.world.runUntil(
@@ -135,7 +135,7 @@ class HoldsOfClientsTest {
   }
 
   @Test
-  void aLockIsKeptBehindASessionThatEndedAndGivenFullTimeByANewLeader() {
+  void aLockIsKeptBehindASessionThatEndedAndANewLeaderContinuesItsTime() {
     ServiceCluster cluster = new ServiceCluster(3);
     activate(cluster);
     ServicePeer leader = cluster.settledLeader();
@@ -153,9 +153,9 @@ class HoldsOfClientsTest {
     assertThat(keeper.heldMillis()).isBetween(19_000L, 21_000L);
 
     leader.crash();
-    cluster.world.runMillis(20_000);
+    cluster.world.runMillis(8_000);
     assertThat(client.persist(acquire(other, 2, "x", 0))).isInstanceOf(Reply.Busy.class);
-    cluster.world.runMillis(15_000);
+    cluster.world.runMillis(3_000);
     assertThat(client.persist(acquire(other, 3, "x", 0))).isInstanceOf(Reply.Granted.class);
   }
 

@@ -171,17 +171,17 @@ class PeerServiceTest {
     assertThat(cluster.world.now() - start).isBetween(500_000_000L, 700_000_000L);
     assertThat(waiter.call(acquire(waiting, 1, "x", 500))).isInstanceOf(Reply.Busy.class);
 
+    long askedAt = cluster.world.now();
     waiter.call(Reply.Queued.class, acquire(waiting, 2, "x", 800));
     cluster.world.runMillis(300);
     cluster.leader().crash();
     cluster.leader();
-    long readyAt = cluster.world.now();
     assertThat(
             cluster.world.runUntil(() -> waiter.events(Event.WaitEnded.class).size() == 2, 5_000))
         .isTrue();
-    assertThat(cluster.world.now() - readyAt)
-        .as("the new leader gives the wait its whole time")
-        .isBetween(795_000_000L, 1_000_000_000L);
+    assertThat(cluster.world.now() - askedAt)
+        .as("the new leader continues the wait")
+        .isBetween(800_000_000L, 900_000_000L);
   }
 
   @Test

@@ -1,0 +1,192 @@
+package io.holdfast.service;
+
+import io.holdfast.locks.Command;
+import io.holdfast.locks.HoldRef;
+import io.holdfast.locks.LockEvent;
+import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.SessionView;
+import io.holdfast.locks.TimedHold;
+import io.holdfast.service.Countdowns.Stored;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timers of longest holds, kept locks and bounded waits. Every peer runs them from when it
+ * applied their entries, so a new leader continues them. For peers that did not see the start,
+ * because they restarted or installed a snapshot, the leader records the elapsed time in the log.
+ * Both sources are lower bounds, so no timer ends early.
+ *
+ * <p>A client ends its hold by its own clock, counted from when it learned of the grant. That may
+ * be late by up to the TTL of its session. So a longest hold runs one TTL longer here.
+ */
+final class Timers {
+  /** The time between two records, and the age of a timer at which they begin. */
+  static final long RECORD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final PeerContext context;
+  private final Countdowns<HoldRef> holds;
+  private final Countdowns<HoldRef> kept;
+  private final Countdowns<RequestRef> waits;
+  private boolean outdated;
+
+  /** The latest record that this peer knows, and a time by which it had applied it. */
+  private long recordedAt = -1;
+
+  private long recordedNanos;
+
+  /** How long that record took to commit, if this peer proposed it. */
+  private long commitNanos;
+
+  /** Whether this leader's next record is in flight. */
+  private boolean proposed;
+
+  private long proposedNanos;
+
+  Timers(PeerContext context) {
+    this.context = context;
+    this.holds = new Countdowns<>(context);
+    this.kept = new Countdowns<>(context);
+    this.waits = new Countdowns<>(context);
+  }
+
+  Countdowns<HoldRef> holds() {
+    return holds;
+  }
+
+  Countdowns<HoldRef> kept() {
+    return kept;
+  }
+
+  Countdowns<RequestRef> waits() {
+    return waits;
+  }
+
+  /** Follows the events of the log, on every peer. */
+  void event(LockEvent event) {
+    switch (event.kind()) {
+      case QUEUED -> {
+        LockEvent.Queued queued = (LockEvent.Queued) event;
+        if (queued.waitMillis() > 0) {
+          waits.start(queued.request(), queued.index(), queued.waitMillis());
+        }
+      }
+      case WAIT_GRANTED -> waits.stop(((LockEvent.WaitGranted) event).request());
+      case WAIT_ENDED -> waits.stop(((LockEvent.WaitEnded) event).request());
+      case HOLD_TIMED -> {
+        TimedHold hold = ((LockEvent.HoldTimed) event).hold();
+        holds.stop(hold.hold());
+        (hold.kept() ? kept : holds).start(hold.hold(), 0, millisOf(hold));
+      }
+      case FREED -> {
+        LockEvent.Freed freed = (LockEvent.Freed) event;
+        HoldRef hold = new HoldRef(freed.lock(), freed.holder().token());
+        (freed.holder().kept() ? kept : holds).stop(hold);
+      }
+      case SESSION_OPENED, SESSION_ENDED, GRANTED, VALUE_CHANGED, LOCK_FORGOTTEN, EVENTS_LOST -> {
+        // Starts and stops no timer.
+      }
+    }
+  }
+
+  private long millisOf(TimedHold hold) {
+    long grace =
+        hold.kept()
+            ? 0
+            : context.machine().session(hold.session()).map(SessionView::ttlMillis).orElse(0L);
+    return hold.millis() + grace;
+  }
+
+  /** The next turn reads the timers from the state: events were missed, or this peer leads now. */
+  void reread() {
+    outdated = true;
+  }
+
+  /** This peer stops leading. */
+  void rest() {
+    holds.rest();
+    kept.rest();
+    waits.rest();
+    proposed = false;
+  }
+
+  void beginTurn() {
+    long latest = context.machine().timeRecordedAt();
+    if (latest != recordedAt) {
+      // No other peer's record is applied while this one leads.
+      commitNanos = proposed ? context.nowNanos() - proposedNanos : 0;
+      proposed = false;
+      recordedAt = latest;
+      recordedNanos = context.nowNanos();
+    }
+    holds.beginTurn();
+    kept.beginTurn();
+    waits.beginTurn();
+    if (outdated) {
+      outdated = false;
+      readState();
+    }
+  }
+
+  private void readState() {
+    LockStateMachine machine = context.machine();
+    List<Stored<HoldRef>> storedHolds = new ArrayList<>();
+    List<Stored<HoldRef>> storedKept = new ArrayList<>();
+    for (TimedHold hold : machine.timedHolds()) {
+      (hold.kept() ? storedKept : storedHolds)
+          .add(new Stored<>(hold.hold(), 0, millisOf(hold), machine.recordedMillis(hold.hold())));
+    }
+    List<Stored<RequestRef>> storedWaits = new ArrayList<>();
+    machine
+        .boundedWaits()
+        .forEach(
+            (request, wait) ->
+                storedWaits.add(
+                    new Stored<>(
+                        request,
+                        wait.queuedAt(),
+                        wait.waitMillis(),
+                        machine.recordedMillis(request))));
+    holds.replace(storedHolds, recordedNanos);
+    kept.replace(storedKept, recordedNanos);
+    waits.replace(storedWaits, recordedNanos);
+  }
+
+  /** The record that the leader must propose now; null if none is due. */
+  Command.@Nullable RecordTime takeRecord() {
+    if (untilRecordNanos() > 0 || recordedAt != context.machine().timeRecordedAt()) {
+      return null;
+    }
+    proposedNanos = context.nowNanos();
+    proposed = true;
+    long millis = toMillis(proposedNanos - recordedNanos);
+    long totalMillis = toMillis(commitNanos + (proposedNanos - recordedNanos));
+    return new Command.RecordTime(recordedAt, totalMillis - millis, millis);
+  }
+
+  /** The record was certainly not appended to the log. */
+  void takeBackRecord() {
+    proposed = false;
+  }
+
+  private static long toMillis(long nanos) {
+    return Math.min(TimeUnit.NANOSECONDS.toMillis(nanos), Command.HOLD_MILLIS_MAX);
+  }
+
+  long untilRecordNanos() {
+    if (proposed || context.machine().level() < Command.TIMERS_LEVEL) {
+      return Long.MAX_VALUE;
+    }
+    long oldest = Math.max(waits.oldestNanos(), Math.max(holds.oldestNanos(), kept.oldestNanos()));
+    return oldest == 0
+        ? Long.MAX_VALUE
+        : Math.max(0, RECORD_EVERY_NANOS - Math.min(oldest, context.nowNanos() - recordedNanos));
+  }
+
+  /** How long the leader may sleep before the next {@link #beginTurn}. */
+  long untilNextWakeNanos() {
+    return outdated || recordedAt != context.machine().timeRecordedAt() ? 0 : Long.MAX_VALUE;
+  }
+}
