@@ -10,10 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The names of the files: {@code seg-<number>.db}, {@code snap-<index>-<term>.db}, and {@code .tmp}
- * in place of {@code .db} until they are whole and durable.
+ * The names of the files: {@code seg-<number>.db}, {@code snap-<index>-<term>.db}, {@code
+ * log-end.db}, and {@code .tmp} in place of {@code .db} until they are whole and durable.
  */
 final class FileNames {
+  static final String LOG_END = "log-end.db";
+
   private static final int SEGMENT_DIGITS = 8;
   private static final Pattern SEGMENT = Pattern.compile("seg-(\\d{8,18})\\.db");
   private static final Pattern SNAPSHOT = Pattern.compile("snap-(\\d{1,19})-(\\d{1,19})\\.db");

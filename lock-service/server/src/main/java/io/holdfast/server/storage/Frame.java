@@ -1,5 +1,7 @@
 package io.holdfast.server.storage;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -10,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * length | body | padding}. MapDB itself does not checksum data.
  *
  * <p>New space is filled with zeros, and all bytes after the checksum are mixed with a sequence
- * that depends on the place. So if a sector (512 bytes) of a record reads as zeros, it was never
- * written: a power loss tore the write. If a record fails its checksum and no sector is zero, it
+ * that depends on the place. So if a sector (512 bytes) of a record reads as zeros, a power loss
+ * may have torn the write; {@link LogEnd} decides that. If a record fails its checksum and no sector is zero, it
  * was written whole and damaged later.
  */
 final class Frame {
@@ -70,12 +72,20 @@ final class Frame {
     return sizeInHeader(ByteBuffer.wrap(header), fileNumber, record);
   }
 
-  /** Whether the header of this record is anywhere in the bytes. */
-  static boolean isWithin(byte[] bytes, long fileNumber, long record) {
+  /** Whether the header of any later record is in the bytes of a page. */
+  static boolean hasHeaderAfter(byte[] bytes, long fileNumber, long record) {
+    // A header is mixed by its record's id. Its bytes 4 to 8 are the upper half of the file number,
+    // so one lookup per place finds the only ids worth trying.
+    ListMultimap<Integer, Long> idsByWord = ArrayListMultimap.create();
+    for (long later = record + 1; later <= record + bytes.length / HEADER_BYTES; later++) {
+      idsByWord.put((int) (fileNumber >>> Integer.SIZE) ^ (int) firstState(fileNumber, later), later);
+    }
+    ByteBuffer words = ByteBuffer.wrap(bytes);
     for (int at = 0; at + HEADER_BYTES <= bytes.length; at += UNIT_BYTES) {
-      byte[] header = Arrays.copyOfRange(bytes, at, at + HEADER_BYTES);
-      if (sizeByHeader(header, fileNumber, record) > 0) {
-        return true;
+      for (long later : idsByWord.get(words.getInt(at + 4))) {
+        if (sizeByHeader(Arrays.copyOfRange(bytes, at, at + HEADER_BYTES), fileNumber, later) > 0) {
+          return true;
+        }
       }
     }
     return false;
@@ -116,13 +126,16 @@ final class Frame {
   /** Its own inverse. The sequence is SplitMix64's (Steele, Lea, Flood 2014). */
   private static void mix(byte[] bytes, long fileNumber, long record) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
-    long state = fileNumber * 0x9E37_79B9_7F4A_7C15L ^ record;
-    state = scramble(state);
+    long state = firstState(fileNumber, record);
     buffer.putInt(4, buffer.getInt(4) ^ (int) state);
     for (int at = 8; at < bytes.length; at += Long.BYTES) {
       state += 0x9E37_79B9_7F4A_7C15L;
       buffer.putLong(at, buffer.getLong(at) ^ scramble(state));
     }
+  }
+
+  private static long firstState(long fileNumber, long record) {
+    return scramble(fileNumber * 0x9E37_79B9_7F4A_7C15L ^ record);
   }
 
   private static long scramble(long seed) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A segment got its name only after its first record was durable: it must be readable.
  *   <li>A segment with a successor counts exactly the records its successor names: the successor
  *       was started after a commit, or after a recovery that had settled the end.
+ *   <li>The log reaches at least the record that {@link LogEnd} names.
  *   <li>The newest segment ends at its first unreadable record, if that is torn (one commit was
  *       under way) and nothing follows it. Anything else is damage to acknowledged data.
  *   <li>Segments may be missing at the front only, and only if no entry of the log was in them.
@@ -50,8 +51,35 @@ final class LogRecovery {
     this.identity = identity;
   }
 
-  RecoveredLog run(SortedSet<String> names) {
-    SortedSet<Long> numbers = FileNames.segments(names);
+  /**
+   * @param acknowledged the log must reach this record
+   */
+  RecoveredLog run(SortedSet<String> names, LogEnd.Position acknowledged) {
+    RecoveredLog found = replayAll(FileNames.segments(names));
+    requireAcknowledged(found, acknowledged);
+    return found;
+  }
+
+  private void requireAcknowledged(RecoveredLog found, LogEnd.Position acknowledged) {
+    String description = disk.describe(FileNames.segment(acknowledged.segment()));
+    if (found.newestSegment() < acknowledged.segment()) {
+      throw StoreFile.damaged(
+          description, "the file is missing, and with it the end of the log", null);
+    }
+    if (found.newestSegment() == acknowledged.segment()
+        && found.newestRecords() < acknowledged.record()) {
+      throw lostRecord(description, found.newestRecords() + 1, acknowledged.record());
+    }
+  }
+
+  private static StorageException lostRecord(String description, long record, long durable) {
+    return StoreFile.damaged(
+        description,
+        "record " + record + " is unreadable, of " + durable + " records that were durable",
+        null);
+  }
+
+  private RecoveredLog replayAll(SortedSet<Long> numbers) {
     if (numbers.isEmpty()) {
       return new RecoveredLog(hardState, locations, List.of(), 0, 0);
     }
@@ -105,10 +133,7 @@ final class LogRecovery {
   private static void requireEnd(
       StoreFile file, String description, long record, long counted, boolean slotsWait) {
     if (counted != 0) {
-      throw StoreFile.damaged(
-          description,
-          "record " + record + " is unreadable, of " + counted + " records that were durable",
-          null);
+      throw lostRecord(description, record, counted);
     }
     long last = file.lastTrace();
     if (last > record) {
@@ -124,6 +149,20 @@ final class LogRecovery {
     if (!file.isTorn(record, slotsWait)) {
       throw StoreFile.damaged(
           description, "record " + record + " was written whole and fails its checksum", null);
+    }
+    if (slotsWait) {
+      requireNothingAfter(file, description, record);
+    }
+  }
+
+  /** Slots do not show the latest records. This protects a store that has no {@link LogEnd} yet. */
+  private static void requireNothingAfter(StoreFile file, String description, long record) {
+    if (file.isCut()) {
+      throw StoreFile.damaged(description, "the file is cut off, at record " + record + " or later", null);
+    }
+    if (file.hasRecordAfter(record)) {
+      throw StoreFile.damaged(
+          description, "record " + record + " is unreadable although later records follow it", null);
     }
   }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Log storage in append-only MapDB files. One thread commits: while a commit runs, further batches
- * gather and become the next record, with one force for all of them (group commit). A second thread
+ * gather and become the next record, with one commit for all of them (group commit). A second thread
  * reads, a third writes snapshots, so that neither delays a commit. The first exception on any of
  * them is final: nothing is retried, because after a failed force the disk may hold anything.
  */
@@ -54,6 +54,12 @@ public final class MapDbLogStorage implements LogStorage {
   private final AtomicLong commits = new AtomicLong();
   private final TimeHistogram commitTimes =
       new TimeHistogram(0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5);
+
+  /**
+   * Snapshot bytes that wait for the disk. Counted over all writers: those of abandoned transfers
+   * stay queued while the disk hangs.
+   */
+  private final AtomicLong backlogBytes = new AtomicLong();
 
   /** Snapshots under way. Owned by the snapshot thread. */
   private final Set<SnapshotFileWriter> unfinishedSnapshots = new LinkedHashSet<>();
@@ -273,12 +279,12 @@ public final class MapDbLogStorage implements LogStorage {
     return new QueuedSnapshotWriter(draft, workers());
   }
 
-  /** Commits since the start, each with one force. */
+  /** Commits since the start. */
   public long commits() {
     return commits.get();
   }
 
-  /** How long each commit took, from its first write until the disk had confirmed the force. */
+  /** How long each commit took, from its first write until the disk had confirmed the last. */
   public TimeHistogram commitTimes() {
     return commitTimes;
   }
@@ -344,7 +350,6 @@ public final class MapDbLogStorage implements LogStorage {
   private final class QueuedSnapshotWriter implements SnapshotWriter {
     private final SnapshotDescriptor.Draft draft;
     private final Workers started;
-    private final AtomicLong backlogBytes = new AtomicLong();
 
     /** Owned by the snapshot thread. */
     private @Nullable SnapshotFileWriter file;

@@ -82,6 +82,11 @@ final class PagedVolume extends Volume {
     syncing = true;
   }
 
+  /** The length of the file, not rounded up as {@link #length()} is. */
+  long fileBytes() {
+    return fileBytes;
+  }
+
   void allowReads(long bytes) {
     readsAllowed = bytes;
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log and the hard state: a row of append-only segment files. Each call of {@link #append} is
- * one record and one force. Single-threaded and deterministic; after an exception it must not be
+ * one record, which is forced and then noted in {@link LogEnd}. Single-threaded and deterministic; after an exception it must not be
  * used again, because what the disk holds is then unknown.
  */
 final class SegmentedLog {
@@ -39,6 +39,7 @@ final class SegmentedLog {
   private final StorageIdentity identity;
   private final StorageLimits limits;
   private final SpareFiles spares;
+  private final LogEnd end;
   private final SliceMemory memory = new SliceMemory(SLICES_KEPT);
   private final SortedSet<Long> segments = new TreeSet<>();
   private HardState hardState;
@@ -58,13 +59,14 @@ final class SegmentedLog {
     this.identity = identity;
     this.limits = limits;
     this.spares = new SpareFiles(disk, limits);
+    this.end = new LogEnd(disk);
     this.hardState = HardState.INITIAL;
     this.locations = new EntryLocations();
   }
 
   /** Reads what is stored. Changes nothing. */
   LogRecovery.RecoveredLog recover(SortedSet<String> names) {
-    LogRecovery.RecoveredLog found = new LogRecovery(disk, identity).run(names);
+    LogRecovery.RecoveredLog found = new LogRecovery(disk, identity).run(names, end.read(names));
     segments.addAll(FileNames.segments(names));
     hardState = found.hardState();
     locations = found.locations();
@@ -110,6 +112,11 @@ final class SegmentedLog {
     }
   }
 
+  /** From here on a start refuses a log without the newest record. That must be durable. */
+  void markEnd() {
+    end.moveTo(new LogEnd.Position(newestSegment, newestRecords));
+  }
+
   /**
    * Every start begins a segment of two megabytes. A peer that restarts over and over would fill
    * its disk, so the entries of many segments are written into one new segment, and the old ones
@@ -125,7 +132,7 @@ final class SegmentedLog {
     }
   }
 
-  /** Makes the batches durable, all of them or none: one record, one force. */
+  /** Makes the batches durable, all of them or none, as one record. */
   void append(List<Batch> batches) {
     List<LogOperation> operations = new ArrayList<>();
     Bounds bounds = new Bounds(locations.head(), locations.lastIndex());
@@ -152,6 +159,7 @@ final class SegmentedLog {
       file.commit();
     }
     newestRecords = file.records();
+    markEnd();
     activeBytes += frame.capacity();
     for (LogOperation operation : operations) {
       apply(operation);
@@ -278,9 +286,11 @@ final class SegmentedLog {
 
   /**
    * Leaves a last record without operations. So if the record before it is unreadable, it was
-   * damaged, not torn. Nothing depends on this record.
+   * damaged, not torn, also for a version that does not read {@link LogEnd}. Nothing depends on
+   * this record.
    */
   void close() {
+    end.close();
     StoreFile file = active;
     if (file != null) {
       active = null;
@@ -295,6 +305,7 @@ final class SegmentedLog {
 
   /** Closes the file without writing; for use after a failure. */
   void abandon() {
+    end.close();
     StoreFile file = active;
     if (file != null) {
       active = null;

@@ -69,6 +69,7 @@ public final class StorageCore {
     try {
       log.makeRecoveredDurable();
       log.beginIfNew();
+      log.markEnd(); // Raft acknowledges whatever was recovered.
       log.gatherSegments(found.entries());
       deleteTemporaryFiles();
       log.deleteUnneededSegments();
@@ -126,8 +127,8 @@ public final class StorageCore {
   }
 
   /**
-   * Makes the batches durable, all or none, with one force (more when a segment starts or must grow
-   * first).
+   * Makes the batches durable, all or none, with one force of the segment and one of the log's end
+   * (more when a segment starts or must grow first).
    */
   public void commit(List<Batch> batches) {
     for (Batch batch : batches) {

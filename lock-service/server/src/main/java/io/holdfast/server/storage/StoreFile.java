@@ -348,24 +348,49 @@ final class StoreFile implements Closeable {
     if (offset == 0) {
       return true; // It would have a slot.
     }
-    long endOfPage = (offset / MAPDB_PAGE_BYTES + 1) * MAPDB_PAGE_BYTES;
-    long lastByte = volume.lastNonZero(offset, Math.min(endOfPage, volume.length()));
-    if (lastByte < offset) {
+    byte[] written = writtenFrom(offset);
+    if (written.length == 0) {
       return true;
     }
-    int units = (int) (lastByte - offset) / Frame.UNIT_BYTES + 1;
-    byte[] written = bytesAt(offset, units * Frame.UNIT_BYTES);
     int size = Frame.sizeByHeader(written, number, record);
     if (size > 0 && size <= written.length) {
       return hasZeroSector(offset, size);
-    }
-    if (Frame.isWithin(written, number, record + 1)) {
-      return false; // So this one was durable.
     }
     boolean endsWithSector = (offset + written.length) % SECTOR_BYTES == 0;
     boolean isCutOff = endsWithSector && (size > 0 || written.length < Frame.HEADER_BYTES);
     return hasZeroSector(offset, written.length)
         || (isCutOff && !Frame.isWholeButForItsLength(written, number, record));
+  }
+
+  /**
+   * Whether the file ends within the last page that holds records. A page is durable in its whole
+   * length before anything is written to it.
+   */
+  boolean isCut() {
+    return volume.fileBytes() < endOfPage(lastPage());
+  }
+
+  /**
+   * Whether a later record was begun in the last page, which shows that this one was durable. It
+   * trusts no slot: a damaged one hides the records that follow.
+   */
+  boolean hasRecordAfter(long record) {
+    return Frame.hasHeaderAfter(writtenFrom(lastPage()), number, record);
+  }
+
+  private long lastPage() {
+    return volume.lastNonZero(0, volume.length()) / MAPDB_PAGE_BYTES * MAPDB_PAGE_BYTES;
+  }
+
+  /** The rest of a page up to its last byte that is not zero, in whole units. */
+  private byte[] writtenFrom(long offset) {
+    long lastByte = volume.lastNonZero(offset, Math.min(endOfPage(offset), volume.length()));
+    int units = lastByte < offset ? 0 : (int) (lastByte - offset) / Frame.UNIT_BYTES + 1;
+    return bytesAt(offset, units * Frame.UNIT_BYTES);
+  }
+
+  private static long endOfPage(long offset) {
+    return (offset / MAPDB_PAGE_BYTES + 1) * MAPDB_PAGE_BYTES;
   }
 
   private boolean hasZeroSector(long offset, int size) {

@@ -26,6 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class MapDbLogStorageTest {
@@ -83,7 +85,7 @@ class MapDbLogStorageTest {
       released.countDown();
       listener.awaitAcknowledged(100);
       assertThat(listener.acknowledged).containsExactly(1L, 2L, 100L);
-      assertThat(forces).hasValue(2);
+      assertThat(forces).hasValue(2 * 2);
       assertThat(storage.commits()).isEqualTo(3);
     }
   }
@@ -98,13 +100,15 @@ class MapDbLogStorageTest {
     }
   }
 
-  @Test
-  void nothingIsAcknowledgedAfterAFailedForce() {
+  /** The third commit forces its segment, then the log's end. */
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6})
+  void nothingIsAcknowledgedAfterAFailedForce(int failing) {
     AtomicInteger forces = new AtomicInteger();
     try (MapDbLogStorage storage = startedOverSimulatedDisk()) {
       disk.observe(
           operation -> {
-            if (operation == Operation.FORCE && forces.incrementAndGet() == 3) {
+            if (operation == Operation.FORCE && forces.incrementAndGet() == failing) {
               throw new IOException("Input/output error");
             }
           });
@@ -116,7 +120,7 @@ class MapDbLogStorageTest {
       storage.persist(append(4));
       storage.fetch(new Fetch(1, 1, 2, 1));
     }
-    assertThat(forces).hasValue(3);
+    assertThat(forces).hasValue(failing);
     assertThat(listener.acknowledged).containsExactly(1L, 2L);
     assertThat(listener.fetched).isEmpty();
     assertThat(listener.failures)
@@ -232,7 +236,7 @@ class MapDbLogStorageTest {
     assertThat(found.head()).isEqualTo(EntryId.NONE);
     assertThat(found.last()).isEqualTo(new EntryId(1, 2));
     assertThat(found.snapshots()).isEmpty();
-    assertThat(found.files()).containsExactly("LOCK", "seg-00000001.db");
+    assertThat(found.files()).containsExactly("LOCK", "log-end.db", "seg-00000001.db");
   }
 
   @Test

@@ -41,7 +41,7 @@ class SpareFilesTest {
       append(1, 100);
       assertThat(disk.totalBytes() - before).isLessThanOrEqualTo(STEP_BYTES);
       if (disk.totalBytes() > before) {
-        assertThat(disk.count(Operation.FORCE) - forces).as("commit and step").isEqualTo(2);
+        assertThat(disk.count(Operation.FORCE) - forces).as("commit and step").isEqualTo(2 + 1);
       }
     }
     assertThat(FileNames.segments(disk.list())).hasSize(3);

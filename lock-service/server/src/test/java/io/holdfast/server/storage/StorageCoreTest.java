@@ -89,11 +89,12 @@ class StorageCoreTest {
   void aSnapshotWhoseLogIsMissingIsRefused() throws IOException {
     saveSnapshot(new EntryId(2, 20));
     disk.delete(FileNames.segment(1));
+    disk.delete(FileNames.LOG_END);
     assertThatThrownBy(this::recoverAgain).hasMessageContaining("no segment of the log");
   }
 
   @Test
-  void aGroupOfBatchesCostsOneWriteAndOneForce() {
+  void aGroupOfBatchesCostsOneWriteOfTheSegmentAndOneOfTheLogsEnd() {
     append(1, 1, 1);
     int forces = disk.count(Operation.FORCE);
     int writes = disk.count(Operation.WRITE);
@@ -104,8 +105,8 @@ class StorageCoreTest {
               batch(null, null, 0, entries(i + 2, 2 * i + 2, 2 * i + 2)),
               batch(null, null, 0, entries(i + 2, 2 * i + 3, 2 * i + 3))));
     }
-    assertThat(disk.count(Operation.FORCE) - forces).isEqualTo(9);
-    assertThat(disk.count(Operation.WRITE) - writes).isEqualTo(9);
+    assertThat(disk.count(Operation.FORCE) - forces).isEqualTo(2 * 9);
+    assertThat(disk.count(Operation.WRITE) - writes).isEqualTo(2 * 9);
     assertThat(recoverAgain().entries()).hasSize(19);
   }
 
@@ -114,7 +115,7 @@ class StorageCoreTest {
     SimulatedDisk growing = new SimulatedDisk();
     StorageCore ofServer = new StorageCore(growing, Workload.IDENTITY, StorageLimits.DEFAULT);
     ofServer.recover();
-    assertThat(growing.totalBytes()).isEqualTo(2 << 20);
+    assertThat(growing.size(FileNames.segment(1))).isEqualTo(2 << 20);
 
     for (long index = 1; index <= 1_000; index++) {
       long before = growing.totalBytes();
@@ -280,8 +281,8 @@ class StorageCoreTest {
         mostFiles = Math.max(mostFiles, disk.list().size());
       }
     }
-    // Four segments of 2 MiB at most, and two snapshots.
-    assertThat(mostFiles).isLessThanOrEqualTo(6);
+    // Four segments of 2 MiB at most, two snapshots, and the log's end.
+    assertThat(mostFiles).isLessThanOrEqualTo(7);
     assertThat(most).isLessThan(14L << 20);
     assertThat(indexes(recoverAgain().entries())).startsWith(1_991L).endsWith(2_000L);
   }
@@ -407,7 +408,7 @@ class StorageCoreTest {
     started(restarted).commit(List.of(batch(named, null, 0, entries(1, 1, 1))));
     for (int start = 2; start <= 50; start++) {
       started(restarted).commit(List.of(batch(null, null, 0, entries(1, start, start))));
-      assertThat(restarted.list()).hasSizeLessThanOrEqualTo(SegmentedLog.SEGMENTS_GATHERED + 1);
+      assertThat(restarted.list()).hasSizeLessThanOrEqualTo(SegmentedLog.SEGMENTS_GATHERED + 2);
     }
     Recovered found = new StorageCore(restarted, Workload.IDENTITY, Workload.SMALL).recover();
     assertThat(found.entries()).isEqualTo(entries(1, 1, 50));

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,13 @@ public final class SimulatedDisk implements DiskFiles {
 
   private record NameChange(Map<String, @Nullable Node> names) {}
 
+  /** What a sector held once, and before that. */
+  private record Past(byte[] content, @Nullable Past earlier) {}
+
   private static final class Node {
+    /** By sector: what was overwritten, also under former names of the file. */
+    private final Map<Integer, Past> past = new HashMap<>();
+
     /** The sectors as the program sees them. */
     private byte[][] sectors = new byte[0][];
 
@@ -194,6 +201,7 @@ public final class SimulatedDisk implements DiskFiles {
           Node copy = copyOf(node.forcedSectors, node.forcedSize);
           copy.sectors = node.sectors.clone();
           copy.size = node.size;
+          copy.past.putAll(node.past);
           node.unforced.forEach(
               (sector, versions) -> copy.unforced.put(sector, new ArrayList<>(versions)));
           image.visible.put(name, copy);
@@ -246,6 +254,7 @@ public final class SimulatedDisk implements DiskFiles {
             ? node.forcedSize
             : node.size;
     Node copy = copyOf(node.forcedSectors, size);
+    copy.past.putAll(node.past);
     List<Integer> touched = new ArrayList<>(new TreeSet<>(node.unforced.keySet()));
     int border = touched.isEmpty() ? 0 : random.nextInt(touched.size() + 1);
     for (int i = 0; i < touched.size(); i++) {
@@ -305,13 +314,69 @@ public final class SimulatedDisk implements DiskFiles {
 
   /** Changes one bit of a file, as a failing disk does. */
   public void flipBit(String name, long bit) {
-    Node node = Objects.requireNonNull(visible.get(name));
     int sector = (int) (bit / 8 / SECTOR_BYTES);
-    byte[] flipped = node.sector(node.sectors, sector).clone();
+    byte[] flipped = sector(name, sector);
     flipped[(int) (bit / 8 % SECTOR_BYTES)] ^= (byte) (1 << (bit % 8));
+    replaceSector(name, sector, flipped);
+  }
+
+  /** The length of a file in bytes. */
+  public long size(String name) {
+    return node(name).size;
+  }
+
+  /** A copy of one sector of a file. */
+  public byte[] sector(String name, int sector) {
+    Node node = node(name);
+    return node.sector(node.sectors, sector).clone();
+  }
+
+  /** The sectors of a file that hold anything but zeros, in ascending order. */
+  public int[] writtenSectors(String name) {
+    byte[][] sectors = node(name).sectors;
+    return IntStream.range(0, sectors.length)
+        .filter(sector -> sectors[sector] != ZERO && !Arrays.equals(sectors[sector], ZERO))
+        .toArray();
+  }
+
+  /**
+   * What a sector held before, the latest first, apart from the zeros of a new file. A file that
+   * was renamed and used again keeps its past.
+   */
+  public List<byte[]> earlierContents(String name, int sector) {
+    List<byte[]> contents = new ArrayList<>();
+    for (Past past = node(name).past.get(sector); past != null; past = past.earlier()) {
+      contents.add(past.content().clone());
+    }
+    return contents;
+  }
+
+  /** Gives a sector another content, as a disk does that loses or misplaces a write. */
+  public void replaceSector(String name, int sector, byte[] content) {
+    Node node = node(name);
+    byte[] stored = Arrays.copyOf(content, SECTOR_BYTES);
     node.sectors = grow(node.sectors, sector + 1);
-    node.sectors[sector] = flipped;
-    node.forcedSectors = node.sectors.clone();
+    node.sectors[sector] = stored;
+    node.forcedSectors = grow(node.forcedSectors, sector + 1);
+    node.forcedSectors[sector] = stored;
+    node.unforced.remove(sector);
+  }
+
+  /** Cuts a file off, as the repair of a file system may. */
+  public void truncate(String name, long size) {
+    Node node = node(name);
+    int whole = (int) (size / SECTOR_BYTES);
+    byte[] rest = Arrays.copyOf(sector(name, whole), (int) (size % SECTOR_BYTES));
+    node.sectors = Arrays.copyOf(node.sectors, Math.min(whole, node.sectors.length));
+    node.forcedSectors = Arrays.copyOf(node.forcedSectors, Math.min(whole, node.forcedSectors.length));
+    node.unforced.keySet().removeIf(sector -> sector >= whole);
+    replaceSector(name, whole, rest);
+    node.size = size;
+    node.forcedSize = Math.min(size, node.forcedSize);
+  }
+
+  private Node node(String name) {
+    return Objects.requireNonNull(visible.get(name), name);
   }
 
   private final class OpenFile implements DiskFile {
@@ -338,6 +403,10 @@ public final class SimulatedDisk implements DiskFiles {
         if (!stillZero) {
           byte[] version = node.sectors[sector].clone();
           System.arraycopy(bytes, source, version, within, part);
+          byte[] former = node.sectors[sector];
+          if (former != ZERO && !Arrays.equals(former, version)) {
+            node.past.put(sector, new Past(former, node.past.get(sector)));
+          }
           node.sectors[sector] = version;
           node.unforced.computeIfAbsent(sector, none -> new ArrayList<>()).add(version);
         }

@@ -1,0 +1,133 @@
+package io.holdfast.server.storage;
+
+import io.holdfast.server.storage.DiskFiles.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file that names the last record that may have been acknowledged.
+ *
+ * <p>A segment alone cannot show where it ends: a last record whose sectors were lost later looks
+ * exactly like one that a power cut tore. So a commit makes its record durable, then makes this
+ * file durable, and is acknowledged after both. Whatever is unreadable up to the position in this
+ * file is damage. One fsync for both would not do, because a power cut could keep the position and
+ * tear its record.
+ *
+ * <p>The position is stored twice, in different pages, and the higher readable copy counts. So one
+ * damaged or stale sector here hides nothing. A position is only a lower bound, and stays true when
+ * a version that does not know this file writes further segments.
+ *
+ * <p>Owned by the thread that commits.
+ */
+final class LogEnd {
+  private static final int COPIES = 2;
+  private static final int BODY_BYTES = 2 * Long.BYTES;
+  private static final int COPY_BYTES = Frame.sizeOf(BODY_BYTES);
+
+  /** In frames; no segment has this number. */
+  private static final long FILE_NUMBER = 0;
+
+  private final DiskFiles disk;
+  private final String description;
+  private final byte[] pages = new byte[COPIES * PagedVolume.PAGE_BYTES];
+  private @Nullable DiskFile file;
+
+  /** A record of a segment. */
+  record Position(long segment, long record) {
+    /** Before every record. */
+    static final Position NONE = new Position(0, 0);
+
+    private static final Comparator<Position> ORDER =
+        Comparator.comparingLong(Position::segment).thenComparingLong(Position::record);
+  }
+
+  LogEnd(DiskFiles disk) {
+    this.disk = disk;
+    this.description = disk.describe(FileNames.LOG_END);
+  }
+
+  /**
+   * The stored position; {@link Position#NONE} in a directory without the file. Changes nothing.
+   *
+   * @throws io.holdfast.raft.spi.StorageException if no copy is readable
+   */
+  Position read(Set<String> names) {
+    if (!names.contains(FileNames.LOG_END)) {
+      return Position.NONE;
+    }
+    byte[] stored = new byte[pages.length];
+    try (DiskFile found = disk.open(FileNames.LOG_END)) {
+      found.read(0, stored, 0, stored.length);
+    } catch (IOException e) {
+      throw StoreFile.ioFailure(description, "reading", e);
+    }
+    Position highest = Position.NONE;
+    for (int copy = 0; copy < COPIES; copy++) {
+      int at = copy * PagedVolume.PAGE_BYTES;
+      ByteBuffer body = Frame.open(Arrays.copyOfRange(stored, at, at + COPY_BYTES), FILE_NUMBER, 1);
+      Position position = body == null ? highest : new Position(body.getLong(), body.getLong());
+      highest = Position.ORDER.compare(position, highest) > 0 ? position : highest;
+    }
+    if (highest.equals(Position.NONE)) {
+      throw StoreFile.damaged(description, "both copies of the log's end are unreadable", null);
+    }
+    return highest;
+  }
+
+  /**
+   * Stores a position durably, and creates the file if it is missing.
+   *
+   * @param position of a record that is durable, in a segment whose name is durable
+   */
+  void moveTo(Position position) {
+    ByteBuffer frame =
+        Frame.allocate(BODY_BYTES).putLong(position.segment()).putLong(position.record());
+    byte[] sealed = Frame.seal(frame, FILE_NUMBER, 1, 0);
+    for (int copy = 0; copy < COPIES; copy++) {
+      System.arraycopy(sealed, 0, pages, copy * PagedVolume.PAGE_BYTES, COPY_BYTES);
+    }
+    try {
+      if (file == null) {
+        file = openOrCreate();
+      }
+      writeDurably(file);
+    } catch (IOException e) {
+      String segment = disk.describe(FileNames.segment(position.segment()));
+      throw StoreFile.ioFailure(description, "noting record " + position.record() + " of " + segment, e);
+    }
+  }
+
+  /** The file gets its name only when it is readable, so that no crash looks like damage. */
+  private DiskFile openOrCreate() throws IOException {
+    if (!disk.list().contains(FileNames.LOG_END)) {
+      String temporary = FileNames.temporary(FileNames.LOG_END);
+      try (DiskFile created = disk.create(temporary)) {
+        writeDurably(created);
+      }
+      disk.rename(temporary, FileNames.LOG_END);
+      disk.forceDirectory();
+    }
+    return disk.open(FileNames.LOG_END);
+  }
+
+  private void writeDurably(DiskFile target) throws IOException {
+    target.write(0, pages, 0, pages.length);
+    target.force();
+  }
+
+  void close() {
+    DiskFile open = file;
+    file = null;
+    if (open != null) {
+      try {
+        open.close();
+      } catch (IOException e) {
+        throw StoreFile.ioFailure(description, "close", e);
+      }
+    }
+  }
+}
