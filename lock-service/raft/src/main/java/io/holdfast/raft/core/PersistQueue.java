@@ -6,10 +6,14 @@ import io.holdfast.raft.HardState;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.log.DurableMark;
 import io.holdfast.raft.log.RaftLog;
+import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.Message;
+import io.holdfast.raft.message.Message.AppendEntriesReply;
+import io.holdfast.raft.message.Message.InstallSnapshotReply;
 import io.holdfast.raft.spi.LogStorage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -88,9 +92,41 @@ final class PersistQueue {
     return lastDurable >= batchNumber;
   }
 
-  /** Holds a message until everything that changed so far is durable. */
+  /**
+   * Holds a message until everything that changed so far is durable. Peers ask again and again
+   * while a disk hangs, so each batch keeps one message of each kind for each receiver.
+   */
   void hold(long term, PeerId to, Message message) {
-    held.addLast(new Held(coveringBatch(), term, to, message));
+    Held next = new Held(coveringBatch(), term, to, message);
+    Held former = removeAlike(next);
+    boolean isOutdated =
+        former != null && former.term() == term && attested(former.message()) > attested(message);
+    held.addLast(isOutdated ? former : next);
+  }
+
+  private @Nullable Held removeAlike(Held next) {
+    Iterator<Held> newestFirst = held.descendingIterator();
+    while (newestFirst.hasNext()) {
+      Held other = newestFirst.next();
+      if (other.batchNumber() != next.batchNumber()) {
+        return null;
+      }
+      if (other.to().equals(next.to()) && other.message().getClass() == next.message().getClass()) {
+        newestFirst.remove();
+        return other;
+      }
+    }
+    return null;
+  }
+
+  /** How far a message attests the log. The answer to a late request attests less. */
+  private static long attested(Message message) {
+    if (message instanceof InstallSnapshotReply reply) {
+      return reply.snapshot().last().index();
+    }
+    return message instanceof AppendEntriesReply reply && reply.result() instanceof Matched matched
+        ? matched.matchIndex()
+        : 0;
   }
 
   private boolean isDirty() {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>New space is filled with zeros, and all bytes after the checksum are mixed with a sequence
  * that depends on the place. So if a sector (512 bytes) of a record reads as zeros, a power loss
- * may have torn the write; {@link LogEnd} decides that. If a record fails its checksum and no sector is zero, it
- * was written whole and damaged later.
+ * may have torn the write; {@link LogEnd} decides that. If a record fails its checksum and no
+ * sector is zero, it was written whole and damaged later.
  */
 final class Frame {
   static final int HEADER_BYTES = 4 + 8 + 8 + 8 + 4;
@@ -78,7 +78,8 @@ final class Frame {
     // so one lookup per place finds the only ids worth trying.
     ListMultimap<Integer, Long> idsByWord = ArrayListMultimap.create();
     for (long later = record + 1; later <= record + bytes.length / HEADER_BYTES; later++) {
-      idsByWord.put((int) (fileNumber >>> Integer.SIZE) ^ (int) firstState(fileNumber, later), later);
+      idsByWord.put(
+          (int) (fileNumber >>> Integer.SIZE) ^ (int) firstState(fileNumber, later), later);
     }
     ByteBuffer words = ByteBuffer.wrap(bytes);
     for (int at = 0; at + HEADER_BYTES <= bytes.length; at += UNIT_BYTES) {

@@ -97,7 +97,8 @@ final class LogEnd {
       writeDurably(file);
     } catch (IOException e) {
       String segment = disk.describe(FileNames.segment(position.segment()));
-      throw StoreFile.ioFailure(description, "noting record " + position.record() + " of " + segment, e);
+      throw StoreFile.ioFailure(
+          description, "noting record " + position.record() + " of " + segment, e);
     }
   }
 

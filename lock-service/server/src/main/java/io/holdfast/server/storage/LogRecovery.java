@@ -158,11 +158,14 @@ final class LogRecovery {
   /** Slots do not show the latest records. This protects a store that has no {@link LogEnd} yet. */
   private static void requireNothingAfter(StoreFile file, String description, long record) {
     if (file.isCut()) {
-      throw StoreFile.damaged(description, "the file is cut off, at record " + record + " or later", null);
+      throw StoreFile.damaged(
+          description, "the file is cut off, at record " + record + " or later", null);
     }
     if (file.hasRecordAfter(record)) {
       throw StoreFile.damaged(
-          description, "record " + record + " is unreadable although later records follow it", null);
+          description,
+          "record " + record + " is unreadable although later records follow it",
+          null);
     }
   }
 

@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Log storage in append-only MapDB files. One thread commits: while a commit runs, further batches
- * gather and become the next record, with one commit for all of them (group commit). A second thread
- * reads, a third writes snapshots, so that neither delays a commit. The first exception on any of
- * them is final: nothing is retried, because after a failed force the disk may hold anything.
+ * gather and become the next record, with one commit for all of them (group commit). A second
+ * thread reads, a third writes snapshots, so that neither delays a commit. The first exception on
+ * any of them is final: nothing is retried, because after a failed force the disk may hold
+ * anything.
  */
 public final class MapDbLogStorage implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(MapDbLogStorage.class);

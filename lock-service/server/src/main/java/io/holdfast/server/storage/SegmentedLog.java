@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log and the hard state: a row of append-only segment files. Each call of {@link #append} is
- * one record, which is forced and then noted in {@link LogEnd}. Single-threaded and deterministic; after an exception it must not be
- * used again, because what the disk holds is then unknown.
+ * one record, which is forced and then noted in {@link LogEnd}. Single-threaded and deterministic;
+ * after an exception it must not be used again, because what the disk holds is then unknown.
  */
 final class SegmentedLog {
   /** A record is one durable batch, so this bounds a single batch. */

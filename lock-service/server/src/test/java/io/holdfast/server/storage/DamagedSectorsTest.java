@@ -250,7 +250,8 @@ class DamagedSectorsTest {
   private void compactTo(long index, int snapshotBytes) throws IOException {
     EntryId head = new EntryId(1, index);
     SnapshotFileWriter writer =
-        core.writeSnapshot(new SnapshotDescriptor.Draft(head, Workload.CONFIGURATION, EntryId.NONE));
+        core.writeSnapshot(
+            new SnapshotDescriptor.Draft(head, Workload.CONFIGURATION, EntryId.NONE));
     writer.write(new byte[snapshotBytes]);
     writer.finish(null);
     commit(new Batch(0, null, head, 0, List.of()));

@@ -368,7 +368,8 @@ public final class SimulatedDisk implements DiskFiles {
     int whole = (int) (size / SECTOR_BYTES);
     byte[] rest = Arrays.copyOf(sector(name, whole), (int) (size % SECTOR_BYTES));
     node.sectors = Arrays.copyOf(node.sectors, Math.min(whole, node.sectors.length));
-    node.forcedSectors = Arrays.copyOf(node.forcedSectors, Math.min(whole, node.forcedSectors.length));
+    node.forcedSectors =
+        Arrays.copyOf(node.forcedSectors, Math.min(whole, node.forcedSectors.length));
     node.unforced.keySet().removeIf(sector -> sector >= whole);
     replaceSector(name, whole, rest);
     node.size = size;
