@@ -156,7 +156,7 @@ class MetamorphicTest {
             old.process() + processes,
             old.function(),
             old.key(),
-            old.input(),
+            owned(old.input(), processes),
             owned(old.output(), processes),
             old.outcome(),
             old.invokedAt(),
@@ -169,7 +169,13 @@ class MetamorphicTest {
   /** The value with its owner renamed. */
   private static @Nullable Object owned(@Nullable Object value, long processes) {
     return value instanceof LockValue lock && lock.owner() != LockValue.NONE
-        ? LockValue.holder(lock.token(), lock.owner() + processes)
+        ? new LockValue(
+            lock.token(),
+            lock.owner() + processes,
+            lock.ttlMillis(),
+            lock.mode(),
+            lock.permits(),
+            lock.limit())
         : value;
   }
 
@@ -180,8 +186,8 @@ class MetamorphicTest {
       Operation operation = event.operation();
       long process = renaming.applyAsLong(operation.process());
       if (event.invocation()) {
-        builder.invoke(
-            process, operation.function(), event.key(), operation.input(), event.nanos());
+        Object input = owned(operation.input(), process - operation.process());
+        builder.invoke(process, operation.function(), event.key(), input, event.nanos());
       } else {
         slot.set(owned(operation.output(), process - operation.process()));
         Outcome outcome = operation.outcome();

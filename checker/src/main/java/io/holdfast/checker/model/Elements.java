@@ -45,12 +45,17 @@ public final class Elements {
   }
 
   boolean contains(Object element) {
+    return hashedLike(element).contains(element);
+  }
+
+  /** The elements that have the same hash as this one. */
+  List<Object> hashedLike(Object element) {
     int code = mixed(element);
     Object node = root;
     for (int rest = code; node instanceof Object[] slots; rest >>>= BITS) {
       node = slots[rest & (SLOTS - 1)];
     }
-    return node instanceof Leaf leaf && leaf.hash() == code && leaf.elements().contains(element);
+    return node instanceof Leaf leaf && leaf.hash() == code ? leaf.elements() : List.of();
   }
 
   /** This and an element that is not in it. */

@@ -14,7 +14,7 @@ public interface Hindsight<S> extends Model<S> {
   /**
    * The same operations in the same order. Those of unknown outcome that no other operation tells
    * apart get the same {@linkplain #signature signature}. This holds whichever answers of other
-   * operations are in doubt.
+   * operations are in doubt. One of unknown outcome that no order needs may be left out.
    */
   List<Operation> withoutNames(List<Operation> operations);
 

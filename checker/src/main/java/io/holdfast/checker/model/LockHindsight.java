@@ -70,6 +70,9 @@ final class LockHindsight {
         Client owner = hindsight.client(told.owner());
         owner.isNamed |= !owner.tokens.contains(told.token());
       }
+      if (TriedLock.isExpiry(operation) && TriedLock.expired(operation) != NONE) {
+        hindsight.client(TriedLock.expired(operation)).isNamed = true;
+      }
     }
     List<Operation> result = new ArrayList<>(operations);
     for (Client client : hindsight.clients.values()) {

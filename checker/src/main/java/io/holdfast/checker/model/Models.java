@@ -15,6 +15,7 @@ public final class Models {
       List.of(
           "register",
           "cas-register",
+          "multi-register",
           "kv",
           "mutex",
           "owner-mutex",
@@ -26,15 +27,16 @@ public final class Models {
           "rw-lock",
           "semaphore",
           "queue",
+          "unordered-queue",
           "set",
           "counter");
 
   private Models() {}
 
   /**
-   * The model of this name, perhaps with a parameter after a colon: {@code register:0} and {@code
-   * cas-register:0} for the value at first, {@code semaphore:3} for its limit, {@code
-   * leased-lock:0.01} for the part of the TTL by which a lease may end early.
+   * The model of this name, perhaps with a parameter after a colon: {@code register:0}, {@code
+   * cas-register:0} and {@code multi-register:0} for the value at first, {@code semaphore:3} for
+   * its limit, {@code leased-lock:0.01} for the part of the TTL by which a lease may end early.
    *
    * @throws IllegalArgumentException when there is no such model, or the parameter does not fit
    */
@@ -46,12 +48,14 @@ public final class Models {
         switch (name) {
           case "register" -> Register.plain(value(parameter));
           case "cas-register" -> Register.withCas(value(parameter));
+          case "multi-register" -> new MultiRegister(value(parameter));
           case "semaphore" -> new Semaphore(parameter == null ? 0 : whole(parameter));
           case "leased-lock" -> FencedLock.leased(parameter == null ? 0 : part(parameter));
           default -> withoutParameter(name);
         };
     if (parameter != null
-        && !Set.of("register", "cas-register", "semaphore", "leased-lock").contains(name)) {
+        && !Set.of("register", "cas-register", "multi-register", "semaphore", "leased-lock")
+            .contains(name)) {
       throw new IllegalArgumentException(
           "model " + name + " takes no parameter, but was given \"" + parameter + "\"");
     }
@@ -69,6 +73,7 @@ public final class Models {
       case "reentrant-fenced-lock" -> FencedLock.reentrant();
       case "rw-lock" -> new SharedLock();
       case "queue" -> new Queue();
+      case "unordered-queue" -> new UnorderedQueue();
       case "set" -> new SetModel();
       case "counter" -> new Counter();
       default ->
@@ -108,6 +113,9 @@ public final class Models {
     Set<String> functions = Set.copyOf(history.functions());
     if (functions.contains("acquire") || functions.contains("tryAcquire")) {
       return Optional.of(guessLock(history, functions));
+    }
+    if (functions.contains("txn")) {
+      return Optional.of("multi-register");
     }
     if (functions.contains("enqueue") || functions.contains("dequeue")) {
       return Optional.of("queue");

@@ -8,7 +8,8 @@ import java.util.Arrays;
 /**
  * A lock that does not know its holder: {@code acquire} and {@code tryAcquire} need it free, {@code
  * release} needs it held. A {@code tryAcquire} that failed found it held, a {@code release} that
- * failed found it free; an {@code acquire} that failed observed nothing.
+ * failed found it free; an {@code acquire} that failed observed nothing. {@code expire} frees it as
+ * {@code release} does.
  */
 public final class Mutex implements TriedLock<Boolean> {
   /** Makes the model. */
@@ -27,7 +28,7 @@ public final class Mutex implements TriedLock<Boolean> {
   @Override
   public Step<Boolean> step(Boolean held, Operation operation) {
     boolean failed = operation.outcome() == Outcome.FAIL;
-    if (operation.function().equals("release")) {
+    if (!LockHindsight.isGrant(operation)) {
       if (failed) {
         return held
             ? Step.refused(Violation.RELEASE_REFUSED, () -> "it was refused while the lock is held")
@@ -49,7 +50,7 @@ public final class Mutex implements TriedLock<Boolean> {
 
   @Override
   public Object signature(Operation operation) {
-    boolean release = operation.function().equals("release");
+    boolean release = !LockHindsight.isGrant(operation);
     return Arrays.asList(release, operation.outcome() == Outcome.FAIL);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A lock that knows its holder, without tokens: only the holder releases it. If it is reentrant its
  * holder may acquire it again and must release it as often. A {@code tryAcquire} that failed found
  * it held, by another process if it is reentrant; a {@code release} that failed found this process
- * not to hold it; an {@code acquire} that failed observed nothing.
+ * not to hold it; an {@code acquire} that failed observed nothing. {@code expire} ends the hold,
+ * however often it was acquired.
  */
 public final class OwnerMutex
     implements TriedLock<OwnerMutex.Hold>, KnownLock<OwnerMutex.Hold>, ForcedOrderModel {
@@ -65,6 +67,14 @@ public final class OwnerMutex
   public Step<Hold> step(Hold state, Operation operation) {
     long process = operation.process();
     boolean failed = operation.outcome() == Outcome.FAIL;
+    if (TriedLock.isExpiry(operation)) {
+      long owner = TriedLock.expired(operation);
+      return (owner == LockValue.NONE ? state.count() > 0 : state.by(owner))
+          ? Step.to(FREE)
+          : Step.refused(
+              Violation.RELEASE_BY_NON_HOLDER,
+              () -> "the service ended it while " + describeState(state));
+    }
     if (operation.function().equals("release")) {
       return failed ? refusedRelease(state, process) : release(state, process);
     }
@@ -103,6 +113,9 @@ public final class OwnerMutex
 
   @Override
   public Object signature(Operation operation) {
+    if (TriedLock.isExpiry(operation)) {
+      return TriedLock.expired(operation);
+    }
     boolean release = operation.function().equals("release");
     return Arrays.asList(operation.process(), release, operation.outcome() == Outcome.FAIL);
   }

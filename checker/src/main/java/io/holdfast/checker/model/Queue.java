@@ -3,7 +3,6 @@ package io.holdfast.checker.model;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -65,10 +64,7 @@ public final class Queue implements Divisible<List<Object>> {
   @Override
   public Step<List<Object>> step(List<Object> state, Operation operation) {
     if (operation.function().equals("enqueue")) {
-      List<Object> longer = new ArrayList<>(state.size() + 1);
-      longer.addAll(state);
-      longer.add(Objects.requireNonNull(operation.input()));
-      return Step.to(List.copyOf(longer));
+      return Step.to(Slice.of(state).plus(Objects.requireNonNull(operation.input())));
     }
     if (operation.outcome() == Outcome.FAIL) {
       return state.isEmpty()
@@ -81,7 +77,7 @@ public final class Queue implements Divisible<List<Object>> {
         !state.isEmpty()
             && (operation.outcome() == Outcome.UNKNOWN || state.get(0).equals(operation.output()));
     return fits
-        ? Step.to(List.copyOf(state.subList(1, state.size())))
+        ? Step.to(Slice.of(state).withoutFirst())
         : Step.refused(
             Violation.OUT_OF_ORDER,
             () -> "it returned " + operation.output() + " while " + describeState(state));

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * {@code release} gives back some of those the process has. A {@code tryAcquire} that failed found
  * permits taken: of a fair semaphore it may be refused beside free ones, since it waits behind a
  * request for more. A {@code release} that failed found the process with fewer than it would give
- * back. Tokens only show whether an answer repeats the latest grant of a process.
+ * back. Tokens only show whether an answer repeats the latest grant of a process. {@code expire}
+ * takes all permits, or as many as it names, from one holder.
  */
 public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Semaphore.State> {
   /**
@@ -95,6 +96,9 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   @Override
   public Step<State> step(State state, Operation operation) {
     boolean failed = operation.outcome() == Outcome.FAIL;
+    if (TriedLock.isExpiry(operation)) {
+      return expire(state, operation);
+    }
     if (operation.function().equals("release")) {
       return failed ? refusedRelease(state, operation) : release(state, operation);
     }
@@ -129,6 +133,34 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
         : Step.refused(Violation.RELEASE_BY_NON_HOLDER, () -> describe(state));
   }
 
+  private static Step<State> expire(State state, Operation operation) {
+    long owner = TriedLock.expired(operation);
+    List<State> after = new ArrayList<>();
+    for (Share share : state.shares()) {
+      long left = namesPermits(operation) ? share.permits() - permits(operation) : 0;
+      if (left >= 0 && (owner == NONE || owner == share.process())) {
+        after.add(state.with(state.limit(), new Share(share.process(), left, share.token())));
+      }
+    }
+    return after.isEmpty()
+        ? Step.refused(
+            Violation.RELEASE_BY_NON_HOLDER, () -> "the service ended it while " + describe(state))
+        : Step.toAny(after);
+  }
+
+  private static boolean namesPermits(Operation operation) {
+    return operation.input() instanceof LockValue lock && lock.permits() != NONE;
+  }
+
+  /** An {@code expire} of any one holder tells all holders apart. */
+  @Override
+  public List<Operation> withoutNames(List<Operation> operations) {
+    return operations.stream()
+            .anyMatch(it -> TriedLock.isExpiry(it) && TriedLock.expired(it) == NONE)
+        ? operations
+        : KnownLock.super.withoutNames(operations);
+  }
+
   private static Step<State> refusedRelease(State state, Operation operation) {
     return state.of(operation.process()).permits() >= permits(operation)
         ? Step.refused(
@@ -147,6 +179,9 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
 
   @Override
   public Object signature(Operation operation) {
+    if (TriedLock.isExpiry(operation)) {
+      return List.of(TriedLock.expired(operation), namesPermits(operation), permits(operation));
+    }
     return Arrays.asList(
         operation.process(),
         operation.function().equals("release"),
@@ -165,7 +200,7 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
     if (permits(operation) < 1) {
       return Problems.badInput(operation, "\"permits\" of at least 1");
     }
-    boolean known = limit > 0 || limit(operation) > 0 || operation.function().equals("release");
+    boolean known = limit > 0 || limit(operation) > 0 || !LockHindsight.isGrant(operation);
     return known
         ? null
         : Problems.badInput(
@@ -174,6 +209,9 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
 
   @Override
   public String describe(Operation operation) {
+    if (TriedLock.isExpiry(operation)) {
+      return TriedLock.super.describe(operation);
+    }
     long permits = permits(operation);
     String noun = permits == 1 ? " permit" : " permits";
     return operation.function() + " of " + permits + noun + Problems.ending(operation);

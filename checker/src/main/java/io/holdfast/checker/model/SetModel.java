@@ -19,6 +19,16 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
   /** Of larger sets only the size is told. */
   private static final int SHOWN_MAX = 10;
 
+  /** Stands for {@code null} in a read, which no operation can have added. */
+  private enum Nothing {
+    NULL;
+
+    @Override
+    public String toString() {
+      return "null";
+    }
+  }
+
   /** The only element that is looked at; {@code null} for all. */
   private final @Nullable Object only;
 
@@ -39,10 +49,17 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
     // An element that is there twice needs no other operation to be wrong.
     Set<Object> seen = new HashSet<>();
     Set<Object> different = new LinkedHashSet<>();
-    said.stream().filter(element -> !seen.add(element)).forEach(different::add);
+    said.stream()
+        .map(SetModel::element)
+        .filter(element -> !seen.add(element))
+        .forEach(different::add);
     seen.stream().filter(element -> !state.contains(element)).forEach(different::add);
     state.all().stream().filter(element -> !seen.contains(element)).forEach(different::add);
     return different.stream().map(element -> (Model<Elements>) new SetModel(element)).toList();
+  }
+
+  private static Object element(@Nullable Object read) {
+    return read == null ? Nothing.NULL : read;
   }
 
   private boolean concerns(Object element) {
@@ -111,7 +128,8 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
 
   private Step<Elements> read(Elements state, Operation operation) {
     Set<Object> said = new HashSet<>();
-    for (Object element : (List<?>) Objects.requireNonNull(operation.output())) {
+    for (Object read : (List<?>) Objects.requireNonNull(operation.output())) {
+      Object element = element(read);
       if (concerns(element) && !said.add(element)) {
         return Step.refused(Violation.STALE_READ, () -> "it read " + element + " twice");
       }
@@ -179,7 +197,9 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
       return "read found "
           + said.size()
           + (said.size() == 1 ? " element, " : " elements, ")
-          + (said.contains(only) ? only + " among them" : "but not " + only);
+          + (said.stream().map(SetModel::element).anyMatch(only::equals)
+              ? only + " among them"
+              : "but not " + only);
     }
     return said.size() <= SHOWN_MAX
         ? "read returned " + said

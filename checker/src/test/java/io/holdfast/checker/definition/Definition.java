@@ -24,6 +24,8 @@ public record Definition<S>(S initial, BiFunction<S, Operation, List<S>> after) 
     long guessMax = tokenMax + UNTOLD_GRANTS_MAX;
     return switch (model) {
       case "register", "cas-register" -> Values.register();
+      case "multi-register" -> Values.registers();
+      case "unordered-queue" -> Values.bag();
       case "kv" -> Values.text();
       case "queue" -> Values.queue();
       case "set" -> Values.set();
@@ -56,6 +58,13 @@ public record Definition<S>(S initial, BiFunction<S, Operation, List<S>> after) 
   /** The token in a value; 0 when there is none. */
   static long token(@Nullable Object value) {
     return value instanceof LockValue lock && lock.token() != LockValue.NONE ? lock.token() : 0;
+  }
+
+  /** Whether an {@code expire} may mean the holds of this process. */
+  static boolean mayMean(Operation expire, long process) {
+    return !(expire.input() instanceof LockValue named)
+        || named.owner() == LockValue.NONE
+        || named.owner() == process;
   }
 
   static IllegalArgumentException unknownFunction(Operation operation) {

@@ -36,6 +36,7 @@ final class Mutexes {
                 yield onlyIf(!held, true);
               }
               case "release" -> isRefused(operation) ? onlyIf(!held, false) : onlyIf(held, false);
+              case "expire" -> isRefused(operation) ? List.of(held) : onlyIf(held, false);
               default -> throw unknownFunction(operation);
             });
   }
@@ -64,6 +65,11 @@ final class Mutexes {
               yield List.of(
                   hold.releases() == 1 ? Hold.FREE : new Hold(process, hold.releases() - 1));
             }
+            case "expire" ->
+                isRefused(operation)
+                    ? List.of(hold)
+                    : onlyIf(
+                        !hold.isFree() && Definition.mayMean(operation, hold.process()), Hold.FREE);
             default -> throw unknownFunction(operation);
           };
         });

@@ -8,6 +8,7 @@ import static io.holdfast.checker.definition.Definition.unknownFunction;
 
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,6 +53,21 @@ final class Semaphores {
         }
         Share less = new Share(own.permits() - permits, own.token());
         return List.of(with(shares, operation.process(), less));
+      }
+      case "expire" -> {
+        if (isRefused(operation)) {
+          return List.of(shares);
+        }
+        long named = operation.input() instanceof LockValue it ? it.permits() : LockValue.NONE;
+        List<Map<Long, Share>> after = new ArrayList<>();
+        shares.forEach(
+            (process, share) -> {
+              long lost = named == LockValue.NONE ? share.permits() : named;
+              if (Definition.mayMean(operation, process) && lost <= share.permits()) {
+                after.add(with(shares, process, new Share(share.permits() - lost, share.token())));
+              }
+            });
+        return after;
       }
       default -> throw unknownFunction(operation);
     }

@@ -7,11 +7,14 @@ import static io.holdfast.checker.definition.Definition.unknownFunction;
 
 import io.holdfast.checker.history.Operation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Objects that hold values. */
@@ -72,6 +75,51 @@ final class Values {
             }
             default -> throw unknownFunction(operation);
           }
+        });
+  }
+
+  /** The elements are kept sorted. */
+  static Definition<List<Long>> bag() {
+    return new Definition<>(
+        List.of(),
+        (bag, operation) -> {
+          if (isRefused(operation)) {
+            return onlyIf(bag.isEmpty() || operation.function().equals("enqueue"), bag);
+          }
+          if (operation.function().equals("enqueue")) {
+            Long element = (Long) argument(operation);
+            return List.of(Stream.concat(bag.stream(), Stream.of(element)).sorted().toList());
+          }
+          List<List<Long>> after = new ArrayList<>();
+          for (int i = 0; i < bag.size(); i++) {
+            List<Long> rest = new ArrayList<>(bag);
+            if (rest.remove(i).equals(operation.output()) || !isOk(operation)) {
+              after.add(rest);
+            }
+          }
+          return after;
+        });
+  }
+
+  static Definition<Map<Object, Object>> registers() {
+    return new Definition<>(
+        Map.of(),
+        (registers, operation) -> {
+          if (isRefused(operation)) {
+            return List.of(registers);
+          }
+          Object told = operation.output() == null ? argument(operation) : operation.output();
+          Map<Object, Object> after = new HashMap<>(registers);
+          boolean fits = true;
+          for (Object item : (List<?>) told) {
+            List<?> access = (List<?>) item;
+            if (access.get(0).toString().startsWith("w")) {
+              after.put(access.get(1), access.get(2));
+            } else {
+              fits &= access.get(2) == null || equal(access.get(2), after.get(access.get(1)));
+            }
+          }
+          return onlyIf(fits, after);
         });
   }
 

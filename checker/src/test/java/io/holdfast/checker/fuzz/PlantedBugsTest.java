@@ -39,6 +39,8 @@ class PlantedBugsTest {
     return Stream.of(
         new Bug("register", "Register", "operation.output(), state.value()", "1, 1"),
         new Bug("cas-register", "Register", "pair.get(0), state.value()", "pair.get(1), 1L"),
+        new Bug("multi-register", "MultiRegister", "registers.find(", "state.find("),
+        new Bug("unordered-queue", "UnorderedQueue", "copies == 0", "by < 0"),
         new Bug("kv", "KeyValue", "state.is(text(", "state.isBeginningOf(text("),
         new Bug("queue", "Queue", "state.get(0).equals(", "state.contains("),
         new Bug("set", "SetModel", "&& !said.add(element)", "&& said.add(element) && false"),

@@ -5,6 +5,7 @@ import static io.holdfast.checker.history.LockValue.NONE;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +42,11 @@ final class Requests {
   static Request random(String model, RandomGenerator random, long token) {
     long value = random.nextInt(3);
     int choice = random.nextInt(4);
+    if ((model.endsWith("mutex") || model.equals("semaphore")) && random.nextInt(12) == 0) {
+      long permits = model.equals("semaphore") && value == 0 ? 1 : NONE;
+      long owner = choice < 2 ? choice : NONE;
+      return ask(model, "expire", new LockValue(NONE, owner, NONE, null, permits, NONE));
+    }
     return switch (model) {
       case "register" -> choice < 2 ? ask(model, "read") : ask(model, "write", value);
       case "cas-register" ->
@@ -55,7 +61,8 @@ final class Requests {
             case 1 -> ask(model, "append", "" + value);
             default -> ask(model, "get");
           };
-      case "queue" ->
+      case "multi-register" -> ask(model, "txn", transaction(random));
+      case "queue", "unordered-queue" ->
           choice < 2
               ? ask(model, "enqueue", (long) random.nextInt(QUEUED_VALUES))
               : ask(model, "dequeue");
@@ -90,6 +97,35 @@ final class Requests {
 
   private static Request ask(String model, String function, Object input) {
     return new Request(model, function, input);
+  }
+
+  private static List<Object> transaction(RandomGenerator random) {
+    List<Object> accesses = new ArrayList<>();
+    for (int left = 1 + random.nextInt(3); left > 0; left--) {
+      long register = random.nextInt(2);
+      accesses.add(
+          random.nextBoolean()
+              ? Arrays.asList("read", register, null)
+              : List.of("write", register, random.nextLong(2)));
+    }
+    return accesses;
+  }
+
+  /** The transaction with every combination of values read. */
+  private static List<Answer> completions(List<?> accesses) {
+    List<Answer> answers = new ArrayList<>(List.of(new Answer(Outcome.FAIL, null)));
+    for (int choice = 0; choice < 27; choice++) {
+      List<Object> completed = new ArrayList<>();
+      int rest = choice;
+      for (Object item : accesses) {
+        List<?> access = (List<?>) item;
+        Long value = rest % 3 == 2 ? null : Long.valueOf(rest % 3);
+        completed.add(access.get(2) == null ? Arrays.asList("r", access.get(1), value) : access);
+        rest /= 3;
+      }
+      answers.add(new Answer(Outcome.OK, completed));
+    }
+    return answers;
   }
 
   private static Request semaphore(RandomGenerator random) {
@@ -129,6 +165,9 @@ final class Requests {
 
   /** All answers that the request may get, right or wrong; those of an acquire by token. */
   static List<Answer> answers(Request request) {
+    if (request.function().equals("txn") && request.input() instanceof List<?> accesses) {
+      return completions(accesses);
+    }
     return ANSWERS.computeIfAbsent(
         List.of(request.model(), request.function()), key -> answers(key.get(0), key.get(1)));
   }
@@ -172,7 +211,7 @@ final class Requests {
     List<@Nullable Object> seen = new ArrayList<>();
     switch (model) {
       case "kv" -> seen.addAll(List.of("", "0", "1", "2", "00", "01", "10", "12", "21", "20"));
-      case "queue" -> LongStream.range(0, QUEUED_VALUES).forEach(seen::add);
+      case "queue", "unordered-queue" -> LongStream.range(0, QUEUED_VALUES).forEach(seen::add);
       case "counter" -> seen.addAll(List.of(-2L, -1L, 0L, 1L, 2L, 3L, 4L));
       case "register", "cas-register" -> {
         seen.addAll(List.of(0L, 1L, 2L));

@@ -1,0 +1,132 @@
+package io.holdfast.checker.model;
+
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.verdict.Violation;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers that are read and written in atomic transactions, as in Knossos' {@code
+ * multi-register}. A transaction is a list of {@code [read, register, value]} and {@code [write,
+ * register, value]}. A read of {@code null} matches any value.
+ */
+final class MultiRegister implements Model<Table> {
+  private static final Set<String> FUNCTIONS = Set.of("txn", "read", "write");
+  private static final Set<String> ACCESSES = Set.of("read", "r", "write", "w");
+  private static final String FORM = "a list of [\"read\" or \"write\", register, value]";
+  private static final int SHOWN_MAX = 10;
+
+  private final @Nullable Object initial;
+
+  MultiRegister(@Nullable Object initial) {
+    this.initial = initial;
+  }
+
+  @Override
+  public String name() {
+    return "multi-register";
+  }
+
+  @Override
+  public Table initial() {
+    return Table.EMPTY;
+  }
+
+  @Override
+  public Step<Table> step(Table state, Operation operation) {
+    Table registers = state;
+    for (Object item : transaction(operation)) {
+      List<?> access = (List<?>) item;
+      Object register = access.get(1);
+      Object value = access.get(2);
+      if (isWrite(access)) {
+        registers =
+            Objects.equals(value, initial)
+                ? registers.without(register)
+                : registers.with(register, value);
+        continue;
+      }
+      Table.Entry entry = registers.find(register);
+      Object held = entry == null ? initial : entry.value();
+      if (value != null && !value.equals(held)) {
+        return Step.refused(
+            Violation.STALE_READ,
+            () -> "it read " + value + " while register " + register + " holds " + held);
+      }
+    }
+    return Step.to(registers);
+  }
+
+  /** The completion repeats the transaction with the values that were read. */
+  private static List<?> transaction(Operation operation) {
+    return operation.output() instanceof List<?> completed
+        ? completed
+        : (List<?>) Objects.requireNonNull(operation.input());
+  }
+
+  private static boolean isWrite(List<?> access) {
+    return "write".equals(access.get(0)) || "w".equals(access.get(0));
+  }
+
+  @Override
+  public boolean isReadOnly(Operation operation) {
+    return transaction(operation).stream().noneMatch(access -> isWrite((List<?>) access));
+  }
+
+  @Override
+  public Object signature(Operation operation) {
+    return transaction(operation);
+  }
+
+  @Override
+  public @Nullable String problem(Operation operation) {
+    if (!FUNCTIONS.contains(operation.function())) {
+      return Problems.unknownFunction(this, operation, "txn, read or write");
+    }
+    if (!isTransaction(operation.input())) {
+      return Problems.badInput(operation, FORM);
+    }
+    boolean completes = operation.outcome() == Outcome.OK && operation.output() != null;
+    return completes && !isTransaction(operation.output())
+        ? Problems.badOutput(operation, FORM)
+        : null;
+  }
+
+  private static boolean isTransaction(@Nullable Object value) {
+    return value instanceof List<?> items
+        && items.stream()
+            .allMatch(
+                item ->
+                    item instanceof List<?> access
+                        && access.size() == 3
+                        && access.get(0) instanceof String name
+                        && ACCESSES.contains(name));
+  }
+
+  @Override
+  public String describe(Operation operation) {
+    return operation.function() + " " + transaction(operation) + Problems.ending(operation);
+  }
+
+  @Override
+  public String describeState(Table state) {
+    if (state.size() == 0) {
+      return "every register holds " + initial;
+    }
+    return state.size() > SHOWN_MAX
+        ? state.size() + " registers were written"
+        : state.entries().stream()
+            .map(entry -> "register " + entry.key() + " holds " + entry.value())
+            .sorted()
+            .collect(Collectors.joining(", "));
+  }
+
+  @Override
+  public long estimatedBytes(Table state) {
+    return 512;
+  }
+}
