@@ -17,6 +17,10 @@ record Access(HoldfastClient client, boolean own) implements AutoCloseable {
     applicationClient = client;
   }
 
+  static boolean hasClient() {
+    return applicationClient != null;
+  }
+
   static Access open() throws LockException {
     HoldfastClient lent = applicationClient;
     if (lent != null) {

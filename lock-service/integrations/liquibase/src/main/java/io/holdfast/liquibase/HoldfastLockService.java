@@ -74,6 +74,11 @@ public final class HoldfastLockService implements LockService {
     Access.use(client);
   }
 
+  /** Whether a client was given to {@link #use}. */
+  public static boolean hasClient() {
+    return Access.hasClient();
+  }
+
   @Override
   public int getPriority() {
     return PRIORITY;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.CurrentLease;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.LockNames;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
@@ -38,7 +39,7 @@ class SpringBoot3Test {
 
     @Bean
     LockRegistry lockRegistry(HoldfastClient holdfast) {
-      return key -> holdfast.lock("spring-integration/" + key).asLock();
+      return key -> holdfast.lock(LockNames.of("spring-integration/", key)).asLock();
     }
   }
 

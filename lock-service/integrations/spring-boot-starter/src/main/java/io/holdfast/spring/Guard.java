@@ -2,18 +2,41 @@ package io.holdfast.spring;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import org.aopalliance.intercept.MethodInterceptor;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs annotated methods under a lease.
+ * Gets the leases for annotated methods.
  *
  * @param <A> the annotation
  */
-interface Guard<A extends Annotation> extends MethodInterceptor {
+interface Guard<A extends Annotation> {
   /**
    * Reads the annotation of a method when its bean is made.
    *
    * @throws IllegalArgumentException if a value of the annotation is wrong
    */
-  void prepare(Method method, A wish);
+  Plan prepare(Method method, A wish);
+
+  /** Admits the calls of one method. An empty result means that the call is skipped. */
+  interface Plan {
+    /** Waits on a thread that also does the work, and so takes part in deadlock detection. */
+    Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing)
+        throws InterruptedException;
+
+    /** For work that is tied to no thread. Cancelling the future withdraws the request. */
+    CompletableFuture<Optional<Hold>> admitAsync(@Nullable Object[] arguments, Enclosing enclosing);
+
+    boolean interruptOnLoss();
+  }
+
+  /**
+   * What a caller holds already.
+   *
+   * @param calls the holds of the reactive calls around it
+   * @param transaction the holds that its transaction keeps
+   */
+  record Enclosing(List<Hold> calls, TransactionHolds transaction) {}
 }

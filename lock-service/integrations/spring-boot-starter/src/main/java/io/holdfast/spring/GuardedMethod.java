@@ -1,68 +1,64 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.CurrentLease;
+import io.holdfast.client.Lease;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.core.KotlinDetector;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
-import org.springframework.util.ClassUtils;
 
-/** Methods that ask for a guard. Those that would run without it are refused. */
+/**
+ * A method that asks for a guard. Those that would run without it are refused.
+ *
+ * <p>A call passes two interceptors. {@link #outside} gets the leases, before other advice. {@link
+ * #inside} comes after that advice, where it sees the transaction that the work really runs in.
+ */
 final class GuardedMethod {
-  private static final @Nullable Class<?> PUBLISHER =
-      resolve("org.reactivestreams.Publisher", GuardedMethod.class.getClassLoader());
+  static final boolean TRANSACTIONS =
+      Ending.isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
 
-  private GuardedMethod() {}
-
-  private static @Nullable Class<?> resolve(String name, @Nullable ClassLoader loader) {
-    return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
-  }
+  private final Method method;
+  private final Class<? extends Annotation> annotation;
+  private final Ending ending;
+  private final Class<?> resultType;
+  private final Guard.Plan plan;
+  private final RunningCalls running;
 
   /**
    * @throws IllegalStateException if calls cannot be guarded
    */
-  static void require(Method method, Class<? extends Annotation> guard) {
-    int modifiers = method.getModifiers();
-    if (Modifier.isPrivate(modifiers)
-        || Modifier.isStatic(modifiers)
-        || Modifier.isFinal(modifiers)) {
-      throw refusal(method, guard, "Spring's proxies do not see calls of " + kind(modifiers));
-    }
-    if (!isAsync(method) && endsLater(method)) {
+  GuardedMethod(
+      Method method,
+      Class<? extends Annotation> annotation,
+      Supplier<Guard.Plan> plan,
+      RunningCalls running) {
+    this.method = method;
+    this.annotation = annotation;
+    int modifiers = method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL);
+    if (modifiers != 0) {
       throw refusal(
           method,
-          guard,
-          "it returns before its work is done, and the lock would be free. Annotate it with @Async,"
-              + " or use HoldfastClient");
+          annotation,
+          "Spring's proxies do not see calls of " + Modifier.toString(modifiers) + " methods");
     }
+    this.ending = Ending.of(method, isAsync(method), why -> refusal(method, annotation, why));
+    this.resultType = new MethodParameter(method, -1).getParameterType();
+    this.plan = plan.get();
+    this.running = running;
   }
 
-  private static String kind(int modifiers) {
-    return (Modifier.isPrivate(modifiers)
-            ? "private"
-            : Modifier.isStatic(modifiers) ? "static" : "final")
-        + " methods";
-  }
-
-  /** The proxy for asynchronous methods is outside, so that the guard runs on the other thread. */
-  private static boolean isAsync(Method method) {
+  static boolean isAsync(Method method) {
     return AnnotatedElementUtils.hasAnnotation(method, Async.class)
         || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
-  }
-
-  private static boolean endsLater(Method method) {
-    Class<?> result = method.getReturnType();
-    return Future.class.isAssignableFrom(result)
-        || CompletionStage.class.isAssignableFrom(result)
-        || (PUBLISHER != null && PUBLISHER.isAssignableFrom(result))
-        || KotlinDetector.isSuspendingFunction(method);
   }
 
   /**
@@ -76,22 +72,93 @@ final class GuardedMethod {
     }
   }
 
-  /** What was planned for the method that a proxy calls. */
-  static <P> P of(MethodInvocation invocation, Map<Method, P> plans) {
-    Method method = invocation.getMethod();
-    Object target = invocation.getThis();
-    P plan =
-        plans.get(
-            target == null ? method : AopUtils.getMostSpecificMethod(method, target.getClass()));
-    if (plan == null) {
-      throw new IllegalStateException("nothing is planned for " + method);
-    }
+  Ending ending() {
+    return ending;
+  }
+
+  /** For a suspend function, the type that it has in Kotlin. */
+  Class<?> resultType() {
+    return resultType;
+  }
+
+  boolean canReturnFuture() {
+    return resultType.isAssignableFrom(CompletableFuture.class);
+  }
+
+  Guard.Plan plan() {
     return plan;
   }
 
-  private static IllegalStateException refusal(
+  RunningCalls running() {
+    return running;
+  }
+
+  private boolean isReactive() {
+    return ending == Ending.PUBLISHER || ending == Ending.SUSPENDED;
+  }
+
+  @Nullable Object outside(ProxyMethodInvocation invocation) throws Throwable {
+    return isReactive() ? ReactiveCall.run(this, invocation) : LeasedCall.run(this, invocation);
+  }
+
+  /** Goes on with the leases in the arguments and on the thread. */
+  @Nullable Object proceed(ProxyMethodInvocation invocation, Hold hold) throws Throwable {
+    @Nullable Object[] arguments = invocation.getArguments().clone();
+    Class<?>[] types = method.getParameterTypes();
+    for (int i = 0; i < types.length; i++) {
+      if (arguments[i] == null && types[i] == Lease.class) {
+        arguments[i] = hold.leases().get(0);
+      } else if (arguments[i] == null
+          && types[i] == List.class
+          && ResolvableType.forMethodParameter(method, i).resolveGeneric(0) == Lease.class) {
+        arguments[i] = hold.leases();
+      }
+    }
+    ProxyMethodInvocation call = (ProxyMethodInvocation) invocation.invocableClone(arguments);
+    // Clones share their attributes, so subscribers carry their holds in Reactor's context.
+    if (!isReactive()) {
+      call.setUserAttribute(annotation.getName(), hold);
+    }
+    return proceedUnder(hold, call);
+  }
+
+  private static @Nullable Object proceedUnder(Hold hold, MethodInvocation invocation)
+      throws Throwable {
+    List<CurrentLease.Scope> scopes = hold.leases().stream().map(CurrentLease::enter).toList();
+    try {
+      return invocation.proceed();
+    } finally {
+      scopes.forEach(CurrentLease.Scope::close);
+    }
+  }
+
+  @Nullable Object inside(ProxyMethodInvocation invocation) throws Throwable {
+    if (isReactive()) {
+      return ReactiveCall.enlisted(this, invocation.proceed());
+    }
+    if (!(invocation.getUserAttribute(annotation.getName()) instanceof Hold hold)
+        || !hold.isInUse()) {
+      throw refusal(
+          "other advice ran it after the release. Move the annotation to a method that it calls");
+    }
+    if (TRANSACTIONS) {
+      ThreadTransaction.enlist(hold);
+    }
+    return invocation.proceed();
+  }
+
+  IllegalStateException refusal(String why) {
+    return refusal(method, annotation, why);
+  }
+
+  static IllegalStateException refusal(
       Method method, Class<? extends Annotation> guard, String why) {
     return new IllegalStateException(
         "@" + guard.getSimpleName() + " on " + method + " has no effect: " + why);
+  }
+
+  @Override
+  public String toString() {
+    return method.toString();
   }
 }

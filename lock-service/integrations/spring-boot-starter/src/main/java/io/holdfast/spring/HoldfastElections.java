@@ -6,8 +6,11 @@ import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LossReason;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,19 +19,26 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Stands for elections while the application runs, and tells its beans by {@link
- * LeadershipGrantedEvent} and {@link LeadershipLostEvent}. After a loss it stands again. Safe for
- * use by many threads.
+ * LeadershipGrantedEvent} and {@link LeadershipLostEvent}. After a loss it stands again, as soon as
+ * the listeners of both have returned. Safe for use by many threads.
  */
 public final class HoldfastElections implements SmartLifecycle {
   private final Supplier<HoldfastClient> client;
-  private final ApplicationEventPublisher publisher;
+  private final Announcer announcer;
+  private final RunningCalls calls;
   private final Map<String, Standing> standings = new ConcurrentHashMap<>();
   private volatile boolean running;
 
   /** Elections that are decided by a client's locks. */
   public HoldfastElections(Supplier<HoldfastClient> client, ApplicationEventPublisher publisher) {
+    this(client, publisher, new RunningCalls(Duration.ZERO));
+  }
+
+  HoldfastElections(
+      Supplier<HoldfastClient> client, ApplicationEventPublisher publisher, RunningCalls calls) {
     this.client = client;
-    this.publisher = publisher;
+    this.announcer = new Announcer(publisher);
+    this.calls = calls;
   }
 
   /** Stands for an election, from now on or from the start of the application. */
@@ -46,14 +56,19 @@ public final class HoldfastElections implements SmartLifecycle {
 
   /** The leadership of this instance, if it leads. */
   public Optional<Leadership> leadership(String election) {
-    Standing standing = standings.get(election);
-    return standing == null ? Optional.empty() : Optional.ofNullable(standing.leadership);
+    return term(election).map(term -> term.leadership);
+  }
+
+  private Optional<Term> term(String election) {
+    return Optional.ofNullable(standings.get(election))
+        .map(standing -> standing.term)
+        .filter(term -> !term.over);
   }
 
   /** A share in the hold that makes this instance the leader, if it leads. */
-  Optional<Lease> share(String election) {
+  Optional<Hold> share(String election) {
     try {
-      return leadership(election).map(leads -> leads.lease().share());
+      return term(election).map(Term::share);
     } catch (LeaseLostException lost) {
       return Optional.empty();
     }
@@ -77,49 +92,161 @@ public final class HoldfastElections implements SmartLifecycle {
     return running;
   }
 
-  /** Tells of one event after the other, so that no bean learns of a grant after its end. */
+  /** One election. Listeners never run under its monitor. */
   private final class Standing {
     private final String election;
     private @Nullable Candidate candidate;
     private boolean open;
-    private volatile @Nullable Leadership leadership;
+
+    /** Tells the grants of a closed candidate from those of the current one. */
+    private int round;
+
+    private volatile @Nullable Term term;
 
     Standing(String election) {
       this.election = election;
     }
 
     synchronized void begin() {
-      if (!open) {
-        open = true;
-        candidate = client.get().election(election).stand(this::granted);
+      open = true;
+      if (candidate == null) {
+        int own = round;
+        candidate = client.get().election(election).stand(won -> granted(own, won));
       }
     }
 
-    private synchronized void granted(Leadership granted) {
-      if (open) {
-        leadership = granted;
-        publisher.publishEvent(new LeadershipGrantedEvent(election, granted));
-        granted.onLost(why -> lost(granted, why));
+    private void granted(int own, Leadership won) {
+      Term former = term;
+      Term next = new Term(this, won);
+      boolean free = former == null || former.wasResigned();
+      synchronized (this) {
+        if (!open || own != round || !free || (term != null && term.over)) {
+          return;
+        }
+        term = next;
+      }
+      next.begin();
+    }
+
+    /** All listeners of a term have returned. A new candidate goes to the end of the queue. */
+    synchronized void ended(Term ended) {
+      if (term == ended) {
+        withdraw();
+        term = null;
+        if (open) {
+          begin();
+        }
       }
     }
 
-    private synchronized void lost(Leadership former, LossReason why) {
-      if (leadership == former) {
-        leadership = null;
-        publisher.publishEvent(new LeadershipLostEvent(election, former.token(), why));
-      }
-    }
-
-    synchronized void end() {
-      open = false;
-      Leadership led = leadership;
-      if (led != null) {
-        lost(led, LossReason.CLOSED);
-      }
+    private void withdraw() {
+      round++;
       if (candidate != null) {
         candidate.close();
         candidate = null;
       }
+    }
+
+    void end() {
+      Term last;
+      synchronized (this) {
+        open = false;
+        last = term;
+        if (last == null) {
+          withdraw();
+          return;
+        }
+      }
+      last.end(LossReason.CLOSED);
+    }
+  }
+
+  /** The time from a grant until the listeners of the grant and of its end have returned. */
+  private final class Term {
+    private final Standing standing;
+    private final Leadership leadership;
+    private final Set<Hold> watching = ConcurrentHashMap.newKeySet();
+    private volatile boolean over;
+    private int announcements = 2;
+    private @Nullable LeadershipLostEvent loss;
+    private boolean overlapped;
+
+    Term(Standing standing, Leadership leadership) {
+      this.standing = standing;
+      this.leadership = leadership;
+    }
+
+    void begin() {
+      leadership.onLost(
+          why -> {
+            watching.forEach(Hold::lose);
+            end(why);
+          });
+      calls.add(this, Thread.currentThread());
+      announcer.publish(new LeadershipGrantedEvent(standing.election, leadership), () -> !over);
+      synchronized (this) {
+        overlapped = over;
+      }
+      announced();
+      calls.remove(this);
+    }
+
+    void end(LossReason why) {
+      LeadershipLostEvent event =
+          new LeadershipLostEvent(standing.election, leadership.token(), why);
+      synchronized (this) {
+        if (over) {
+          return;
+        }
+        over = true;
+        loss = event;
+      }
+      announcer.publish(event, () -> true);
+      announced();
+    }
+
+    private void announced() {
+      LeadershipLostEvent again;
+      synchronized (this) {
+        if (--announcements > 0) {
+          return;
+        }
+        again = overlapped ? loss : null;
+      }
+      if (again != null) {
+        // A listener of the grant may have started work after the first announcement.
+        announcer.publish(again, () -> true);
+      }
+      standing.ended(this);
+    }
+
+    /** For a term whose hold has ended: a second release fails only if the lease was lost. */
+    boolean wasResigned() {
+      try {
+        leadership.resign();
+        return true;
+      } catch (LeaseLostException lost) {
+        return false;
+      }
+    }
+
+    /** One loss listener serves all calls, because a lease keeps its listeners until it ends. */
+    Hold share() {
+      Lease lease = leadership.lease().share();
+      return new Hold(
+          List.of(new Hold.Part(lease, Duration.ZERO)),
+          hold -> {
+            watching.add(hold);
+            hold.onReleased(() -> watching.remove(hold));
+            if (!lease.isValid()) {
+              hold.lose();
+            }
+          });
+    }
+
+    @Override
+    public String toString() {
+      return "a listener of election '" + standing.election + "'";
     }
   }
 }

@@ -6,11 +6,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
  * Makes {@link HoldfastLock}, {@link LeaderOnly} and {@link HoldfastElections} work with the bean
@@ -25,24 +28,47 @@ public class HoldfastGuards {
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   HoldfastElections holdfastElections(
-      ObjectProvider<HoldfastClient> client, ApplicationEventPublisher publisher) {
-    return new HoldfastElections(client::getObject, publisher);
+      ObjectProvider<HoldfastClient> client,
+      ApplicationEventPublisher publisher,
+      RunningCalls running,
+      ConfigurableListableBeanFactory beans) {
+    for (String name : beans.getBeanNamesForType(HoldfastClient.class, true, false)) {
+      beans.registerDependentBean(name, RunningCalls.BEAN);
+    }
+    return new HoldfastElections(client::getObject, publisher, running);
+  }
+
+  @Bean(RunningCalls.BEAN)
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static RunningCalls holdfastRunningCalls(Environment environment) {
+    String timeout = environment.getProperty("spring.lifecycle.timeout-per-shutdown-phase", "30s");
+    return new RunningCalls(DurationFormatterUtils.detectAndParse(timeout));
   }
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static GuardPostProcessor<HoldfastLock> holdfastLockGuard(
-      ObjectProvider<HoldfastClient> client, ConfigurableBeanFactory beans) {
+      ObjectProvider<HoldfastClient> client,
+      ObjectProvider<RunningCalls> running,
+      ConfigurableBeanFactory beans) {
     return new GuardPostProcessor<>(
-        HoldfastLock.class, new LockGuard(client::getObject, placeholders(beans)), ORDER);
+        HoldfastLock.class,
+        new LockGuard(client::getObject, placeholders(beans)),
+        running::getObject,
+        ORDER);
   }
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static GuardPostProcessor<LeaderOnly> holdfastLeaderGuard(
-      ObjectProvider<HoldfastElections> elections, ConfigurableBeanFactory beans) {
+      ObjectProvider<HoldfastElections> elections,
+      ObjectProvider<RunningCalls> running,
+      ConfigurableBeanFactory beans) {
     return new GuardPostProcessor<>(
-        LeaderOnly.class, new LeaderGuard(elections::getObject, placeholders(beans)), ORDER + 1);
+        LeaderOnly.class,
+        new LeaderGuard(elections::getObject, placeholders(beans)),
+        running::getObject,
+        ORDER + 1);
   }
 
   private static UnaryOperator<String> placeholders(ConfigurableBeanFactory beans) {

@@ -10,7 +10,8 @@ import java.lang.annotation.Target;
 
 /**
  * The method runs under a lock. The lock is acquired before transactions begin and released after
- * they end. A thread that holds the lock already goes on with it.
+ * they end. A thread that holds the lock already goes on with it. A future holds it until it
+ * completes; a publisher or a suspend function from subscription to its end.
  *
  * <p>The method finds its fencing token by {@link CurrentLease#get}. If it has a parameter of type
  * {@link Lease}, callers pass null there and the method gets the lease.
@@ -18,8 +19,8 @@ import java.lang.annotation.Target;
  * <p>If the lease is lost while the method runs, its work may overlap with that of another holder.
  * Then the caller gets a {@link io.holdfast.client.LeaseLostException} when the method returns.
  *
- * <p>Works through Spring's proxies: not for private, static and final methods, which are refused
- * at the start, and not for calls within one object.
+ * <p>Works through Spring's proxies: not for private, static, final and lifecycle methods, which
+ * are refused at the start, and not for calls within one object.
  */
 @Documented
 @Target(ElementType.METHOD)
@@ -28,7 +29,9 @@ public @interface HoldfastLock {
   /**
    * The lock's name, for instance {@code "orders/{id}"}. Braces contain an expression (SpEL) over
    * the method's parameters, as in {@code "accounts/{order.customer.id}"}. Its value must not be
-   * null. Placeholders as <code>${app.region}</code> are replaced as well.
+   * null. Placeholders as <code>${app.region}</code> are replaced as well. {@code
+   * "accounts/{*ids}"} takes one lock for each element of a collection or array, all or nothing.
+   * Names are made by {@link io.holdfast.client.LockNames}.
    */
   String value();
 

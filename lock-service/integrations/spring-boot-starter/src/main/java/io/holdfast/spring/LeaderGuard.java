@@ -1,23 +1,30 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Lease;
 import java.lang.reflect.Method;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
-/** Runs methods with {@link LeaderOnly}. */
+/** Gets the lease for methods with {@link LeaderOnly}. */
 final class LeaderGuard implements Guard<LeaderOnly> {
-  private record Plan(String election, boolean interruptOnLoss) {}
+  private record LeaderPlan(HoldfastElections elections, String election, boolean interruptOnLoss)
+      implements Plan {
+    @Override
+    public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing) {
+      return elections.share(election);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> admitAsync(
+        @Nullable Object[] arguments, Enclosing enclosing) {
+      return CompletableFuture.completedFuture(admit(arguments, enclosing));
+    }
+  }
 
   private final Supplier<HoldfastElections> elections;
   private final UnaryOperator<String> placeholders;
-  private final Map<Method, Plan> plans = new ConcurrentHashMap<>();
 
   LeaderGuard(Supplier<HoldfastElections> elections, UnaryOperator<String> placeholders) {
     this.elections = elections;
@@ -25,19 +32,11 @@ final class LeaderGuard implements Guard<LeaderOnly> {
   }
 
   @Override
-  public void prepare(Method method, LeaderOnly wish) {
+  public Plan prepare(Method method, LeaderOnly wish) {
     GuardedMethod.requireSkippable(method);
-    Plan plan = new Plan(placeholders.apply(wish.value()), wish.interruptOnLoss());
-    plans.put(method, plan);
-    elections.get().standFor(plan.election);
-  }
-
-  @Override
-  public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-    Plan plan = GuardedMethod.of(invocation, plans);
-    Optional<Lease> lease = elections.get().share(plan.election);
-    return lease.isEmpty()
-        ? null
-        : new LeasedCall(invocation, lease.get()).run(Duration.ZERO, plan.interruptOnLoss);
+    LeaderPlan plan =
+        new LeaderPlan(elections.get(), placeholders.apply(wish.value()), wish.interruptOnLoss());
+    plan.elections.standFor(plan.election);
+    return plan;
   }
 }

@@ -1,73 +1,156 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentLease;
-import io.holdfast.client.Lease;
-import io.holdfast.client.LeaseLostException;
-import io.holdfast.client.OutcomeUnknownException;
-import io.holdfast.client.UnavailableException;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
-import org.aopalliance.intercept.MethodInvocation;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 
-/** A call of a method under a lease, which it releases. */
-record LeasedCall(MethodInvocation invocation, Lease lease) {
-  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
+/**
+ * Calls of methods that begin their work on the calling thread: plain ones, and those with futures.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // The proxy returns futures as objects.
+final class LeasedCall {
+  private LeasedCall() {}
 
   /**
-   * @throws LeaseLostException if the method returned, but the lease was lost meanwhile
-   * @throws Throwable what the method throws
+   * The calling thread waits for the lock, so that the method keeps its transaction and context.
    */
-  @Nullable Object run(Duration keepFor, boolean interruptOnLoss) throws Throwable {
+  static @Nullable Object run(GuardedMethod method, ProxyMethodInvocation invocation)
+      throws Throwable {
+    boolean future = method.ending() == Ending.FUTURE;
+    Guard.Enclosing enclosing = new Guard.Enclosing(List.of(), TransactionHolds.ofThread());
+    Optional<Hold> admitted;
+    try {
+      admitted =
+          future
+              ? await(method.plan().admitAsync(invocation.getArguments(), enclosing))
+              : method.plan().admit(invocation.getArguments(), enclosing);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      // The method may not declare the checked exception.
+      throw new CancellationException("interrupted while waiting for the lock of " + method);
+    } catch (ExecutionException failed) {
+      return CompletableFuture.failedFuture(Objects.requireNonNullElse(failed.getCause(), failed));
+    }
+    if (admitted.isEmpty()) {
+      return future ? CompletableFuture.<@Nullable Object>completedFuture(null) : null;
+    }
+    method.running().admit(admitted.get(), future ? null : Thread.currentThread());
+    return run(method, invocation, admitted.get());
+  }
+
+  private static Optional<Hold> await(CompletableFuture<Optional<Hold>> admission)
+      throws InterruptedException, ExecutionException {
+    try {
+      return admission.get();
+    } catch (InterruptedException interrupted) {
+      withdraw(admission, Hold::abandon);
+      throw interrupted;
+    }
+  }
+
+  /** Withdraws a request; if it was granted already, hands the hold on. */
+  static void withdraw(CompletableFuture<Optional<Hold>> admission, Consumer<Hold> granted) {
+    admission.cancel(false);
+    CompletableFuture<Void> unused = admission.thenAccept(found -> found.ifPresent(granted));
+  }
+
+  private static @Nullable Object run(
+      GuardedMethod method, ProxyMethodInvocation invocation, Hold hold) throws Throwable {
     Interruption interruption = new Interruption(Thread.currentThread());
-    if (interruptOnLoss) {
-      lease.onLost(why -> interruption.begin());
+    if (method.plan().interruptOnLoss()) {
+      hold.onLost(interruption::begin);
     }
     Object result;
     try {
-      result = proceed();
+      result = method.proceed(invocation, hold);
+      if (result instanceof CompletionStage<?> stage && method.canReturnFuture()) {
+        interruption.end();
+        return after(stage, hold);
+      }
+      if (result instanceof Future<?> pending) {
+        awaitEnd(pending, hold);
+      } else if (result != null && Ending.isLate(result.getClass())) {
+        throw method.refusal(
+            "it returned a "
+                + result.getClass().getName()
+                + ", whose work would run after the release. Declare the return type");
+      }
     } catch (Throwable thrown) {
       interruption.end();
       try {
-        release(keepFor);
+        hold.finish();
       } catch (RuntimeException notReleased) {
         thrown.addSuppressed(notReleased);
       }
       throw thrown;
     }
     interruption.end();
-    release(keepFor);
+    hold.finish();
     return result;
   }
 
-  /** Runs the method and leaves the lease as it is. */
-  @Nullable Object proceed() throws Throwable {
-    @Nullable Object[] arguments = invocation.getArguments();
-    Class<?>[] types = invocation.getMethod().getParameterTypes();
-    for (int i = 0; i < types.length; i++) {
-      if (types[i] == Lease.class && arguments[i] == null) {
-        arguments[i] = lease;
+  /** A plain {@code Future} has no callback. Its outcome is for the caller to read. */
+  private static void awaitEnd(Future<?> pending, Hold hold) {
+    hold.onLost(() -> pending.cancel(true));
+    boolean interrupted = false;
+    while (!pending.isDone()) {
+      try {
+        pending.get();
+      } catch (InterruptedException later) {
+        interrupted = true;
+      } catch (ExecutionException | CancellationException ended) {
+        break;
       }
     }
-    CurrentLease.Scope scope = CurrentLease.enter(lease);
-    try {
-      return invocation.proceed();
-    } finally {
-      scope.close();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private void release(Duration keepFor) {
-    try {
-      lease.release(keepFor);
-    } catch (OutcomeUnknownException | UnavailableException unheard) {
-      LOG.log(
-          Level.WARNING,
-          "lock '"
-              + lease.lock()
-              + "' is released later, at the latest when the session ends: "
-              + unheard.getMessage());
-    }
+  /**
+   * Completes after the work and the release. A cancellation by the caller is not passed on: it
+   * would complete the method's future without stopping the work behind it.
+   */
+  private static CompletableFuture<@Nullable Object> after(CompletionStage<?> stage, Hold hold) {
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    CompletableFuture<?> work = stage.toCompletableFuture();
+    AtomicBoolean lost = new AtomicBoolean();
+    hold.onLost(
+        () -> {
+          lost.set(true);
+          work.cancel(true);
+        });
+    CompletableFuture<?> unused =
+        work.whenComplete(
+            (value, failure) -> {
+              CompletableFuture<?> unusedRelease =
+                  hold.finishAsync()
+                      .whenComplete(
+                          (done, notReleased) -> {
+                            Throwable own = failure == null ? null : Hold.cause(failure);
+                            if (notReleased != null
+                                && (own == null || (lost.get() && work.isCancelled()))) {
+                              result.completeExceptionally(Hold.cause(notReleased));
+                            } else if (own != null) {
+                              if (notReleased != null) {
+                                own.addSuppressed(Hold.cause(notReleased));
+                              }
+                              result.completeExceptionally(own);
+                            } else {
+                              result.complete(value);
+                            }
+                          });
+            });
+    return result;
   }
 
   /** Interrupts a thread, but never after its call has ended. */
@@ -91,8 +174,7 @@ record LeasedCall(MethodInvocation invocation, Lease lease) {
     synchronized void end() {
       ended = true;
       if (begun) {
-        boolean unseen = Thread.interrupted();
-        LOG.log(Level.DEBUG, "the method saw the interrupt: " + !unseen);
+        boolean unused = Thread.interrupted();
       }
     }
   }

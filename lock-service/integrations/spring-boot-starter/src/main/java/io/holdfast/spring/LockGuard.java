@@ -1,34 +1,33 @@
 package io.holdfast.spring;
 
+import io.holdfast.api.Limits;
+import io.holdfast.client.AcquireTimeoutException;
 import io.holdfast.client.CurrentLease;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldMode;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseGroup;
+import io.holdfast.client.LockSet;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
-/** Runs methods with {@link HoldfastLock}. */
+/** Gets the leases for methods with {@link HoldfastLock}. */
 final class LockGuard implements Guard<HoldfastLock> {
-  private record Plan(
-      LockName name,
-      Duration waitFor,
-      WhenBusy whenBusy,
-      Duration keepFor,
-      boolean interruptOnLoss) {}
-
   private final Supplier<HoldfastClient> client;
   private final UnaryOperator<String> placeholders;
-  private final Map<Method, Plan> plans = new ConcurrentHashMap<>();
 
   LockGuard(Supplier<HoldfastClient> client, UnaryOperator<String> placeholders) {
     this.client = client;
@@ -36,48 +35,171 @@ final class LockGuard implements Guard<HoldfastLock> {
   }
 
   @Override
-  public void prepare(Method method, HoldfastLock wish) {
-    if (wish.whenBusy() == WhenBusy.SKIP) {
+  public Plan prepare(Method method, HoldfastLock wish) {
+    boolean skip = wish.whenBusy() == WhenBusy.SKIP;
+    if (skip) {
       GuardedMethod.requireSkippable(method);
     }
-    plans.put(
-        method,
-        new Plan(
-            new LockName(placeholders.apply(wish.value()), method),
-            duration(wish.waitFor()),
-            wish.whenBusy(),
-            duration(wish.keepFor()),
-            wish.interruptOnLoss()));
+    Duration waitFor = duration(wish.waitFor());
+    Duration keepFor = duration(wish.keepFor());
+    if (waitFor.isNegative()) {
+      throw new IllegalArgumentException(
+          "waitFor of @HoldfastLock on " + method + " must not be negative; it is " + waitFor);
+    }
+    if (keepFor.isNegative() || keepFor.compareTo(Duration.ofMillis(Limits.KEEP_MILLIS_MAX)) > 0) {
+      throw new IllegalArgumentException(
+          "keepFor of @HoldfastLock on " + method + " must be from 0s to 1d; it is " + keepFor);
+    }
+    return new LockPlan(
+        client,
+        new LockName(placeholders.apply(wish.value()), method),
+        waitFor,
+        skip,
+        keepFor,
+        wish.interruptOnLoss());
   }
 
   private Duration duration(String text) {
     return DurationFormatterUtils.detectAndParse(placeholders.apply(text));
   }
 
-  @Override
-  public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-    Plan plan = GuardedMethod.of(invocation, plans);
-    String name = plan.name.of(invocation.getArguments());
-    Optional<Lease> held =
-        CurrentLease.of(name).filter(lease -> lease.mode() == HoldMode.EXCLUSIVE);
-    if (held.isPresent()) {
-      return new LeasedCall(invocation, held.get().requireValid()).proceed();
+  private record LockPlan(
+      Supplier<HoldfastClient> client,
+      LockName name,
+      Duration waitFor,
+      boolean skip,
+      Duration keepFor,
+      boolean interruptOnLoss)
+      implements Plan {
+    @Override
+    public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing)
+        throws InterruptedException {
+      Claim claim = new Claim(this, name.of(arguments), enclosing);
+      try {
+        return claim.settle(acquire(claim.shareHeld()));
+      } catch (InterruptedException | RuntimeException failed) {
+        claim.giveUp();
+        throw failed;
+      }
     }
-    Optional<Lease> lease = acquire(plan, client.get().lock(name));
-    return lease.isEmpty()
-        ? null
-        : new LeasedCall(invocation, lease.get()).run(plan.keepFor, plan.interruptOnLoss);
+
+    private Optional<List<Lease>> acquire(String[] names) throws InterruptedException {
+      if (names.length == 0) {
+        return Optional.of(List.of());
+      }
+      if (names.length == 1) {
+        DistributedLock lock = client.get().lock(names[0]);
+        return (skip ? lock.tryAcquire(waitFor) : Optional.of(lock.acquire(waitFor))).map(List::of);
+      }
+      LockSet locks = client.get().locks(names);
+      return (skip ? locks.tryAcquire(waitFor) : Optional.of(locks.acquire(waitFor)))
+          .map(LeaseGroup::leases);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> admitAsync(
+        @Nullable Object[] arguments, Enclosing enclosing) {
+      Claim claim = new Claim(this, name.of(arguments), enclosing);
+      try {
+        String[] names = claim.shareHeld();
+        if (names.length == 0) {
+          return CompletableFuture.completedFuture(claim.settle(Optional.of(List.of())));
+        }
+        return names.length == 1
+            ? claim.settleLater(client.get().lock(names[0]).acquireAsync(waitFor), List::of)
+            : claim.settleLater(
+                client.get().locks(names).acquireAsync(waitFor), LeaseGroup::leases);
+      } catch (RuntimeException failed) {
+        claim.giveUp();
+        throw failed;
+      }
+    }
   }
 
-  private static Optional<Lease> acquire(Plan plan, DistributedLock lock) {
-    try {
-      return plan.whenBusy == WhenBusy.SKIP
-          ? lock.tryAcquire(plan.waitFor)
-          : Optional.of(lock.acquire(plan.waitFor));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      // The method may not declare the checked exception.
-      throw new CancellationException("interrupted while waiting for " + lock);
+  /** Collects the leases of one call: shares of those that its caller holds, and new ones. */
+  private static final class Claim {
+    private final LockPlan plan;
+    private final List<String> names;
+    private final Enclosing enclosing;
+    private final Map<String, Hold.Part> parts = new HashMap<>();
+    private final List<TransactionHolds.Idle> borrowed = new ArrayList<>();
+
+    Claim(LockPlan plan, List<String> names, Enclosing enclosing) {
+      this.plan = plan;
+      this.names = names;
+      this.enclosing = enclosing;
+    }
+
+    /** Returns the names that must still be acquired. */
+    String[] shareHeld() {
+      for (String name : names) {
+        held(name).ifPresent(lease -> parts.put(name, new Hold.Part(lease.share(), Duration.ZERO)));
+      }
+      return names.stream().filter(name -> !parts.containsKey(name)).toArray(String[]::new);
+    }
+
+    private Optional<Lease> held(String name) {
+      return CurrentLease.of(name)
+          .filter(lease -> lease.mode() == HoldMode.EXCLUSIVE)
+          .or(
+              () ->
+                  enclosing.calls().stream()
+                      .filter(Hold::isInUse)
+                      .flatMap(hold -> hold.leases().stream())
+                      .filter(lease -> lease.lock().equals(name))
+                      .findFirst())
+          .or(
+              () -> {
+                Optional<TransactionHolds.Idle> idle =
+                    enclosing.transaction().borrow(name, plan.waitFor);
+                idle.ifPresent(borrowed::add);
+                return idle.map(it -> it.part().lease());
+              });
+    }
+
+    Optional<Hold> settle(Optional<List<Lease>> acquired) {
+      if (acquired.isEmpty()) {
+        giveUp();
+        return Optional.empty();
+      }
+      acquired.get().forEach(lease -> parts.put(lease.lock(), new Hold.Part(lease, plan.keepFor)));
+      Hold hold =
+          new Hold(
+              names.stream().map(name -> Objects.requireNonNull(parts.get(name))).toList(),
+              it -> it.leases().forEach(lease -> lease.onLost(why -> it.lose())));
+      hold.onFinished(() -> borrowed.forEach(enclosing.transaction()::giveBack));
+      return Optional.of(hold);
+    }
+
+    <T> CompletableFuture<Optional<Hold>> settleLater(
+        CompletableFuture<T> request, Function<T, List<Lease>> leases) {
+      CompletableFuture<Optional<Hold>> admission = new CompletableFuture<>();
+      CompletableFuture<?> unused =
+          request.whenComplete(
+              (granted, failure) -> {
+                if (failure == null) {
+                  if (!admission.complete(settle(Optional.of(leases.apply(granted))))) {
+                    giveUp();
+                  }
+                  return;
+                }
+                giveUp();
+                if (plan.skip && Hold.cause(failure) instanceof AcquireTimeoutException) {
+                  admission.complete(Optional.empty());
+                } else {
+                  admission.completeExceptionally(Hold.cause(failure));
+                }
+              });
+      CompletableFuture<?> unusedWithdrawal =
+          admission.whenComplete((hold, failure) -> request.cancel(false));
+      return admission;
+    }
+
+    void giveUp() {
+      for (Hold.Part part : parts.values()) {
+        CompletableFuture<Void> unused = part.lease().releaseAsync();
+      }
+      borrowed.forEach(enclosing.transaction()::giveBack);
     }
   }
 }

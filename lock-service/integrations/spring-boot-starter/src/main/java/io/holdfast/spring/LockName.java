@@ -1,6 +1,10 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.Lease;
+import io.holdfast.client.LockNames;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,15 +14,21 @@ import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.EvaluationException;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParseException;
+import org.springframework.expression.ParserContext;
 import org.springframework.expression.PropertyAccessor;
 import org.springframework.expression.TypedValue;
 import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.common.LiteralExpression;
+import org.springframework.expression.common.TemplateAwareExpressionParser;
 import org.springframework.expression.common.TemplateParserContext;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.util.CollectionUtils;
 
-/** The name of a lock with expressions over a method's parameters: {@code "orders/{id}"}. */
+/**
+ * The name of a lock with expressions over a method's parameters: {@code "orders/{id}"}. {@code
+ * "orders/{*ids}"} gives a name for each element.
+ */
 final class LockName {
   private static final TemplateParserContext BRACES = new TemplateParserContext("{", "}");
 
@@ -26,6 +36,9 @@ final class LockName {
   private final Method method;
   private final List<Expression> parts;
   private final String[] parameters;
+
+  /** The part with a star, if there is one. */
+  private final List<Expression> starred = new ArrayList<>();
 
   /**
    * @throws IllegalArgumentException if the template is no expression, or the parameters' names are
@@ -36,17 +49,41 @@ final class LockName {
     this.method = method;
     this.parts = parts(template, method);
     this.parameters = parameters();
+    if (starred.size() > 1) {
+      throw new IllegalArgumentException(
+          "the lock name '" + template + "' of " + method + " may have only one {*...}");
+    }
+    if (!starred.isEmpty() && List.of(method.getParameterTypes()).contains(Lease.class)) {
+      throw new IllegalArgumentException(
+          "'"
+              + template
+              + "' names several locks; give "
+              + method
+              + " a List<Lease> instead of the Lease");
+    }
   }
 
-  private static List<Expression> parts(String template, Method method) {
+  private List<Expression> parts(String template, Method method) {
     try {
-      Expression parsed = new SpelExpressionParser().parseExpression(template, BRACES);
+      Expression parsed = new Parser().parseExpression(template, BRACES);
       return parsed instanceof CompositeStringExpression several
           ? List.of(several.getExpressions())
           : List.of(parsed);
     } catch (ParseException wrong) {
       throw new IllegalArgumentException(
           "the lock name '" + template + "' of " + method + ": " + wrong.getMessage(), wrong);
+    }
+  }
+
+  private final class Parser extends TemplateAwareExpressionParser {
+    @Override
+    protected Expression doParseExpression(String text, @Nullable ParserContext context) {
+      boolean star = text.startsWith("*");
+      Expression parsed = new SpelExpressionParser().parseRaw(star ? text.substring(1) : text);
+      if (star) {
+        starred.add(parsed);
+      }
+      return parsed;
     }
   }
 
@@ -67,9 +104,11 @@ final class LockName {
   }
 
   /**
-   * @throws IllegalArgumentException if an expression fails or gives null
+   * The distinct names for a call.
+   *
+   * @throws IllegalArgumentException if an expression fails, or gives null or an identity
    */
-  String of(@Nullable Object[] arguments) {
+  List<String> of(@Nullable Object[] arguments) {
     Map<String, @Nullable Object> values = new HashMap<>();
     for (int i = 0; i < parameters.length; i++) {
       values.put(parameters[i], arguments[i]);
@@ -77,11 +116,34 @@ final class LockName {
     StandardEvaluationContext context = new StandardEvaluationContext(values);
     context.addPropertyAccessor(Parameters.BY_NAME);
     context.setVariables(values);
-    StringBuilder name = new StringBuilder();
+    List<String> names = List.of("");
     for (Expression part : parts) {
-      name.append(value(part, context));
+      Object value = value(part, context);
+      List<String> texts =
+          starred.contains(part) ? elements(part, value) : List.of(text(part, value));
+      names = names.stream().flatMap(name -> texts.stream().map(text -> name + text)).toList();
     }
-    return name.toString();
+    return names.stream().map(LockNames::escape).distinct().toList();
+  }
+
+  private List<String> elements(Expression part, Object value) {
+    if (!(value instanceof Collection<?>) && !value.getClass().isArray()) {
+      throw new IllegalArgumentException(problem(part, "a star needs a collection or an array"));
+    }
+    Collection<?> elements =
+        value instanceof Collection<?> given ? given : CollectionUtils.arrayToList(value);
+    return elements.stream().map(element -> text(part, element)).toList();
+  }
+
+  private String text(Expression part, @Nullable Object value) {
+    if (value == null) {
+      throw new IllegalArgumentException(problem(part, "an element is null"));
+    }
+    try {
+      return LockNames.text(value);
+    } catch (IllegalArgumentException identity) {
+      throw new IllegalArgumentException(problem(part, identity.getMessage()), identity);
+    }
   }
 
   /** Lets an expression name a parameter without a {@code #}. */

@@ -12,6 +12,7 @@ import io.holdfast.testing.InMemoryHoldfast;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -206,7 +207,7 @@ class HoldfastLockTest {
 
   static class LaterMethod {
     @HoldfastLock("x")
-    public CompletableFuture<String> run() {
+    public Future<String> run() {
       return new CompletableFuture<>();
     }
   }

@@ -3,6 +3,7 @@ package io.holdfast.spring.boot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.shedlock.HoldfastLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -18,5 +19,10 @@ public class HoldfastShedLockAutoConfiguration {
   @ConditionalOnMissingBean(LockProvider.class)
   HoldfastLockProvider holdfastLockProvider(HoldfastClient client, HoldfastProperties properties) {
     return new HoldfastLockProvider(client, properties.shedlockPrefix());
+  }
+
+  @Bean
+  SchedulerLockCheck holdfastSchedulerLockCheck(ConfigurableListableBeanFactory beans) {
+    return new SchedulerLockCheck(beans);
   }
 }

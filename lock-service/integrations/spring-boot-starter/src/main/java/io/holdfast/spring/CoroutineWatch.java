@@ -1,0 +1,68 @@
+package io.holdfast.spring;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import kotlin.Unit;
+import kotlin.coroutines.AbstractCoroutineContextElement;
+import kotlin.coroutines.Continuation;
+import kotlin.coroutines.CoroutineContext;
+import kotlinx.coroutines.Job;
+import kotlinx.coroutines.ThreadContextElement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Learns when the coroutine of a suspend function has ended. A cancelled coroutine runs on to its
+ * next suspension and through its finally blocks, which the publisher that Spring makes of it does
+ * not show. Needs Kotlin's coroutines.
+ */
+final class CoroutineWatch extends AbstractCoroutineContextElement
+    implements ThreadContextElement<Unit> {
+  private final AtomicBoolean seen = new AtomicBoolean();
+  private final BooleanSupplier begin;
+  private final Runnable end;
+
+  private CoroutineWatch(BooleanSupplier begin, Runnable end) {
+    // A key of its own, so that the watch of another guard stays in the context.
+    super(new CoroutineContext.Key<CoroutineWatch>() {});
+    this.begin = begin;
+    this.end = end;
+  }
+
+  /** Spring starts the coroutine in the context of the last argument. */
+  static void install(@Nullable Object[] arguments, BooleanSupplier begin, Runnable end) {
+    if (arguments[arguments.length - 1] instanceof Continuation<?> caller) {
+      CoroutineContext context = caller.getContext().plus(new CoroutineWatch(begin, end));
+      arguments[arguments.length - 1] =
+          new Continuation<Object>() {
+            @Override
+            public CoroutineContext getContext() {
+              return context;
+            }
+
+            @Override
+            public void resumeWith(Object result) {
+              caller.resumeWith(result);
+            }
+          };
+    }
+  }
+
+  /**
+   * The first coroutine that runs in this context is the function's; its children end before it.
+   */
+  @Override
+  public Unit updateThreadContext(CoroutineContext context) {
+    Job job = context.get(Job.Key);
+    if (job != null && seen.compareAndSet(false, true) && begin.getAsBoolean()) {
+      job.invokeOnCompletion(
+          cause -> {
+            end.run();
+            return Unit.INSTANCE;
+          });
+    }
+    return Unit.INSTANCE;
+  }
+
+  @Override
+  public void restoreThreadContext(CoroutineContext context, Unit former) {}
+}

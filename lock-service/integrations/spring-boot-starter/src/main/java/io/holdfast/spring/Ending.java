@@ -1,0 +1,136 @@
+package io.holdfast.spring;
+
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+
+/** When the work of a method ends, by its return type. */
+enum Ending {
+  RETURN,
+  FUTURE,
+  PUBLISHER,
+  SUSPENDED;
+
+  static final String KOTLIN_FLOW = "kotlinx.coroutines.flow.Flow";
+  private static final String KOTLIN_JOB = "kotlinx.coroutines.Job";
+  private static final int NESTING_MAX = 4;
+
+  /**
+   * Types of later work, also those for which Spring has no adapter, or none in this application.
+   */
+  private static final Set<String> LATE =
+      Set.of(
+          Future.class.getName(),
+          CompletionStage.class.getName(),
+          Flow.Publisher.class.getName(),
+          "org.reactivestreams.Publisher",
+          KOTLIN_FLOW,
+          KOTLIN_JOB,
+          "kotlinx.coroutines.channels.ReceiveChannel",
+          "org.springframework.web.context.request.async.DeferredResult",
+          "org.springframework.web.context.request.async.WebAsyncTask",
+          "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
+          "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
+
+  private static final Set<String> CONTAINERS =
+      Set.of(
+          Collection.class.getName(),
+          Map.class.getName(),
+          Optional.class.getName(),
+          "org.springframework.http.HttpEntity");
+
+  private static final ClassValue<Boolean> IS_LATE =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return isAny(type, LATE) || adapter(type) != null;
+        }
+      };
+
+  /** Whether a value of this type stands for work that may not have ended. */
+  static boolean isLate(Class<?> type) {
+    return IS_LATE.get(type);
+  }
+
+  private static boolean isAny(@Nullable Class<?> type, Set<String> names) {
+    return type != null
+        && (names.contains(type.getName())
+            || isAny(type.getSuperclass(), names)
+            || Arrays.stream(type.getInterfaces()).anyMatch(it -> isAny(it, names)));
+  }
+
+  private static @Nullable ReactiveAdapter adapter(Class<?> type) {
+    return ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
+  }
+
+  private static boolean containsLate(ResolvableType type, int depth) {
+    Class<?> raw = type.toClass();
+    if (depth == NESTING_MAX || !(type.isArray() || isLate(raw) || isAny(raw, CONTAINERS))) {
+      return false;
+    }
+    return (type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics()))
+        .anyMatch(part -> isLate(part.toClass()) || containsLate(part, depth + 1));
+  }
+
+  static boolean isPresent(String type) {
+    return ClassUtils.isPresent(type, Ending.class.getClassLoader());
+  }
+
+  /**
+   * @param async whether the method has a thread of its own, which can wait for a plain future
+   * @param refusal makes the exception for a method whose end cannot be observed
+   */
+  static Ending of(Method method, boolean async, Function<String, RuntimeException> refusal) {
+    boolean suspends = KotlinDetector.isSuspendingFunction(method);
+    if (suspends
+        && !(isPresent("kotlinx.coroutines.reactor.MonoKt")
+            && KotlinDetector.isKotlinReflectPresent())) {
+      throw refusal.apply(
+          "add kotlinx-coroutines-reactor and kotlin-reflect for suspend functions");
+    }
+    ResolvableType result = ResolvableType.forMethodParameter(new MethodParameter(method, -1));
+    Class<?> type = result.toClass();
+    if (!containsLate(result, 0) && type != Callable.class && !isAny(type, Set.of(KOTLIN_JOB))) {
+      if (suspends) {
+        if (!isLate(type) || type.getName().equals(KOTLIN_FLOW)) {
+          return SUSPENDED;
+        }
+      } else if (type == CompletableFuture.class || type == CompletionStage.class) {
+        return FUTURE;
+      } else if (!isLate(type) || (async && Future.class.isAssignableFrom(type))) {
+        return RETURN;
+      } else {
+        ReactiveAdapter adapter = adapter(type);
+        if (adapter != null
+            && adapter.getReactiveType() == type
+            && isPresent("reactor.core.publisher.Flux")) {
+          return PUBLISHER;
+        }
+      }
+    }
+    throw refusal.apply(
+        "it returns a "
+            + result
+            + " before its work is done, and the lock would be free. Move the"
+            + " annotation to the method that does the work, make it a suspend function, or return"
+            + " CompletableFuture, Mono, Flux, Flow.Publisher (with reactor-core) or Kotlin's Flow"
+            + " (with kotlinx-coroutines-reactor)");
+  }
+}

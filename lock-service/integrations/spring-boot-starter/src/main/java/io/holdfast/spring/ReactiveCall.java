@@ -1,0 +1,142 @@
+package io.holdfast.spring;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
+
+/** One subscription to the result of a reactive method or a suspend function. Needs Reactor. */
+final class ReactiveCall {
+  private record OuterCalls(List<Hold> holds) {}
+
+  private final GuardedMethod method;
+  private final ProxyMethodInvocation invocation;
+
+  /** What a cancellation waits for: the subscriber, the call of subscribe, a coroutine. */
+  private final AtomicInteger active = new AtomicInteger(1);
+
+  private ReactiveCall(GuardedMethod method, ProxyMethodInvocation invocation) {
+    this.method = method;
+    this.invocation = invocation;
+  }
+
+  /** Each subscription acquires, calls the method, and releases before it terminates. */
+  static Object run(GuardedMethod method, ProxyMethodInvocation invocation) {
+    return convert(
+        method,
+        Flux.deferContextual(context -> new ReactiveCall(method, invocation).subscribe(context)));
+  }
+
+  /** Ties the hold to the transaction in which the method's own publisher runs. */
+  static Object enlisted(GuardedMethod method, @Nullable Object result) {
+    Publisher<?> work = publisher(method, result);
+    return convert(
+        method,
+        Flux.deferContextual(
+            context -> {
+              if (GuardedMethod.TRANSACTIONS && context.hasKey(method)) {
+                ReactiveTransaction.enlist(context.get(method), context);
+              }
+              return Flux.<Object>from(work);
+            }));
+  }
+
+  private Flux<Object> subscribe(ContextView context) {
+    List<Hold> outer =
+        context.<OuterCalls>getOrEmpty(OuterCalls.class).map(OuterCalls::holds).orElse(List.of());
+    TransactionHolds kept =
+        GuardedMethod.TRANSACTIONS ? ReactiveTransaction.holds(context) : new TransactionHolds();
+    CompletableFuture<Optional<Hold>> admission =
+        method.plan().admitAsync(invocation.getArguments(), new Guard.Enclosing(outer, kept));
+    return Mono.fromFuture(admission, true)
+        .onErrorComplete(withdrawn -> admission.isCancelled())
+        // The method may block, which the client's callback threads must not.
+        .publishOn(Schedulers.boundedElastic())
+        .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElse(Flux.empty()))
+        .doFinally(signal -> LeasedCall.withdraw(admission, this::leave));
+  }
+
+  private boolean enter() {
+    return active.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+  }
+
+  private void leave(Hold hold) {
+    if (active.decrementAndGet() == 0) {
+      hold.abandon();
+    }
+  }
+
+  private Flux<Object> work(Hold hold, List<Hold> outer) {
+    method.running().admit(hold, null);
+    Flux<Object> body = Flux.defer(() -> proceed(hold));
+    Publisher<Object> counted =
+        subscriber -> {
+          if (enter()) {
+            try {
+              body.subscribe(subscriber);
+            } finally {
+              leave(hold);
+            }
+          }
+        };
+    Mono<Object> release = Mono.fromFuture(hold::finishAsync, true).cast(Object.class);
+    OuterCalls calls = new OuterCalls(Stream.concat(outer.stream(), Stream.of(hold)).toList());
+    return Flux.from(counted)
+        .contextWrite(context -> context.put(OuterCalls.class, calls).put(method, hold))
+        .takeUntilOther(Mono.<Boolean>create(lost -> hold.onLost(() -> lost.success(true))))
+        .onErrorResume(
+            own ->
+                release
+                    .onErrorMap(notReleased -> Exceptions.addSuppressed(own, notReleased))
+                    .then(Mono.error(own)))
+        .concatWith(release);
+  }
+
+  private Flux<Object> proceed(Hold hold) {
+    @Nullable Object[] arguments = invocation.getArguments().clone();
+    if (method.ending() == Ending.SUSPENDED) {
+      CoroutineWatch.install(arguments, this::enter, () -> leave(hold));
+    }
+    try {
+      var call = (ProxyMethodInvocation) invocation.invocableClone(arguments);
+      return Flux.from(publisher(method, method.proceed(call, hold)));
+    } catch (Throwable thrown) {
+      return Flux.error(thrown);
+    }
+  }
+
+  /** Spring's proxies turn a suspend function into a publisher, and back. */
+  private static Publisher<?> publisher(GuardedMethod method, @Nullable Object result) {
+    if (result instanceof Publisher<?> publisher) {
+      return publisher;
+    }
+    return result == null || method.ending() == Ending.SUSPENDED
+        ? Mono.justOrEmpty(result)
+        : adapter(method).toPublisher(result);
+  }
+
+  private static Object convert(GuardedMethod method, Flux<Object> work) {
+    if (method.ending() == Ending.SUSPENDED) {
+      return method.resultType().getName().equals(Ending.KOTLIN_FLOW) ? work : work.singleOrEmpty();
+    }
+    ReactiveAdapter adapter = adapter(method);
+    return adapter.fromPublisher(adapter.isMultiValue() ? work : work.singleOrEmpty());
+  }
+
+  private static ReactiveAdapter adapter(GuardedMethod method) {
+    return Objects.requireNonNull(
+        ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.resultType()));
+  }
+}

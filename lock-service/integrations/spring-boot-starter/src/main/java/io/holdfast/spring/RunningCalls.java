@@ -1,0 +1,76 @@
+package io.holdfast.spring;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+
+/** Delays the close of the client until guarded work has ended, for a limited time. */
+final class RunningCalls implements DisposableBean {
+  static final String BEAN = "holdfastRunningCalls";
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
+
+  private final Duration timeout;
+
+  /** Each with the thread that runs it, if it is tied to one. */
+  private final Map<Object, Optional<Thread>> running = new HashMap<>();
+
+  private boolean closed;
+
+  RunningCalls(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  /**
+   * @throws IllegalStateException if the application has stopped; the hold is released
+   */
+  void admit(Hold hold, @Nullable Thread thread) {
+    if (!add(hold, thread)) {
+      hold.abandon();
+      throw new IllegalStateException("the application has stopped; nothing runs under " + hold);
+    }
+    hold.onReleased(() -> remove(hold));
+  }
+
+  synchronized boolean add(Object work, @Nullable Thread thread) {
+    if (!closed) {
+      running.put(work, Optional.ofNullable(thread));
+    }
+    return !closed;
+  }
+
+  synchronized void remove(Object work) {
+    running.remove(work);
+    notifyAll();
+  }
+
+  @Override
+  public synchronized void destroy() {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      while (running.values().stream().anyMatch(it -> it.map(RunningCalls::canEnd).orElse(true))) {
+        long left = deadline - System.nanoTime();
+        if (left <= 0) {
+          LOG.log(Level.WARNING, "the client closes under running work: " + running.keySet());
+          break;
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    closed = true;
+  }
+
+  /** A method that stops the application itself cannot end before the shutdown does. */
+  private static boolean canEnd(Thread thread) {
+    return !thread.equals(Thread.currentThread())
+        && Arrays.stream(thread.getStackTrace())
+            .noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+  }
+}
