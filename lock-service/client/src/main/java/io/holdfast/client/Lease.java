@@ -176,8 +176,9 @@ public final class Lease implements AutoCloseable {
    * for a job that must not run more often than that.
    *
    * @param keepFor up to one day
-   * @throws InvalidRequestException if a peer of the cluster is too old for it; the lock is still
-   *     held
+   * @throws RefusedException if the service refuses to keep the lock, for instance because a peer
+   *     is too old for it; the lease is still held, unless this is a {@link LeaseLostException} or
+   *     an {@link UnavailableException}
    */
   public void release(Duration keepFor) {
     Calls.join(beginRelease(keepFor));
@@ -211,14 +212,16 @@ public final class Lease implements AutoCloseable {
   /** Inside the core. Each user of a shared hold counts once, even if it releases several times. */
   private void release(long keepMillis, Completion<Reply> completion) {
     if (released) {
+      core.releasedAgain();
       completion.succeeded(new Reply.Released(core.lock()));
       return;
     }
+    core.session().checkClock();
+    released = core.loss() == null;
     // The lock is still held if the service refuses to keep it.
     core.release(
         keepMillis,
         keepMillis == 0 ? completion : completion.onFailure(failure -> released &= !core.isHeld()));
-    released = core.loss() == null;
   }
 
   /**

@@ -3,7 +3,6 @@ package io.holdfast.client;
 import static io.holdfast.client.Script.granted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.within;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
@@ -51,23 +50,6 @@ class HoldTest {
     assertThat(told).containsExactly("HOLD_EXPIRED at 30000");
     assertThat(last(Request.Release.class).token()).as("it is given back").isEqualTo(4);
     assertThatThrownBy(lease::release).hasMessageContaining("longest hold");
-  }
-
-  @Test
-  void longestHoldCountsFromTheLastWordOfThePeerThatWouldHaveToldOfTheGrant() {
-    CompletableFuture<Lease> acquiring =
-        client.lock("x").maxHold(Duration.ofSeconds(8)).acquireAsync();
-    script.line().answer(Request.Acquire.class, new Reply.Queued("x", 0, Script.SESSION));
-    script.advanceMillis(60_000);
-    List<Long> keepAlives = script.line().timesOf(Request.KeepAlive.class);
-    long lastWord = keepAlives.get(keepAlives.size() - 1);
-    script.line().breakOff();
-    script.advanceMillis(4_000);
-    script.line().answer(Request.Acquire.class, granted("x", 4));
-
-    long countedMillis = 8_000 - acquiring.join().remaining().toMillis();
-    assertThat(countedMillis).isBetween(4_000L, 8_000L);
-    assertThat(countedMillis).isCloseTo(script.nowMillis() - lastWord, within(1L));
   }
 
   @Test

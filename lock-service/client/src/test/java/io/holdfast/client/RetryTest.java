@@ -70,7 +70,7 @@ class RetryTest {
 
     assertThat(script.line().received)
         .extracting(message -> message.request().op().wireName())
-        .containsExactly("hello", "attach", "keepAlive", "publish", "cluster");
+        .containsExactly("hello", "attach", "keepAlive", "publish", "cluster", "check");
     assertThat(publishing).isNotDone();
   }
 

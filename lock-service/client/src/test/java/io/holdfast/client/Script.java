@@ -38,6 +38,13 @@ final class Script implements Connector {
   boolean answersSessions = true;
   boolean answersKeepAlives = true;
   @Nullable LeaderHint leader;
+  @Nullable String cluster;
+
+  /** The leader's log index in keep-alives; grants of the script are at 100. */
+  long logIndex = 1;
+
+  /** Answers every check from now on, if set. */
+  @Nullable Reply checkAnswer = new Reply.Checked(true, 1, List.of());
 
   /** What every attach is told that the session holds, if set. */
   @Nullable List<Grant> holds;
@@ -125,7 +132,8 @@ final class Script implements Connector {
             "peer " + address,
             leader,
             new ServerLimits(TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX, 1_024, Limits.FRAME_BYTES_MAX),
-            level);
+            level,
+            cluster);
       }
       if (request instanceof Request.OpenSession opening && answersSessions) {
         return new Reply.SessionOpened(++sessionsOpened, opening.ttlMillis(), false);
@@ -134,7 +142,10 @@ final class Script implements Connector {
         return attachAnswer != null ? attachAnswer : new Reply.Attached(attach.session(), holds);
       }
       if (request instanceof Request.KeepAlive alive && answersKeepAlives) {
-        return new Reply.KeptAlive(alive.session(), TTL_MILLIS);
+        return new Reply.KeptAlive(alive.session(), TTL_MILLIS, logIndex);
+      }
+      if (request instanceof Request.Check) {
+        return checkAnswer;
       }
       if (request instanceof Request.Cluster) {
         return clusterAnswer;

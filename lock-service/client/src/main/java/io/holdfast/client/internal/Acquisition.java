@@ -7,11 +7,13 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.WaitEnd;
+import io.holdfast.client.internal.GrantReport.Standing;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,9 @@ public final class Acquisition {
   /** After this time a wait for a lock that the same session holds may be a mistake. */
   private static final long LONG_WAIT_NANOS = 30_000_000_000L;
 
+  /** From this level on, a peer says whether a grant still stands. */
+  private static final int LEVEL_OF_HELD = 4;
+
   private final ClientRuntime runtime;
   private final CoreSettings settings;
   private final Supplier<SessionCore> sessions;
@@ -67,14 +72,19 @@ public final class Acquisition {
   private String owner = "";
   private long sequence;
 
-  /** The latest moment at which the lock was certainly not granted. */
-  private long notGrantedNanos;
+  /** A moment at which the leader had not granted the lock. */
+  private Moment notGranted;
 
-  /**
-   * Whether the connected peer has answered that the request waits, so that it will report the
-   * grant.
-   */
-  private boolean willBeTold;
+  /** Holds of the wanted locks whose end was reported since the request was sent. */
+  private final List<Grant> revoked = new ArrayList<>(0);
+
+  private int attempts;
+
+  /** Whether the request was sent while a release or withdrawal of its waiter was in flight. */
+  private boolean sentBesideLeftovers;
+
+  /** The leader is being asked whether a grant still stands. */
+  private boolean checking;
 
   private boolean queued;
   private boolean cancelling;
@@ -106,6 +116,7 @@ public final class Acquisition {
     this.waiter = wish.terms().waiter() == null ? waiter : wish.terms().waiter();
     this.completion = completion;
     this.startedNanos = runtime.nanoTime();
+    this.notGranted = Moment.now(runtime);
     this.session = sessions.get();
   }
 
@@ -134,8 +145,10 @@ public final class Acquisition {
 
   private void send() {
     sequence = session.sequence().next();
-    notGrantedNanos = runtime.nanoTime();
-    willBeTold = false;
+    notGranted = Moment.now(runtime);
+    revoked.clear();
+    attempts = 0;
+    sentBesideLeftovers = session.sequence().hasLeftovers(waiter);
     session.register(sequence, this);
     session.sequence().send(this::request, Call.NO_DEADLINE, true, new Answers());
   }
@@ -154,6 +167,7 @@ public final class Acquisition {
   }
 
   private Request request(RequestId id, long acknowledgedBelow) {
+    attempts++;
     HoldTerms terms = wish.terms();
     long waitMillis = waitMillisLeft();
     // A peer of the first release refuses fields that it does not know.
@@ -189,10 +203,15 @@ public final class Acquisition {
   private final class Answers implements Completion<Reply> {
     @Override
     public void succeeded(Reply reply) {
-      if (reply instanceof Reply.Granted granted) {
-        granted(List.of(new Grant(granted.lock(), granted.token())));
-      } else if (reply instanceof Reply.GrantedAll granted) {
-        granted(granted.grants());
+      // A leader of the first release does not mark the answers that it repeats.
+      boolean repeated = reply.repeated() || (attempts > 1 && session.level() < LEVEL_OF_HELD);
+      if (reply instanceof Reply.Granted one) {
+        List<Grant> grants = List.of(new Grant(one.lock(), one.token()));
+        granted(GrantReport.ofAnswer(grants, one.index(), one.held(), repeated));
+      } else if (reply instanceof Reply.GrantedAll all) {
+        granted(GrantReport.ofAnswer(all.grants(), all.index(), all.held(), repeated));
+      } else if (reply instanceof Reply.WaitCancelled cancelled) {
+        cancelled(cancelled);
       } else if (reply instanceof Reply.Queued) {
         queued();
       } else if (reply instanceof Reply.Busy) {
@@ -204,7 +223,9 @@ public final class Acquisition {
 
     @Override
     public void failed(CallFailure failure) {
-      if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
+      if (session.sequence().isOpen(sequence)) {
+        finish(failure); // The search for the outcome goes on, and a grant is given back.
+      } else if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
         lookForGrants();
       } else if (isInTheWayOfItself(failure)) {
         session.settled(sequence);
@@ -247,13 +268,24 @@ public final class Acquisition {
   }
 
   /**
-   * The service takes the waiter for the holder, but no lease is left here: an earlier attempt of
-   * the same thread was granted too late, and that hold is being given back.
+   * Whether a deadlock may consist of holds or waits that the waiter has given up, and whose end
+   * the service had not heard of yet. A waiter that has nothing else is in no cycle at all.
    */
   private boolean isInTheWayOfItself(CallFailure failure) {
-    return failure.detail().error() == ErrorCode.DEADLOCK
-        && failure.detail().cycle().size() == 1
-        && wish.locks().stream().noneMatch(session.leases()::hasLock);
+    if (failure.detail().error() != ErrorCode.DEADLOCK) {
+      return false;
+    }
+    SessionLeases leases = session.leases();
+    boolean hasMore = leases.hasHoldOf(waiter, owner) || session.waits().hasOtherOf(this);
+    return sentBesideLeftovers
+        || session.sequence().hasLeftovers(waiter)
+        || !hasMore
+        || (failure.detail().cycle().size() == 1
+            && wish.locks().stream().noneMatch(leases::hasLock));
+  }
+
+  boolean waitsBeside(Acquisition other) {
+    return other != this && !done && waiter != null && waiter.equals(other.waiter);
   }
 
   private void askAgain() {
@@ -264,46 +296,89 @@ public final class Acquisition {
     }
   }
 
-  /** All locks are held. */
-  void granted(List<Grant> grants) {
-    if (sequence == 0) {
+  /** All locks were granted. */
+  void granted(GrantReport report) {
+    if (sequence == 0 || checking) {
       return;
     }
-    session.settled(sequence);
-    if (session.hasEnded()) {
-      askElsewhere(CallFailure.sessionLost("the session ended before the lock was granted"));
-    } else if (done) {
-      for (Grant grant : grants) {
-        session.release(grant, owner, 0, Ignored.INSTANCE);
-      }
-    } else {
-      List<LeaseCore> leases = new ArrayList<>(grants.size());
-      long heldFromNanos = heldFromNanos();
-      for (Grant grant : grants) {
-        leases.add(new LeaseCore(session, grant, owner, wish.terms(), heldFromNanos));
-      }
-      leases.forEach(LeaseCore::begin);
-      conclude();
-      completion.succeeded(leases);
+    if (done || !report.needsCheck()) {
+      take(report, report.standing() != Standing.ENDED);
+      return;
+    }
+    session.sequence().settled(sequence);
+    queued = false;
+    checking = true;
+    Consumer<Boolean> checked =
+        complete -> take(report, complete || report.standing() == Standing.LATE);
+    new HoldCheck(session, report.grants(), revoked::add, checked).run();
+  }
+
+  void revoked(Grant hold) {
+    if (wish.locks().contains(hold.lock())) {
+      revoked.add(hold);
     }
   }
 
   /**
-   * The moment from which the longest hold counts. The service ends the hold one TTL later than
-   * necessary, so the news of a grant may take half of that, and the peer's own apply the rest. A
-   * grant that is found after a reconnect may be as old as the last answer on the old connection.
+   * Makes leases of a grant, or gives it back.
+   *
+   * @param stands false if a hold has ended, or if that cannot be found out
    */
-  private long heldFromNanos() {
-    return willBeTold
-        ? Math.min(runtime.nanoTime(), session.acknowledgedNanos() + session.ttlNanos() / 2)
-        : notGrantedNanos;
+  private void take(GrantReport report, boolean stands) {
+    checking = false;
+    session.settled(sequence);
+    List<Grant> grants = report.grants();
+    if (session.hasEnded()) {
+      askElsewhere(CallFailure.sessionLost("the session ended before the lock was granted"));
+      return;
+    }
+    long holdMillis = wish.terms().holdMillis();
+    long spentNanos = holdMillis == 0 ? 0 : spentNanos(report.index());
+    boolean isOver = holdMillis != 0 && spentNanos >= holdMillis * 1_000_000;
+    if (done || !stands || isOver || grants.stream().anyMatch(revoked::contains)) {
+      for (Grant grant : grants) {
+        session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
+      }
+      askAfterEndedGrant();
+      return;
+    }
+    List<LeaseCore> leases = new ArrayList<>(grants.size());
+    long heldFromNanos = runtime.nanoTime() - spentNanos;
+    for (Grant grant : grants) {
+      leases.add(new LeaseCore(session, grant, owner, waiter, wish.terms(), heldFromNanos));
+    }
+    leases.forEach(LeaseCore::begin);
+    conclude();
+    completion.succeeded(leases);
   }
 
-  /** The connection that would have brought the grant is gone. */
-  void reconnected() {
-    if (willBeTold) {
-      willBeTold = false;
-      notGrantedNanos = Math.max(notGrantedNanos, session.acknowledgedNanos());
+  /**
+   * How much of the longest hold counts as spent. The grant is no older than the last moment at
+   * which the leader knew of none. The service ends the hold one TTL later than necessary, so half
+   * of that is allowed for the time from that moment to the news of the grant.
+   */
+  private long spentNanos(long grantIndex) {
+    Moment from = session.marks().lastBefore(grantIndex, notGranted);
+    return Math.max(0, from.nanosUntil(Moment.now(runtime)) - session.ttlNanos() / 2);
+  }
+
+  private void askAfterEndedGrant() {
+    if (done) {
+      return;
+    }
+    if (cancelling) {
+      conclude();
+      completion.succeeded(List.of());
+    } else {
+      queued = false;
+      session.whenOpen(new Opened());
+    }
+  }
+
+  /** Finds a later moment to count the longest hold from, if keep-alives give none. */
+  void confirmTimedWait() {
+    if (queued && !done && wish.terms().holdMillis() != 0) {
+      session.sequence().repeat(sequence);
     }
   }
 
@@ -345,7 +420,8 @@ public final class Acquisition {
 
   private void queued() {
     queued = true;
-    willBeTold = true;
+    Moment asOf = session.sequence().waitingAsOf(sequence);
+    notGranted = asOf == null ? notGranted : notGranted.orLater(asOf);
     if (done) {
       cancelAtService();
     }
@@ -416,7 +492,7 @@ public final class Acquisition {
       cancelAtService();
       return;
     }
-    boolean uncertain = forgotten || session.sequence().mayTakeEffect(sequence);
+    boolean uncertain = forgotten || checking || session.sequence().mayTakeEffect(sequence);
     String what = "no answer about " + wish.locks() + " in time" + session.trouble();
     withdraw();
     completion.failed(
@@ -434,7 +510,8 @@ public final class Acquisition {
       return;
     }
     conclude();
-    if (forgotten) {
+    session.sequence().leftBehind(sequence, waiter);
+    if (forgotten || checking) {
       return; // A request under way will end it.
     }
     if (queued) {
@@ -452,30 +529,37 @@ public final class Acquisition {
     cancelling = true;
     RequestSequence requests = session.sequence();
     long waiting = sequence;
-    requests.send(
-        (id, below) -> new Request.CancelWait(session.id(), RequestId.of(waiting)),
-        Call.NO_DEADLINE,
-        true,
-        new Completion<>() {
-          @Override
-          public void succeeded(Reply reply) {
-            if (!requests.isOpen(waiting)) {
-              return; // Its end was known before.
-            }
-            Reply.WaitCancelled cancelled = (Reply.WaitCancelled) reply;
-            switch (cancelled.outcome()) {
-              case GRANTED -> granted(cancelled.grants());
-              case WITHDRAWN -> notGranted();
-              case ENDED -> lookForGrants();
-            }
-          }
+    Call cancel =
+        requests.send(
+            (id, below) -> new Request.CancelWait(session.id(), RequestId.of(waiting)),
+            Call.NO_DEADLINE,
+            true,
+            new Completion<>() {
+              @Override
+              public void succeeded(Reply reply) {
+                if (!requests.isOpen(waiting)) {
+                  return; // Its end was known before.
+                }
+                cancelled((Reply.WaitCancelled) reply);
+              }
 
-          @Override
-          public void failed(CallFailure failure) {
-            if (requests.isOpen(waiting)) {
-              lookForGrants();
-            }
-          }
-        });
+              @Override
+              public void failed(CallFailure failure) {
+                if (requests.isOpen(waiting)
+                    && failure.detail().error() != ErrorCode.OUTCOME_UNKNOWN) {
+                  lookForGrants();
+                }
+              }
+            });
+    cancel.insist();
+  }
+
+  private void cancelled(Reply.WaitCancelled found) {
+    switch (found.outcome()) {
+      case GRANTED ->
+          granted(GrantReport.ofAnswer(found.grants(), found.index(), found.held(), true));
+      case WITHDRAWN -> notGranted();
+      case ENDED -> lookForGrants();
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
@@ -20,7 +21,11 @@ final class Call {
   private final long timeoutNanos;
   private final boolean effect;
   private boolean lasting;
+  private boolean insisting;
   private boolean callerTold;
+
+  /** The call whose outcome this one finds, or null. */
+  private @Nullable Call origin;
 
   /** Whether the outcome of a sent attempt is unknown. */
   boolean maybeEffective;
@@ -34,6 +39,12 @@ final class Call {
 
   /** Whether the service answered that the request stands in a queue. */
   boolean waiting;
+
+  /** When the latest attempt was sent, or null. */
+  @Nullable Moment attemptSent;
+
+  /** A moment at which the request was not granted yet, or null. */
+  @Nullable Moment waitingAsOf;
 
   @Nullable Cancellable retry;
 
@@ -65,6 +76,41 @@ final class Call {
     return this;
   }
 
+  /** Goes on trying while its credentials are refused, because they may be renewed. */
+  void insist() {
+    insisting = true;
+  }
+
+  boolean insistsAfter(Reply.Failed failed) {
+    return insisting
+        && (failed.error() == ErrorCode.UNAUTHORIZED || failed.error() == ErrorCode.FORBIDDEN);
+  }
+
+  /** Reports to the caller that the outcome may stay unknown for long. */
+  void stalled(Reply.Failed failed) {
+    if (!callerTold) {
+      callerTold = true;
+      completion.failed(
+          CallFailure.unknown(
+              "an earlier attempt may or may not take effect: " + failed.message()));
+    }
+  }
+
+  /** A call that finds the outcome of this one, within the same time. */
+  Call followedBy(Request next, Completion<Reply> answer) {
+    Call call = new Call(() -> next, true, startedNanos, timeoutNanos, answer);
+    call.lasting = lasting;
+    call.insisting = true;
+    call.maybeEffective = true;
+    call.origin = this;
+    return call;
+  }
+
+  /** The request whose outcome the caller waits for. */
+  Request subject() {
+    return origin == null ? request() : origin.request();
+  }
+
   boolean isLasting() {
     return lasting;
   }
@@ -86,6 +132,7 @@ final class Call {
   /** The request stands in a queue; the final answer is to come. */
   void queued(Reply.Queued reply) {
     waiting = true;
+    maybeEffective = true;
     completion.succeeded(reply);
   }
 

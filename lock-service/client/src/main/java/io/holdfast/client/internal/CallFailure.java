@@ -49,18 +49,45 @@ public record CallFailure(Kind kind, Reply.Failed detail) {
             + "; its leases are lost, and it may be used again");
   }
 
-  /** Whether the service refused a field of the request; nothing was done. */
-  boolean isAbout(String field) {
-    return kind == Kind.REFUSED && field.equals(detail.field());
+  /** Whether the latest attempt was refused for good, whatever became of earlier ones. */
+  boolean isRefusalOfAttempt() {
+    return kind == Kind.REFUSED || isDoubtfulRefusal();
+  }
+
+  /** Whether the latest attempt was refused for good, but an earlier one may take effect. */
+  boolean isDoubtfulRefusal() {
+    return kind == Kind.UNKNOWN && detail.error().definite() && !detail.error().retryable();
+  }
+
+  /** The same refusal, where earlier attempts are known to do no harm. */
+  CallFailure asFinal() {
+    return new CallFailure(Kind.REFUSED, detail);
+  }
+
+  /** Whether a release was refused although the hold stands. */
+  boolean leavesHold() {
+    return kind == Kind.REFUSED && detail.error() != ErrorCode.NOT_HOLDER;
+  }
+
+  /**
+   * Whether only the log gives this refusal. The log gives all attempts the same answer; a peer
+   * that refuses by itself knows nothing of the others.
+   */
+  private static boolean isOfLog(ErrorCode error) {
+    return switch (error) {
+      case NOT_HOLDER, KIND_MISMATCH, LIMIT_MISMATCH, HELD_OTHERWISE, DEADLOCK, IN_USE -> true;
+      default -> false;
+    };
   }
 
   /** Translates a final refusal of the service. */
   static CallFailure of(Reply.Failed failed, boolean maybeEffective) {
+    Kind refused = maybeEffective && !isOfLog(failed.error()) ? Kind.UNKNOWN : Kind.REFUSED;
     if (failed.error() == ErrorCode.UNKNOWN_FIELD) {
       String why =
           "the peer runs an older version, which does not know it; upgrade all peers first";
       return new CallFailure(
-          Kind.REFUSED,
+          refused,
           Reply.Failed.of(
               ErrorCode.UNKNOWN_FIELD,
               failed.field(),
@@ -76,6 +103,6 @@ public record CallFailure(Kind kind, Reply.Failed detail) {
     if (failed.error().retryable()) {
       return new CallFailure(maybeEffective ? Kind.UNKNOWN : Kind.UNAVAILABLE, failed);
     }
-    return new CallFailure(Kind.REFUSED, failed);
+    return new CallFailure(refused, failed);
   }
 }

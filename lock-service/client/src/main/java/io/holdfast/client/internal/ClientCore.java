@@ -233,6 +233,12 @@ public final class ClientCore implements Link.Owner {
   }
 
   @Override
+  public void leaveCluster(String why) {
+    List.copyOf(sessions).forEach(session -> session.leaveCluster(why));
+    watches.forEach(WatchCore::leaveCluster);
+  }
+
+  @Override
   public void event(Event event) {
     if (event instanceof Event.LockChanged changed) {
       WatchCore watch = watch(changed.watch());
@@ -271,6 +277,9 @@ public final class ClientCore implements Link.Owner {
     }
     if (event instanceof Event.Revoked revoked) {
       return revoked.session();
+    }
+    if (event instanceof Event.HoldsReset reset) {
+      return reset.session();
     }
     return event instanceof Event.SessionEnded ended ? ended.session() : -1;
   }

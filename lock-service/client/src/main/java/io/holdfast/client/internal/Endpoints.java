@@ -51,6 +51,19 @@ final class Endpoints {
     all = new ArrayList<>(known);
   }
 
+  boolean isConfigured(String address) {
+    return configured.contains(address);
+  }
+
+  /** Forgets all that was learned from a cluster, and tries this configured address next. */
+  void startOverAt(String address) {
+    all = configured;
+    next = configured.indexOf(address);
+    leader = null;
+    avoidedUntil.clear();
+    hintAvoidedUntil.clear();
+  }
+
   void leader(@Nullable LeaderHint hint) {
     leader = hint;
   }

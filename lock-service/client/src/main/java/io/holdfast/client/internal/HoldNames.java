@@ -60,7 +60,7 @@ final class HoldNames {
 
       @Override
       public void failed(CallFailure failure) {
-        if (failure.kind() == CallFailure.Kind.REFUSED && !failure.isAbout("keepMillis")) {
+        if (failure.kind() == CallFailure.Kind.REFUSED && !failure.leavesHold()) {
           free(lock, owner);
         }
         completion.failed(failure);

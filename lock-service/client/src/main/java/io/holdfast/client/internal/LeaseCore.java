@@ -46,6 +46,7 @@ public final class LeaseCore {
   private final SessionCore session;
   private final Grant grant;
   private final String owner;
+  private final @Nullable String waiter;
   private final HoldTerms terms;
 
   /** When the service ends the hold, or null. */
@@ -57,6 +58,11 @@ public final class LeaseCore {
   private @Nullable Cancellable holdTimer;
   private int users = 1;
   private long keepMillis;
+
+  /** Whether a caller waits to hear that the lock cannot be kept, and then has the lease back. */
+  private boolean takesRefusal;
+
+  private @Nullable Loss lossWhileReleasing;
   private volatile @Nullable WeakReference<Object> user;
   private @Nullable List<Runnable> atRiskListeners;
   private @Nullable List<Consumer<Loss>> lossListeners;
@@ -64,10 +70,17 @@ public final class LeaseCore {
   private volatile State state = State.HELD;
   private volatile @Nullable Loss loss;
 
-  LeaseCore(SessionCore session, Grant grant, String owner, HoldTerms terms, long heldFromNanos) {
+  LeaseCore(
+      SessionCore session,
+      Grant grant,
+      String owner,
+      @Nullable String waiter,
+      HoldTerms terms,
+      long heldFromNanos) {
     this.session = session;
     this.grant = grant;
     this.owner = owner;
+    this.waiter = waiter;
     this.terms = terms;
     this.endAtService = terms.holdMillis() == 0 ? null : holdEnd(heldFromNanos, terms.holdMillis());
     this.end = endAtService;
@@ -126,6 +139,14 @@ public final class LeaseCore {
     return owner;
   }
 
+  Grant grant() {
+    return grant;
+  }
+
+  @Nullable String waiter() {
+    return waiter;
+  }
+
   public LockMode mode() {
     return terms.mode().lockMode();
   }
@@ -164,7 +185,7 @@ public final class LeaseCore {
   private void holdIsOver() {
     if (state == State.HELD) {
       session.leases().remove(this);
-      session.release(grant, owner, 0, Ignored.INSTANCE);
+      session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
       lost(Loss.HOLD_EXPIRED);
     }
   }
@@ -224,7 +245,7 @@ public final class LeaseCore {
   /** Whether the application has dropped the lease without a release; true once. */
   boolean wasDropped() {
     WeakReference<Object> handle = user;
-    boolean dropped = handle != null && handle.refersTo(null);
+    boolean dropped = state == State.HELD && handle != null && handle.refersTo(null);
     if (dropped) {
       user = null;
     }
@@ -258,27 +279,79 @@ public final class LeaseCore {
     keepMillis = Math.max(keepMillis, keepForMillis);
     if (state == State.RELEASED || users > 1) {
       users--;
+      takesRefusal = false;
       completion.succeeded(new Reply.Released(lock()));
       return;
     }
     state = State.RELEASED;
-    session.leases().remove(this);
-    session.release(
-        grant,
-        owner,
-        keepMillis,
-        keepMillis == 0 ? completion : completion.onFailure(this::keepRefused));
-    if (state == State.RELEASED) {
-      ended();
+    if (keepMillis == 0) {
+      gone();
+      session.release(grant, owner, waiter, 0, completion);
+    } else {
+      takesRefusal = keepForMillis > 0;
+      session.release(grant, owner, waiter, keepMillis, new Keeping(completion));
     }
   }
 
-  /** A peer may refuse to keep the lock taken. Then nothing was done, and it is still held. */
-  private void keepRefused(CallFailure failure) {
-    if (failure.isAbout("keepMillis") && !session.hasEnded()) {
-      keepMillis = 0;
-      state = State.HELD;
-      session.leases().add(this);
+  /** The application has released the lease once more, and will not come back to it. */
+  public void releasedAgain() {
+    takesRefusal = false;
+  }
+
+  private void gone() {
+    session.leases().remove(this);
+    ended();
+  }
+
+  /**
+   * The answer to a release that keeps the lock taken. The service may refuse that, and then the
+   * hold stands. So the lease stays in its session until the answer comes.
+   */
+  private final class Keeping implements Completion<Reply> {
+    private final Completion<Reply> completion;
+
+    Keeping(Completion<Reply> completion) {
+      this.completion = completion;
+    }
+
+    @Override
+    public void succeeded(Reply reply) {
+      gone();
+      completion.succeeded(reply);
+    }
+
+    @Override
+    public void failed(CallFailure failure) {
+      boolean stands = failure.leavesHold() && !session.hasEnded();
+      if (stands && takesRefusal) {
+        keepMillis = 0;
+        state = State.HELD;
+        completion.failed(failure);
+        resume();
+        return;
+      }
+      takesRefusal = false;
+      gone();
+      if (stands) {
+        // No caller will release it, so this process keeps the lock for that time.
+        session.schedule(keepMillis * 1_000_000, this::releaseAfterAll);
+      }
+      completion.failed(failure);
+    }
+
+    private void resume() {
+      HoldEnd known = end;
+      if (lossWhileReleasing != null) {
+        lost(lossWhileReleasing);
+      } else if (known != null) {
+        scheduleEnd(known);
+      }
+    }
+
+    private void releaseAfterAll() {
+      if (!session.hasEnded()) {
+        session.release(grant, owner, null, 0, Ignored.INSTANCE);
+      }
     }
   }
 
@@ -306,6 +379,8 @@ public final class LeaseCore {
       loss = why;
       state = State.LOST;
       atRiskListeners = null;
+    } else if (state == State.RELEASED) {
+      lossWhileReleasing = why;
     }
     while (state == State.LOST && lossListeners != null && !lossListeners.isEmpty()) {
       lossListeners.get(0).accept(why);

@@ -23,6 +23,9 @@ final class Line implements Connector.Listener {
   /** The number of the greeting; requests are numbered above it. */
   private static final long HELLO_ID = 1;
 
+  /** From this level on, a peer names its cluster as soon as it knows it. */
+  private static final int LEVEL_OF_IDENTITY = 4;
+
   /** Receives the events of a line. */
   interface Owner {
     /** The peer accepted the greeting. */
@@ -53,6 +56,7 @@ final class Line implements Connector.Listener {
   private String peer = "";
   private @Nullable LeaderHint leader;
   private int level;
+  private @Nullable String cluster;
   private int requestsInFlightMax = 1;
   private long ttlMillisMin = Limits.TTL_MILLIS_MIN;
   private long ttlMillisMax = Limits.TTL_MILLIS_MAX;
@@ -98,6 +102,16 @@ final class Line implements Connector.Listener {
 
   int level() {
     return level;
+  }
+
+  /** The identity of the peer's cluster by its welcome, or null. */
+  @Nullable String cluster() {
+    return cluster;
+  }
+
+  /** Whether the peer could name a cluster, but did not know one at its welcome. */
+  boolean isOfNoClusterYet() {
+    return cluster == null && level >= LEVEL_OF_IDENTITY;
   }
 
   int requestsInFlightMax() {
@@ -175,6 +189,7 @@ final class Line implements Connector.Listener {
     peer = welcome.peer();
     leader = welcome.leader();
     level = welcome.level();
+    cluster = welcome.cluster();
     requestsInFlightMax = welcome.limits().requestsInFlightMax();
     ttlMillisMin = welcome.limits().ttlMillisMin();
     ttlMillisMax = welcome.limits().ttlMillisMax();

@@ -42,6 +42,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
 
     /** An event came. */
     void event(Event event);
+
+    /** Another cluster answers from now on. There is no line in use. */
+    void leaveCluster(String why);
   }
 
   private final ClientRuntime runtime;
@@ -56,6 +59,10 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
   private @Nullable Line candidate;
   private @Nullable Cancellable reconnect;
   private @Nullable Cancellable lookForMembers;
+
+  /** The identity of the cluster that the sessions and watches belong to, or null. */
+  private @Nullable String cluster;
+
   private int failures;
   private boolean closed;
 
@@ -109,6 +116,11 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
   /** Gives a call up without completing it. */
   void forget(Call call) {
     calls.forget(call);
+  }
+
+  /** Sends a waiting request again, to learn whether it still waits. */
+  void repeat(Call call) {
+    calls.repeat(call);
   }
 
   /** Whether a call is still on its way. */
@@ -196,6 +208,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
 
   @Override
   public void ready(Line line) {
+    if (!isOfOwnCluster(line)) {
+      return;
+    }
     if (line == candidate) {
       takeOver(line);
     }
@@ -207,6 +222,34 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
     calls.sendAll();
     followLeader();
     askForMembers();
+  }
+
+  /**
+   * Ends a line that leads, or may lead, to another cluster, before anything is sent on it. Only a
+   * configured address moves the client to another cluster, and only while no peer of its own
+   * serves it: a learned address may have been given to a stranger.
+   */
+  private boolean isOfOwnCluster(Line line) {
+    String own = cluster;
+    String named = line.cluster();
+    if (own != null && line.isOfNoClusterYet()) {
+      line.die("the peer does not know its cluster yet", null);
+      return false;
+    }
+    if (own == null || named == null || named.equals(own)) {
+      cluster = named == null ? own : named;
+      return true;
+    }
+    String why = line.address + " belongs to cluster " + named + ", not to " + own;
+    boolean moves = line == active && endpoints.isConfigured(line.address);
+    line.die(why, null);
+    if (moves) {
+      cluster = named;
+      endpoints.startOverAt(line.address);
+      owner.leaveCluster(why);
+      calls.leaveCluster(CallFailure.sessionLost(why));
+    }
+    return false;
   }
 
   /** Asks for the members, now and regularly while the line lasts. */
@@ -261,7 +304,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
     calls.interrupted();
     failures++;
     if (refused != null) {
-      calls.failAll(new CallFailure(CallFailure.Kind.REFUSED, refused));
+      calls.refuseAll(refused);
     }
     if (candidate == null) {
       connectLater();
@@ -300,6 +343,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
     if (event instanceof Event.GoingAway) {
       moveAway(line);
     } else if (event instanceof Event.LeaderChanged changed) {
+      cluster = cluster == null ? changed.cluster() : cluster;
       endpoints.leader(changed.leader());
       followLeader();
     } else {

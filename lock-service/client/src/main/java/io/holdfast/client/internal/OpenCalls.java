@@ -102,6 +102,14 @@ final class OpenCalls {
     }
   }
 
+  /** Sends a waiting request again, to learn whether it still waits. */
+  void repeat(Call call) {
+    if (call.waiting && call.wireId == 0 && call.retry == null && open.contains(call)) {
+      unsent.add(call);
+      pump();
+    }
+  }
+
   boolean isOpen(Call call) {
     return open.contains(call);
   }
@@ -187,6 +195,8 @@ final class OpenCalls {
     if (!latest) {
       underWay.remove(call.wireId);
       unsent.remove(call);
+    } else if (reply instanceof Reply.Queued) {
+      call.waitingAsOf = call.attemptSent;
     }
     call.wireId = 0;
     conclude(call, reply);
@@ -198,6 +208,11 @@ final class OpenCalls {
         call.maybeEffective = true;
       }
       retryLater(call);
+      return;
+    }
+    if (reply instanceof Reply.Failed failed && call.insistsAfter(failed)) {
+      retryLater(call);
+      call.stalled(failed);
       return;
     }
     if (reply instanceof Reply.Queued queued) {
@@ -250,6 +265,7 @@ final class OpenCalls {
     long now = runtime.nanoTime();
     call.wireId = ++lastId;
     call.attemptSentNanos = now;
+    call.attemptSent = Moment.now(runtime);
     if (call.attempts++ == 0) {
       call.firstSentNanos = now;
     }
@@ -322,6 +338,38 @@ final class OpenCalls {
     return settings.attemptTimeoutNanos() << Math.min(call.attempts - 1, PATIENCE_DOUBLINGS_MAX);
   }
 
+  /** The peer refused the greeting for good. There is no line in use. */
+  void refuseAll(Reply.Failed refusal) {
+    for (Call call : List.copyOf(open)) {
+      if (!open.contains(call)) {
+        continue; // The end of another call has ended it.
+      }
+      if (call.insistsAfter(refusal)) {
+        call.stalled(refusal);
+      } else {
+        forget(call);
+        call.fail(call.failure(refusal));
+      }
+    }
+  }
+
+  /**
+   * Another cluster answers. Ends the calls that belong to the former one: those that name a
+   * session, and those that may have changed something there. There is no line in use.
+   */
+  void leaveCluster(CallFailure failure) {
+    for (Call call : List.copyOf(open)) {
+      Request request = call.request();
+      boolean bound =
+          request instanceof Request.CloseSession
+              || (call.hasUnknownOutcome() && !(request instanceof Request.OpenSession));
+      if (bound && open.contains(call)) {
+        forget(call);
+        call.fail(unknownIfSent(call, failure));
+      }
+    }
+  }
+
   void failAll(CallFailure failure) {
     List<Call> calls = new ArrayList<>(open);
     open.clear();
@@ -329,7 +377,7 @@ final class OpenCalls {
     underWay.clear();
     oneShots.clear();
     for (Call call : calls) {
-      call.fail(failure.kind() == CallFailure.Kind.CLOSED ? unknownIfSent(call, failure) : failure);
+      call.fail(unknownIfSent(call, failure));
     }
   }
 

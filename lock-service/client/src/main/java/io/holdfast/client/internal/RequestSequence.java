@@ -8,6 +8,7 @@ import io.holdfast.client.spi.ClientRuntime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The requests of a session, numbered so that each takes effect once however often it is sent. */
 final class RequestSequence {
@@ -15,6 +16,11 @@ final class RequestSequence {
   private final Link link;
   private final Consumer<CallFailure> sessionLost;
   private final Map<Long, Call> open = new LinkedHashMap<>();
+
+  /** The waiter of each open request that gives up a hold or a wait of it. */
+  private final Map<Long, String> leftoverOf = new LinkedHashMap<>();
+
+  private final Map<String, Integer> leftoversBy = new LinkedHashMap<>();
   private long last;
 
   /**
@@ -47,7 +53,7 @@ final class RequestSequence {
    * @param timeoutNanos how long the caller waits, or {@link Call#NO_DEADLINE}
    * @param lasting whether it goes on after the caller's time is over
    */
-  void send(Template request, long timeoutNanos, boolean lasting, Completion<Reply> completion) {
+  Call send(Template request, long timeoutNanos, boolean lasting, Completion<Reply> completion) {
     long sequence = ++last;
     Call call =
         new Call(
@@ -59,8 +65,47 @@ final class RequestSequence {
     if (lasting) {
       call.lasting();
     }
+    submit(sequence, call);
+    return call;
+  }
+
+  private void submit(long sequence, Call call) {
     open.put(sequence, call);
     link.submit(call);
+  }
+
+  private @Nullable Call remove(long sequence) {
+    String waiter = leftoverOf.remove(sequence);
+    if (waiter != null) {
+      leftoversBy.merge(waiter, -1, Integer::sum);
+      leftoversBy.remove(waiter, 0);
+    }
+    return open.remove(sequence);
+  }
+
+  /** Until this request ends, the service may count a hold or wait that the waiter has given up. */
+  void leftBehind(long sequence, @Nullable String waiter) {
+    if (waiter != null && open.containsKey(sequence) && leftoverOf.put(sequence, waiter) == null) {
+      leftoversBy.merge(waiter, 1, Integer::sum);
+    }
+  }
+
+  boolean hasLeftovers(@Nullable String waiter) {
+    return waiter != null && leftoversBy.containsKey(waiter);
+  }
+
+  /** Sends a waiting request again, to learn whether it still waits. */
+  void repeat(long sequence) {
+    Call call = open.get(sequence);
+    if (call != null) {
+      link.repeat(call);
+    }
+  }
+
+  /** The latest moment at which a request was still waiting, or null. */
+  @Nullable Moment waitingAsOf(long sequence) {
+    Call call = open.get(sequence);
+    return call == null ? null : call.waitingAsOf;
   }
 
   /** Sequences below the first that is still open will never be asked for again. */
@@ -80,7 +125,7 @@ final class RequestSequence {
     @Override
     public void succeeded(Reply reply) {
       if (!(reply instanceof Reply.Queued)) {
-        open.remove(sequence);
+        remove(sequence);
       }
       completion.succeeded(reply);
     }
@@ -88,8 +133,14 @@ final class RequestSequence {
     @Override
     public void failed(CallFailure failure) {
       Call call = open.get(sequence);
+      if (call != null && failure.isDoubtfulRefusal()) {
+        Consumer<Call> inItsPlace = next -> submit(sequence, next);
+        new EarlierAttempts(call, RequestId.of(sequence), failure.asFinal(), inItsPlace, this)
+            .settle();
+        return;
+      }
       if (call == null || !link.isOpen(call)) {
-        open.remove(sequence);
+        remove(sequence);
       }
       completion.failed(failure);
       if (failure.kind() == CallFailure.Kind.SESSION_LOST) {
@@ -111,7 +162,7 @@ final class RequestSequence {
    * @param owner the owner of the hold, by the service's answer
    */
   boolean mayConcern(Grant hold, String owner) {
-    return open.values().stream().anyMatch(call -> mayConcern(call.request(), hold, owner));
+    return open.values().stream().anyMatch(call -> mayConcern(call.subject(), hold, owner));
   }
 
   private static boolean mayConcern(Request request, Grant hold, String owner) {
@@ -128,7 +179,7 @@ final class RequestSequence {
 
   /** The request has ended, so do not send it again. */
   void settled(long sequence) {
-    Call call = open.remove(sequence);
+    Call call = remove(sequence);
     if (call != null) {
       link.forget(call);
     }
@@ -149,7 +200,7 @@ final class RequestSequence {
       Map.Entry<Long, Call> first = open.entrySet().iterator().next();
       link.forget(first.getValue());
       first.getValue().fail(failure);
-      open.remove(first.getKey());
+      remove(first.getKey());
     }
   }
 }

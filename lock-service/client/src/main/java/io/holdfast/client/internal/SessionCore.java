@@ -51,6 +51,8 @@ public final class SessionCore {
   private final SessionLeases leases = new SessionLeases();
   private final RequestSequence sequence;
   private final SessionWaits waits = new SessionWaits();
+  private final LogMarks marks = new LogMarks();
+  private final Attachment attachment;
   private State state = State.OPENING;
   private volatile long id;
   private volatile long ttlNanos;
@@ -68,7 +70,6 @@ public final class SessionCore {
   private boolean closesWhenIdle;
   private @Nullable Cancellable lifeTimer;
   private @Nullable Cancellable keepAliveTimer;
-  private @Nullable Cancellable attachTimer;
   private @Nullable Runnable onEnd;
   private CallFailure endedBy = CallFailure.closed();
   private Loss loss = Loss.CLOSED;
@@ -87,6 +88,7 @@ public final class SessionCore {
     this.link = link;
     this.settings = settings;
     this.listener = listener;
+    this.attachment = new Attachment(this, link);
     this.sequence = new RequestSequence(runtime, link, why -> end(Loss.SESSION_ENDED, why));
   }
 
@@ -118,9 +120,8 @@ public final class SessionCore {
     return runtime.wallClockMillis() * 1_000_000 - runtime.nanoTime();
   }
 
-  /** When the last acknowledged keep-alive was sent. */
-  long acknowledgedNanos() {
-    return acknowledgedNanos;
+  LogMarks marks() {
+    return marks;
   }
 
   boolean isAtRisk() {
@@ -189,10 +190,13 @@ public final class SessionCore {
     public void failed(CallFailure failure) {
       // There may be a session now, but it holds nothing, so for the waiting callers nothing was
       // done.
-      boolean refused = failure.kind() == CallFailure.Kind.REFUSED;
+      if (failure.isRefusalOfAttempt()) {
+        end(Loss.CLOSED, failure.asFinal());
+        return;
+      }
       end(
           Loss.CLOSED,
-          refused || failure.kind() == CallFailure.Kind.CLOSED
+          failure.kind() == CallFailure.Kind.CLOSED
               ? failure
               : CallFailure.unavailable("no session: " + failure.detail().message()));
     }
@@ -208,7 +212,7 @@ public final class SessionCore {
     if (checkClock()) {
       return;
     }
-    attach();
+    attachment.renew();
     scheduleKeepAlive(Math.max(0, sentNanos + keepAliveNanos() - runtime.nanoTime()));
     watchLife();
     List<Completion<SessionCore>> waiting = List.copyOf(waitingForOpen);
@@ -228,39 +232,14 @@ public final class SessionCore {
   /** A new line is ready: moves the session's events there, and renews the session. */
   void reattach() {
     if (state == State.OPEN && !checkClock()) {
-      waits.reconnected();
-      attach();
+      attachment.renew();
       keepAlive();
     }
   }
 
-  private void attach() {
-    List<LeaseCore> believed = leases.all();
-    link.sendOnce(
-        new Request.Attach(id),
-        reply -> {
-          if (refusedIfEnded(reply)) {
-            return;
-          }
-          if (reply instanceof Reply.Attached attached) {
-            leases.compare(believed, attached.holds());
-          } else {
-            attachLater();
-          }
-        });
-  }
-
-  /** Refused for the moment. Tries again, because without the attachment no event would come. */
-  private void attachLater() {
-    cancel(attachTimer);
-    attachTimer =
-        runtime.schedule(
-            ttlNanos / RETRY_PARTS_PER_TTL,
-            () -> {
-              if (state == State.OPEN) {
-                attach();
-              }
-            });
+  /** The pause after a temporary refusal. */
+  long retryNanos() {
+    return ttlNanos / RETRY_PARTS_PER_TTL;
   }
 
   private long keepAliveNanos() {
@@ -312,11 +291,16 @@ public final class SessionCore {
       return;
     }
     if (!(reply instanceof Reply.KeptAlive kept)) {
-      scheduleKeepAlive(ttlNanos / RETRY_PARTS_PER_TTL);
+      scheduleKeepAlive(retryNanos());
       return;
     }
     if (checkClock()) {
       return;
+    }
+    if (kept.index() == 0) {
+      waits.confirmTimedWaits();
+    } else {
+      marks.add(new Moment(sentNanos, wallAhead), kept.index());
     }
     if (sentNanos - acknowledgedNanos > 0) {
       ttlNanos = kept.ttlMillis() * 1_000_000;
@@ -355,7 +339,7 @@ public final class SessionCore {
   }
 
   /** Acts on the time that has passed. Returns whether the session has ended. */
-  boolean checkClock() {
+  public boolean checkClock() {
     if (state != State.OPEN) {
       return state == State.ENDED;
     }
@@ -372,7 +356,7 @@ public final class SessionCore {
     return true;
   }
 
-  private boolean refusedIfEnded(Reply reply) {
+  boolean refusedIfEnded(Reply reply) {
     boolean ended =
         reply instanceof Reply.Failed failed && failed.error() == ErrorCode.SESSION_EXPIRED;
     if (ended) {
@@ -383,13 +367,16 @@ public final class SessionCore {
 
   void event(Event event) {
     if (event instanceof Event.Granted granted) {
-      waits.granted(granted);
+      waits.granted(granted, marks);
     } else if (event instanceof Event.GrantedAll granted) {
-      waits.grantedAll(granted);
+      waits.grantedAll(granted, marks);
     } else if (event instanceof Event.WaitEnded ended) {
       waits.ended(ended);
     } else if (event instanceof Event.Revoked revoked) {
+      waits.revoked(revoked);
       leases.revoked(revoked);
+    } else if (event instanceof Event.HoldsReset) {
+      attachment.renew();
     } else if (event instanceof Event.SessionEnded) {
       endedAtService();
     }
@@ -397,6 +384,17 @@ public final class SessionCore {
 
   void endedAtService() {
     end(Loss.SESSION_ENDED, CallFailure.sessionLost("the service ended session " + id));
+  }
+
+  /** Another cluster answers, where the number of this session may be a stranger's. */
+  void leaveCluster(String why) {
+    if (state == State.OPEN) {
+      end(Loss.SESSION_ENDED, CallFailure.sessionLost("session " + id + " is lost: " + why));
+    }
+  }
+
+  SessionWaits waits() {
+    return waits;
   }
 
   SessionLeases leases() {
@@ -444,12 +442,20 @@ public final class SessionCore {
   /**
    * Releases a hold, and tries until it succeeds.
    *
+   * @param waiter the waiter that the hold counts for, or null
    * @param keepMillis how long the lock stays taken
    */
-  void release(Grant grant, String owner, long keepMillis, Completion<Reply> completion) {
+  void release(
+      Grant grant,
+      String owner,
+      @Nullable String waiter,
+      long keepMillis,
+      Completion<Reply> completion) {
     Completion<Reply> freeing = leases.names().freeing(grant.lock(), owner, completion);
     Completion<Reply> renamed = new RenamedHold(this, grant, owner, keepMillis, freeing);
+    long number = sequence.next();
     sendRelease(grant, owner, keepMillis, renamed);
+    sequence.leftBehind(number, waiter);
   }
 
   void sendRelease(Grant grant, String owner, long keepMillis, Completion<Reply> completion) {
@@ -487,7 +493,7 @@ public final class SessionCore {
     loss = why;
     cancel(lifeTimer);
     cancel(keepAliveTimer);
-    cancel(attachTimer);
+    attachment.stop();
     tellOfEnd();
     if (wasOpen && why != Loss.CLOSED) {
       listener.sessionLost(id, failure.detail().message());

@@ -40,7 +40,19 @@ final class SessionLeases {
   }
 
   boolean hasLock(String lock) {
-    return leases.stream().anyMatch(it -> it.lock().equals(lock));
+    return leases.stream().anyMatch(it -> it.isHeld() && it.lock().equals(lock));
+  }
+
+  /** Whether a lease belongs to this waiter; peers of the first release go by the owner. */
+  boolean hasHoldOf(@Nullable String waiter, String owner) {
+    return leases.stream()
+        .filter(LeaseCore::isHeld)
+        .anyMatch(it -> it.owner().equals(owner) || (waiter != null && waiter.equals(it.waiter())));
+  }
+
+  boolean areAllAmong(List<Grant> holds) {
+    Set<Grant> held = Set.copyOf(holds);
+    return leases.stream().allMatch(it -> held.contains(it.grant()));
   }
 
   boolean has(Grant hold) {
@@ -59,8 +71,12 @@ final class SessionLeases {
           case FORCED -> Loss.REVOKED;
           case HOLD_EXPIRED -> Loss.HOLD_EXPIRED;
         };
+    taken(new Grant(revoked.lock(), revoked.token()), why);
+  }
+
+  void taken(Grant hold, Loss why) {
     for (LeaseCore lease : all()) {
-      if (lease.lock().equals(revoked.lock()) && lease.token() == revoked.token()) {
+      if (lease.grant().equals(hold)) {
         taken(lease, why);
       }
     }
@@ -77,12 +93,9 @@ final class SessionLeases {
    * The event that a lock was taken away may have gone to a broken connection. If a lease existed
    * when the request was sent and is not in the answer, the lock was taken.
    *
-   * @param holds the holds by the service's answer; null if the answer does not list them
+   * @param holds the holds by the service's answer
    */
-  void compare(List<LeaseCore> believed, @Nullable List<Grant> holds) {
-    if (holds == null) {
-      return;
-    }
+  void compare(List<LeaseCore> believed, List<Grant> holds) {
     Set<Grant> held = Set.copyOf(holds);
     for (LeaseCore lease : believed) {
       if (!held.contains(new Grant(lease.lock(), lease.token()))) {

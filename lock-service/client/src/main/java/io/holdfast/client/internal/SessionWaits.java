@@ -29,18 +29,32 @@ final class SessionWaits {
     acquisitions.clear();
   }
 
-  /** The connection that would have brought their grants is gone. */
-  void reconnected() {
-    acquisitions.values().forEach(Acquisition::reconnected);
+  /** The peer's keep-alives do not say how far the log has come. */
+  void confirmTimedWaits() {
+    List.copyOf(acquisitions.values()).forEach(Acquisition::confirmTimedWait);
   }
 
-  void granted(Event.Granted granted) {
+  /** Whether the waiter of this acquisition has another one that it still wants. */
+  boolean hasOtherOf(Acquisition acquisition) {
+    return acquisitions.values().stream().anyMatch(it -> it.waitsBeside(acquisition));
+  }
+
+  void granted(Event.Granted granted, LogMarks marks) {
     List<Grant> grants = List.of(new Grant(granted.lock(), granted.token()));
-    tell(granted.requestId(), it -> it.granted(grants));
+    GrantReport report = GrantReport.ofEvent(grants, granted.index(), granted.ended(), marks);
+    tell(granted.requestId(), it -> it.granted(report));
   }
 
-  void grantedAll(Event.GrantedAll granted) {
-    tell(granted.requestId(), it -> it.granted(granted.grants()));
+  void grantedAll(Event.GrantedAll granted, LogMarks marks) {
+    GrantReport report =
+        GrantReport.ofEvent(granted.grants(), granted.index(), granted.ended(), marks);
+    tell(granted.requestId(), it -> it.granted(report));
+  }
+
+  /** The end of a hold may overtake its grant. */
+  void revoked(Event.Revoked revoked) {
+    Grant hold = new Grant(revoked.lock(), revoked.token());
+    acquisitions.values().forEach(it -> it.revoked(hold));
   }
 
   void ended(Event.WaitEnded ended) {

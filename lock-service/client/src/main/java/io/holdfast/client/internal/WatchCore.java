@@ -39,6 +39,9 @@ public final class WatchCore {
   /** The number of events of entry {@link #lastIndex} that come again after resuming. */
   private int repeatsToSkip;
 
+  /** Whether the listener still has to hear that its events came from another cluster. */
+  private boolean resetDue;
+
   private boolean suspended;
   private boolean closed;
 
@@ -82,6 +85,14 @@ public final class WatchCore {
     }
   }
 
+  /** The indexes seen so far mean nothing in the cluster that answers from now on. */
+  void leaveCluster() {
+    number = 0;
+    lastIndex = 0;
+    seenOfLast = 0;
+    resetDue = true;
+  }
+
   /** Asks for the events on the line in use. */
   void start() {
     number = 0;
@@ -107,7 +118,8 @@ public final class WatchCore {
         endAtPeer();
         return;
       }
-      if (watching.reread()) {
+      if (watching.reread() || resetDue) {
+        resetDue = false;
         reset(watching.index());
       } else if (lastIndex == 0) {
         lastIndex = watching.index() + 1;

@@ -1,0 +1,77 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.Grant;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.client.spi.ClientRuntime.Cancellable;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Directs the events of a session to the connection in use, and finds the holds that were taken
+ * while they went elsewhere.
+ */
+final class Attachment {
+  private final SessionCore session;
+  private final Link link;
+  private @Nullable Cancellable retry;
+  private @Nullable HoldCheck check;
+
+  Attachment(SessionCore session, Link link) {
+    this.session = session;
+    this.link = link;
+  }
+
+  /** Events may have been missed until now. */
+  void renew() {
+    attach(true);
+  }
+
+  void stop() {
+    if (retry != null) {
+      retry.cancel();
+    }
+  }
+
+  /**
+   * @param first whether events may be missed until the answer comes
+   */
+  private void attach(boolean first) {
+    List<LeaseCore> believed = session.leases().all();
+    link.sendOnce(new Request.Attach(session.id()), reply -> answered(reply, believed, first));
+  }
+
+  private void answered(Reply reply, List<LeaseCore> believed, boolean first) {
+    if (session.hasEnded() || session.refusedIfEnded(reply)) {
+      return;
+    }
+    if (!(reply instanceof Reply.Attached attached)) {
+      // Refused for the moment. Without the attachment no event would come.
+      stop();
+      retry = session.schedule(session.retryNanos(), this::renew);
+      return;
+    }
+    List<Grant> holds = attached.holds();
+    if (holds == null) {
+      checkEach();
+      return;
+    }
+    session.leases().compare(believed, holds);
+    if (first && !session.leases().areAllAmong(holds)) {
+      attach(false); // A lease that is younger than the request may be younger than the list too.
+    }
+  }
+
+  /** The session has too many holds for a list, or the peer is of the first release. */
+  private void checkEach() {
+    if (check != null) {
+      check.stop();
+    }
+    SessionLeases leases = session.leases();
+    List<Grant> holds = leases.all().stream().map(LeaseCore::grant).toList();
+    check =
+        new HoldCheck(
+            session, holds, hold -> leases.taken(hold, LeaseCore.Loss.REVOKED), complete -> {});
+    check.run();
+  }
+}

@@ -1,0 +1,107 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the outcome of a request whose latest attempt was refused, perhaps outside the log, while
+ * an earlier one may have taken effect or may still be on its way.
+ *
+ * <p>First the request's id is used up, by the release of a token that was never granted. If the
+ * log answers that, no attempt has run or ever will, and the refusal is final. Otherwise an attempt
+ * came first, and {@code cancelWait} returns what it got. Peers of all versions serve both, and
+ * neither counts against a limit.
+ */
+final class EarlierAttempts {
+  private static final long NO_TOKEN = Long.MAX_VALUE;
+
+  private final Call call;
+  private final Request request;
+  private final RequestId id;
+  private final CallFailure refusal;
+  private final Consumer<Call> submit;
+  private final Completion<Reply> outcome;
+
+  /**
+   * @param submit sends a call in the place of the refused one
+   * @param outcome gets the result; of an acquire that ran, as a {@link Reply.WaitCancelled}
+   */
+  EarlierAttempts(
+      Call call,
+      RequestId id,
+      CallFailure refusal,
+      Consumer<Call> submit,
+      Completion<Reply> outcome) {
+    this.call = call;
+    this.request = call.request();
+    this.id = id;
+    this.refusal = refusal;
+    this.submit = submit;
+    this.outcome = outcome;
+  }
+
+  void settle() {
+    String lock = changedLock();
+    if (lock == null) {
+      outcome.failed(refusal);
+    } else {
+      Request useUp = new Request.Release(request.session(), id, lock, "none", NO_TOKEN);
+      submit.accept(call.followedBy(useUp, new UsedUp()));
+    }
+  }
+
+  /** Null if the request changes nothing, or may be repeated at will. */
+  private @Nullable String changedLock() {
+    if (request instanceof Request.AcquireAll all) {
+      return all.locks().get(0);
+    }
+    return request.op().isRead() ? null : request.lock();
+  }
+
+  private final class UsedUp implements Completion<Reply> {
+    @Override
+    public void succeeded(Reply reply) {
+      lookUp();
+    }
+
+    @Override
+    public void failed(CallFailure failure) {
+      if (!failure.isRefusalOfAttempt()) {
+        outcome.failed(failure);
+      } else if (failure.detail().error() == ErrorCode.NOT_HOLDER) {
+        outcome.failed(refusal);
+      } else {
+        lookUp();
+      }
+    }
+
+    private void lookUp() {
+      submit.accept(call.followedBy(new Request.CancelWait(request.session(), id), new Found()));
+    }
+  }
+
+  private final class Found implements Completion<Reply> {
+    @Override
+    public void succeeded(Reply reply) {
+      if (request instanceof Request.Release release) {
+        outcome.succeeded(new Reply.Released(release.lock()));
+      } else if (request instanceof Request.Publish publish) {
+        outcome.succeeded(new Reply.Published(publish.lock()));
+      } else if (((Reply.WaitCancelled) reply).outcome() == Reply.CancelOutcome.WITHDRAWN) {
+        outcome.failed(refusal);
+      } else {
+        outcome.succeeded(reply);
+      }
+    }
+
+    /** A refusal here is the one that the log has stored for the request. */
+    @Override
+    public void failed(CallFailure failure) {
+      outcome.failed(failure.isRefusalOfAttempt() ? failure.asFinal() : failure);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.Grant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A grant as an answer or an event reports it.
+ *
+ * @param index log index of the grant; 0 if the peer does not say
+ */
+record GrantReport(List<Grant> grants, long index, Standing standing) {
+  /** What is known of the holds since the grant. */
+  enum Standing {
+    /** They stand, and an end will be reported. */
+    HELD,
+    /** The peer is behind the leader. It will report an end, but there may be one already. */
+    LATE,
+    /** An end may have been reported to a connection that is gone. */
+    UNKNOWN,
+    /** At least one has ended. */
+    ENDED
+  }
+
+  /**
+   * @param held the field of the answer
+   * @param mayBeRepeated whether it may be the stored answer of an earlier attempt
+   */
+  static GrantReport ofAnswer(
+      List<Grant> grants, long index, @Nullable Boolean held, boolean mayBeRepeated) {
+    if (held == null) {
+      return new GrantReport(grants, index, mayBeRepeated ? Standing.UNKNOWN : Standing.HELD);
+    }
+    return new GrantReport(grants, index, held ? Standing.HELD : Standing.ENDED);
+  }
+
+  static GrantReport ofEvent(List<Grant> grants, long index, boolean ended, LogMarks marks) {
+    Standing unended = marks.isBeyond(index) ? Standing.LATE : Standing.HELD;
+    return new GrantReport(grants, index, ended ? Standing.ENDED : unended);
+  }
+
+  /** Whether to ask the leader before a lease is made of it. */
+  boolean needsCheck() {
+    return standing == Standing.LATE || standing == Standing.UNKNOWN;
+  }
+}
