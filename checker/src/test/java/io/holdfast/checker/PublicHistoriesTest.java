@@ -1,6 +1,7 @@
 package io.holdfast.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.HistoryReader;
@@ -10,39 +11,48 @@ import io.holdfast.checker.verdict.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Histories that others recorded and judged, where the folder with them lies beside the checkout;
- * elsewhere there is nothing to test here.
+ * Histories that others recorded and judged get their published verdicts, with format, keys and
+ * model recognized. They are read from the folder that {@code -Dholdfast.histories} names.
  */
 class PublicHistoriesTest {
-  private static final Path FOLDER = Path.of("../../shared/histories");
-
   @TestFactory
   Stream<DynamicTest> publicHistoriesAreJudgedAsOthersJudgedThem() throws IOException {
-    Path list = FOLDER.resolve("verdicts.tsv");
-    if (!Files.exists(list)) {
-      return Stream.empty();
-    }
-    return Files.readAllLines(list).stream()
+    String named = System.getProperty("holdfast.histories", "");
+    assumeFalse(named.isEmpty(), "-Dholdfast.histories names no folder of public histories");
+    Path folder = Path.of(named);
+    Map<String, Boolean> valid = new TreeMap<>();
+    Files.readAllLines(folder.resolve("verdicts.tsv")).stream()
         .skip(1)
         .map(line -> line.split("\t", -1))
-        .map(row -> DynamicTest.dynamicTest(row[0], () -> judge(row[0], row[1], row[3])));
+        .forEach(row -> valid.put(row[0], row[3].equals("Ok")));
+    for (String file : new String[] {"/history.edn.gz", "/history.txt.gz"}) {
+      valid.put("ratis-jepsen/none" + file, true);
+      valid.put("ratis-jepsen/unsync-drop-all" + file, true);
+      valid.put("ratis-jepsen/EXPECTED-RED-q14-retry-cache-expiry" + file, false);
+    }
+    valid.put("elle-cli/etcd.edn", false);
+    valid.put("elle-cli/etcd.json", false);
+    valid.put("elle-cli/memstress3-9.json", true);
+    return valid.entrySet().stream()
+        .map(
+            one ->
+                DynamicTest.dynamicTest(
+                    one.getKey(), () -> judge(folder.resolve(one.getKey()), one.getValue())));
   }
 
-  private static void judge(String file, String model, String expected) {
-    String name =
-        model.startsWith("kv")
-            ? "kv"
-            : model.contains("init 0") ? "cas-register:0" : "cas-register";
-    History history = HistoryReader.read(FOLDER.resolve(file), Optional.empty()).history();
+  private static void judge(Path file, boolean valid) {
+    History history = HistoryReader.read(file, Optional.empty()).history();
     Verdict verdict =
-        new LinearizabilityChecker(CheckOptions.defaults()).check(Models.named(name), history);
-    assertThat(verdict.conclusion())
-        .isEqualTo(expected.equals("Ok") ? Conclusion.VALID : Conclusion.INVALID);
+        new LinearizabilityChecker(CheckOptions.defaults())
+            .check(Models.named(Models.guess(history).orElseThrow()), history);
+    assertThat(verdict.conclusion()).isEqualTo(valid ? Conclusion.VALID : Conclusion.INVALID);
   }
 }

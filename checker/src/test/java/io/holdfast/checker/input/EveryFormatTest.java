@@ -1,0 +1,72 @@
+package io.holdfast.checker.input;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.checker.CheckOptions;
+import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.fuzz.RandomHistories;
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.model.Models;
+import io.holdfast.checker.verdict.Conclusion;
+import java.io.ByteArrayInputStream;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
+
+class EveryFormatTest {
+  /** Without leased-lock, which needs times that Jepsen's text formats do not have. */
+  static final String[] MODELS =
+      ("register cas-register kv queue set counter mutex owner-mutex reentrant-mutex fenced-lock"
+              + " dense-fenced-lock reentrant-fenced-lock rw-lock semaphore")
+          .split(" ", -1);
+
+  private static final int SEEDS = 40;
+  private static final int FUZZED_INPUTS = 500;
+
+  @ParameterizedTest
+  @FieldSource("MODELS")
+  void aHistoryHasOneVerdictInEveryFormat(String model) {
+    Set<Conclusion> seen = EnumSet.noneOf(Conclusion.class);
+    for (long seed = 0; seed < SEEDS; seed++) {
+      History history = RandomHistories.history(model, seed);
+      Conclusion expected = judge(model, history);
+      seen.add(expected);
+      boolean pairs = seed % 2 == 1;
+      Optional<Boolean> split = pairs ? Optional.of(true) : Optional.empty();
+      ReadOptions options = new ReadOptions(Optional.empty(), split, Optional.of(true));
+      for (Written written : Written.values()) {
+        String text = written.text(history, pairs, new Random(seed));
+        HistoryReader.Reading reading =
+            HistoryReader.readStream("h", new ByteArrayInputStream(text.getBytes(UTF_8)), options);
+        assertThat(reading.format()).as(text).isEqualTo(written.format);
+        assertThat(reading.history().size()).as(text).isEqualTo(history.size());
+        assertThat(judge(model, reading.history()))
+            .as("seed %s%n%s", seed, text)
+            .isEqualTo(expected);
+      }
+    }
+    assertThat(seen).containsExactly(Conclusion.VALID, Conclusion.INVALID);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void damagedInputIsReadOrRefused(Written written) {
+    int refused = 0;
+    for (long seed = 0; seed < FUZZED_INPUTS; seed++) {
+      refused += ReaderFuzzer.isRefused(written, seed) ? 1 : 0;
+    }
+    assertThat(refused).isStrictlyBetween(0, FUZZED_INPUTS);
+  }
+
+  private static Conclusion judge(String model, History history) {
+    CheckOptions options =
+        CheckOptions.defaults().withThreads(1).withExplanationLimit(Duration.ZERO);
+    return new LinearizabilityChecker(options).check(Models.named(model), history).conclusion();
+  }
+}
