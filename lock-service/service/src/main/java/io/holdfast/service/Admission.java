@@ -10,11 +10,16 @@ import org.jspecify.annotations.Nullable;
 /** Whether this peer takes requests, and why not. */
 final class Admission {
   /** A busy disk may answer late, and the peer still serves. */
-  private static final long DISK_WAIT_NANOS_MAX = 5_000_000_000L;
+  private static final long STALL_NANOS_MAX = 5_000_000_000L;
+
+  /** Clients are sent away again and again, because new ones connect. */
+  private static final long SEND_AWAY_EVERY_NANOS = 1_000_000_000L;
 
   private final PeerContext context;
   private final PendingCalls calls;
   private final Subscriptions subscriptions;
+  private final ApplyLag lag = new ApplyLag();
+  private @Nullable Long sentAwayNanos;
   private boolean stopping;
   private @Nullable String degradedReason;
   private volatile @Nullable String shortage;
@@ -100,6 +105,42 @@ final class Admission {
     return isFull || degradedReason != null ? ErrorCode.OVERLOADED : null;
   }
 
+  /** A client got an answer that knows the log up to this index. */
+  void answeredAsOf(long index) {
+    lag.leaderApplied(index, context.appliedIndex(), context.nowNanos());
+  }
+
+  /**
+   * Why a request is not forwarded to the leader, or null if it is. Clients hear of grants from the
+   * entries that this peer applies. If it applies none and still passed on keep-alives, a lock
+   * would stay with a client that does not know it.
+   */
+  Reply.@Nullable Failed refusalToForward() {
+    String reason = stallReason();
+    return reason == null ? null : Refusals.stalled(reason).withLeader(context.leaderHint());
+  }
+
+  /** Whether clients must be sent away in this turn, because this peer forwards nothing. */
+  boolean sendsClientsAway() {
+    Long last = sentAwayNanos;
+    boolean isDue = last == null || context.nowNanos() - last >= SEND_AWAY_EVERY_NANOS;
+    if (!isDue || context.isReady() || degradedReason != null || stallReason() == null) {
+      return false;
+    }
+    sentAwayNanos = context.nowNanos();
+    return true;
+  }
+
+  private @Nullable String stallReason() {
+    if (context.node().core().diskWaitNanos() >= STALL_NANOS_MAX
+        || context.node().lacksRejectedSnapshot()) {
+      String what = shortage;
+      return "waits for its disk" + (what == null ? "" : ": " + what);
+    }
+    boolean isBehind = lag.nanos(context.appliedIndex(), context.nowNanos()) >= STALL_NANOS_MAX;
+    return isBehind && context.leader() != null ? "is behind the leader" : null;
+  }
+
   /** What health checks are told. */
   PeerState state() {
     if (degradedReason != null) {
@@ -116,10 +157,9 @@ final class Admission {
               ? "is no member of the cluster"
               : "waits to hear from the leader; a new peer is added with 'holdfast member add'");
     }
-    if (context.node().core().diskWaitNanos() >= DISK_WAIT_NANOS_MAX
-        || context.node().lacksRejectedSnapshot()) {
-      String what = shortage;
-      return new PeerState(true, false, "waits for its disk" + (what == null ? "" : ": " + what));
+    String stalled = stallReason();
+    if (stalled != null) {
+      return new PeerState(true, false, stalled);
     }
     if (context.isReady()) {
       return new PeerState(true, true, "leads", Optional.ofNullable(shortage));

@@ -20,9 +20,11 @@ import io.holdfast.raft.driver.EventLoop;
 import io.holdfast.raft.driver.NodeListener;
 import io.holdfast.raft.driver.NodeStatus;
 import io.holdfast.raft.driver.RaftNode;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -322,6 +324,9 @@ public final class PeerService implements EventLoop {
     forwarder.endTurn();
     watches.endTurn();
     backups.endTurn();
+    if (admission.sendsClientsAway()) {
+      sendClientsAway();
+    }
     connections.flush();
     state = admission.state();
     if (context.nowNanos() - measuredNanos >= MEASURE_EVERY_NANOS) {
@@ -376,12 +381,29 @@ public final class PeerService implements EventLoop {
     if (context.isReady()) {
       leaderRequests.serve(call);
     } else if (leader != null && !context.isSelf(leader) && !isForwarded) {
-      forwarder.forward(call, leader);
+      forward(call, leader);
     } else if (isForwarded && context.role() != Role.LEADER) {
       calls.notTaken(call, ErrorCode.NO_LEADER);
     } else {
       calls.hold(call);
     }
+  }
+
+  private void forward(Call call, PeerId leader) {
+    Reply.Failed refusal = admission.refusalToForward();
+    if (refusal == null) {
+      forwarder.forward(call, leader);
+    } else {
+      calls.finish(call, refusal, context.appliedIndex());
+    }
+  }
+
+  /** Also long polls and event streams over HTTP, which would wait in vain. */
+  private void sendClientsAway() {
+    Set<ClientChannel> all = new LinkedHashSet<>(connections.channels());
+    all.addAll(subscriptions.waitingChannels());
+    all.addAll(watches.channels());
+    all.forEach(channel -> push(channel, new Event.GoingAway()));
   }
 
   private void takeForwarded(Call call) {
@@ -408,6 +430,7 @@ public final class PeerService implements EventLoop {
   }
 
   private void replied(Call call, Call.Origin.Client client, Reply reply, long index) {
+    admission.answeredAsOf(index);
     answers.give(call, client, reply, index);
     if (!call.request().op().isRead() && call.request().op() != Op.KEEP_ALIVE) {
       long began = call.holdUntilNanos() - context.settings().times().holdNanos();
@@ -436,7 +459,7 @@ public final class PeerService implements EventLoop {
   private void tellLeader() {
     boolean member = context.isMember();
     if (wasMember && !member) {
-      connections.channels().forEach(channel -> push(channel, new Event.GoingAway()));
+      sendClientsAway();
     }
     wasMember = member;
     context.findLeaderHint();
@@ -529,7 +552,7 @@ public final class PeerService implements EventLoop {
       admission.degrade(reason);
       backups.abandon("the peer takes no part any more: " + reason);
       calls.stopHolding(ErrorCode.UNAVAILABLE);
-      connections.channels().forEach(channel -> push(channel, new Event.GoingAway()));
+      sendClientsAway();
     }
 
     private void lookAgain(long index) {

@@ -43,6 +43,12 @@ final class Refusals {
             + "); nothing was done, ask another peer");
   }
 
+  /** This peer does not apply the log, and continues by itself when it can. */
+  static Reply.Failed stalled(String reason) {
+    return Reply.Failed.of(
+        ErrorCode.UNAVAILABLE, "this peer " + reason + "; nothing was done, ask another peer");
+  }
+
   /** Another peer forwarded a request that it must answer itself. */
   static Reply.Failed notForwarded(Op op) {
     return Reply.Failed.of(

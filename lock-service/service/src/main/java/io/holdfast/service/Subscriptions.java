@@ -145,6 +145,11 @@ final class Subscriptions {
     }
   }
 
+  /** The clients that wait for a lock. */
+  Set<ClientChannel> waitingChannels() {
+    return waitersOf.keySet();
+  }
+
   int waiterCount() {
     return waiters.size();
   }

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -173,6 +174,11 @@ final class Watches {
     watch.ended = true;
     shares.add(connection.client, -1);
     return new Reply.Unwatched(ask.watch());
+  }
+
+  /** The clients that watch. */
+  Set<ClientChannel> channels() {
+    return connections.keySet();
   }
 
   void closed(ClientChannel channel) {

@@ -78,7 +78,8 @@ final class EventStream implements HttpCall.Responder {
       case LOCK_CHANGED -> changed((Event.LockChanged) event);
       case WATCH_RESET -> append("reset", event);
       case LEADER_CHANGED -> append("leader", event);
-      case GOING_AWAY, GRANTED, GRANTED_ALL, WAIT_ENDED, REVOKED, SESSION_ENDED, HOLDS_RESET -> {
+      case GOING_AWAY -> call.goAway();
+      case GRANTED, GRANTED_ALL, WAIT_ENDED, REVOKED, SESSION_ENDED, HOLDS_RESET -> {
         // Belongs to no watch.
       }
     }

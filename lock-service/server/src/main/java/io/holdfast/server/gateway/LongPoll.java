@@ -133,7 +133,8 @@ final class LongPoll implements HttpCall.Responder {
           finish(call, sessionEnded(ended.session()));
         }
       }
-      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, GOING_AWAY, REVOKED, HOLDS_RESET -> {
+      case GOING_AWAY -> goAway(call);
+      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, REVOKED, HOLDS_RESET -> {
         // A wait does not depend on it.
       }
     }

@@ -57,6 +57,19 @@ class WaitingTest {
   }
 
   @Test
+  void aPeerThatSendsItsClientsAwayEndsThePoll() throws Exception {
+    try (GatewayHarness harness = new GatewayHarness(settings.build())) {
+      harness.peer.answer(request -> new Reply.Queued("a", 1, 7));
+      CompletableFuture<HttpResponse<String>> poll = poll(harness, WAITING);
+      harness.peer.push(
+          harness.peer.takeAsked().channel(),
+          new Event.GoingAway(),
+          new Event.Granted(7, RequestId.of(5), "a", 10, 61));
+      assertThat(poll.get().statusCode()).isEqualTo(202);
+    }
+  }
+
+  @Test
   void aPollThatLastedLongEnoughSaysThatTheRequestIsQueued() throws Exception {
     settings.longPollMillis = 20;
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
