@@ -2,13 +2,18 @@ package io.holdfast.client;
 
 import io.holdfast.client.internal.ClientLog;
 import java.lang.System.Logger.Level;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs code of the application, which may block, throw, or call the client again. It never runs
- * inside the core, and alarms never wait behind other callbacks. All threads are daemons and end
- * when idle, so there is nothing to close.
+ * inside the core, and the news of a loss never waits behind another callback. All threads are
+ * daemons.
  */
 final class Callbacks {
   /** Threads for futures and listeners; one more for each that waits for another future. */
@@ -25,22 +30,35 @@ final class Callbacks {
 
   private static final int THREADS_MAX = 256;
 
-  /** This many listeners of alarms can block before another alarm must wait. */
-  private static final int ALARM_THREADS_MAX = 32;
+  /** This many listeners of danger can block before another must wait. */
+  private static final int WARNING_THREADS_MAX = 32;
 
   private static final long IDLE_SECONDS = 10;
 
   private final Executor futures;
-  private final Executor alarms;
+  private final Executor warnings;
+  private final Executor losses;
+  private final Runnable shutdown;
 
-  private Callbacks(Executor futures, Executor alarms) {
+  /** All threads that were made for it; weak and synchronized. */
+  private final Set<Thread> threads;
+
+  private Callbacks(
+      Executor futures,
+      Executor warnings,
+      Executor losses,
+      Runnable shutdown,
+      Set<Thread> threads) {
     this.futures = futures;
-    this.alarms = alarms;
+    this.warnings = warnings;
+    this.losses = losses;
+    this.shutdown = shutdown;
+    this.threads = threads;
   }
 
   /** Runs everything in the executor of a simulator or a test. */
   static Callbacks on(Executor executor) {
-    return new Callbacks(executor, executor);
+    return new Callbacks(executor, executor, executor, () -> {}, Set.of());
   }
 
   /**
@@ -50,19 +68,39 @@ final class Callbacks {
    */
   static Callbacks onThreads(@Nullable Executor executor) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    ForkJoinPool pool = pool(loader);
+    Set<Thread> threads =
+        Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    ForkJoinPool pool = pool(loader, threads);
+    Executor afterClose =
+        new OnDemandThreads(factory("holdfast-callbacks", loader, threads), THREADS_MAX);
+    Executor own =
+        callback -> {
+          try {
+            pool.execute(callback);
+          } catch (RejectedExecutionException closed) {
+            afterClose.execute(callback);
+          }
+        };
+    ThreadFactory alarms = factory("holdfast-alarms", loader, threads);
     return new Callbacks(
-        executor == null ? pool : callback -> pool.execute(() -> offer(executor, callback)),
-        alarms(loader));
+        executor == null ? own : callback -> own.execute(() -> offer(executor, callback)),
+        new OnDemandThreads(alarms, WARNING_THREADS_MAX),
+        new OnDemandThreads(alarms, Integer.MAX_VALUE),
+        pool::shutdown,
+        threads);
   }
 
   /**
    * This kind of pool starts another thread if one waits for a future that the pool must complete.
    */
-  private static ForkJoinPool pool(@Nullable ClassLoader loader) {
+  private static ForkJoinPool pool(@Nullable ClassLoader loader, Set<Thread> threads) {
     return new ForkJoinPool(
         THREADS,
-        pool -> new CallbackThread(pool, loader),
+        pool -> {
+          CallbackThread thread = new CallbackThread(pool, loader);
+          threads.add(thread);
+          return thread;
+        },
         null,
         true,
         THREADS,
@@ -81,22 +119,15 @@ final class Callbacks {
     }
   }
 
-  private static Executor alarms(@Nullable ClassLoader loader) {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            ALARM_THREADS_MAX,
-            ALARM_THREADS_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            work -> {
-              Thread thread = new Thread(work, "holdfast-alarms");
-              thread.setDaemon(true);
-              thread.setContextClassLoader(loader);
-              return thread;
-            });
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
+  private static ThreadFactory factory(
+      String name, @Nullable ClassLoader loader, Set<Thread> threads) {
+    return work -> {
+      Thread thread = new Thread(work, name);
+      thread.setDaemon(true);
+      thread.setContextClassLoader(loader);
+      threads.add(thread);
+      return thread;
+    };
   }
 
   private static void offer(Executor executor, Runnable callback) {
@@ -119,9 +150,26 @@ final class Callbacks {
     futures.execute(() -> run(completion));
   }
 
-  /** Runs an alarm: a lease is in danger or lost. */
+  /** Runs a listener for a lease that is in danger. */
+  void warn(Runnable listener) {
+    warnings.execute(() -> run(listener));
+  }
+
+  /** Runs a listener for a lease or session that is lost. */
   void alarm(Runnable listener) {
-    alarms.execute(() -> run(listener));
+    losses.execute(() -> run(listener));
+  }
+
+  /** From now on each thread ends as soon as it has nothing to do. Callbacks still run. */
+  void close() {
+    shutdown.run();
+  }
+
+  /** The threads that run now; none if the caller is one of them, for they may wait for it. */
+  List<Thread> liveThreads() {
+    List<Thread> live =
+        Arrays.stream(threads.toArray(new Thread[0])).filter(Thread::isAlive).toList();
+    return live.contains(Thread.currentThread()) ? List.of() : live;
   }
 
   private static void run(Runnable callback) {

@@ -10,12 +10,14 @@ import io.holdfast.client.internal.CoreSettings;
 import io.holdfast.client.internal.Credentials;
 import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.SessionCore;
+import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.Connector;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class HoldfastClient implements AutoCloseable {
   /** How much longer than the request timeout {@link #close} waits for the client itself. */
   private static final long CLOSE_GRACE_NANOS = 1_000_000_000L;
+
+  /** How long {@link #close} waits for callbacks that still run. */
+  private static final long THREADS_END_NANOS = 1_000_000_000L;
 
   private final ClientRuntime runtime;
   private final Credentials credentials;
@@ -247,13 +252,31 @@ public final class HoldfastClient implements AutoCloseable {
   /**
    * Ends all sessions, and with them all leases, then disconnects. Waits for the service for the
    * request timeout at most; if a close gets lost, its session ends with its TTL. May be called
-   * again, and by several threads: each returns when the client is closed.
+   * again, and by several threads: each returns when the client is closed and its threads have
+   * ended. It waits for running callbacks for a second at most.
    */
   @Override
   public void close() {
     beginToClose();
     if (!Calls.isDoneWithin(closeNanosMax, closed)) {
       end();
+    }
+    awaitThreads();
+  }
+
+  private void awaitThreads() {
+    long deadline = System.nanoTime() + THREADS_END_NANOS;
+    try {
+      if (runtime instanceof NioRuntime own && !own.thread().equals(Thread.currentThread())) {
+        TimeUnit.NANOSECONDS.timedJoin(own.thread(), THREADS_END_NANOS);
+      }
+      List<Thread> live = calls.callbacks().liveThreads();
+      while (!live.isEmpty() && deadline - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedJoin(live.get(0), deadline - System.nanoTime());
+        live = calls.callbacks().liveThreads();
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt(); // The threads end by themselves.
     }
   }
 
@@ -286,6 +309,7 @@ public final class HoldfastClient implements AutoCloseable {
 
   private void end() {
     runtime.close();
+    calls.callbacks().close();
     closed.complete(true);
   }
 

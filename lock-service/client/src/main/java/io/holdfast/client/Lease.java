@@ -132,7 +132,7 @@ public final class Lease implements AutoCloseable {
             core.onAtRisk(
                 () -> {
                   if (!released) {
-                    calls.callbacks().alarm(listener);
+                    calls.callbacks().warn(listener);
                   }
                 }));
     return this;

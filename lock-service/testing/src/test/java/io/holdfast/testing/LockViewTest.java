@@ -44,6 +44,18 @@ class LockViewTest {
     return thread;
   }
 
+  @Test
+  void anInterruptCountsBeforeReentry() {
+    ThreadLock held = client.lock("y").asLock();
+    held.lock();
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(held::lockInterruptibly).isInstanceOf(InterruptedException.class);
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> held.tryLock(1, TimeUnit.SECONDS))
+        .isInstanceOf(InterruptedException.class);
+    assertThat(held.getHoldCount()).isOne();
+  }
+
   private void awaitWaiters(int count) throws InterruptedException {
     while (client.reads().lock("x").waiting() != count) {
       Thread.onSpinWait();

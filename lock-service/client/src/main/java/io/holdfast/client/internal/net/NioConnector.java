@@ -4,14 +4,21 @@ import io.holdfast.client.spi.Connector;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Connects over TCP, with TLS if there is a context for it. */
 public final class NioConnector implements Connector {
+  /** Far more than the endpoints that a client uses at one time. */
+  private static final int ENDPOINTS_MAX = 1_024;
+
   private final NioRuntime runtime;
   private final @Nullable SSLContext tls;
-  private int attempts;
+
+  /** By endpoint, so that each address of each name gets its turn. */
+  private final Map<String, Integer> attempts = new HashMap<>();
 
   public NioConnector(NioRuntime runtime, @Nullable SSLContext tls) {
     this.runtime = runtime;
@@ -29,8 +36,16 @@ public final class NioConnector implements Connector {
     NioConnection connection =
         new NioConnection(
             runtime, address, listener, tls == null ? null : new TlsSession(tls, host, port));
-    resolve(connection, host, port, attempts++);
+    resolve(connection, host, port, nextAttempt(address));
     return connection;
+  }
+
+  /** Counts the attempts at one endpoint, from 0. */
+  int nextAttempt(String address) {
+    if (attempts.size() > ENDPOINTS_MAX) {
+      attempts.clear();
+    }
+    return attempts.merge(address, 1, Integer::sum) - 1;
   }
 
   /** A temporary thread looks the name up, because that may take long. */

@@ -121,6 +121,11 @@ public final class NioRuntime implements ClientRuntime {
     selector.wakeup();
   }
 
+  /** The thread that runs until {@link #close}. */
+  public Thread thread() {
+    return thread;
+  }
+
   /** Calls a connection's {@code flush} when no task is left. Inside a task. */
   void flushLater(NioConnection connection) {
     unflushed.add(connection);

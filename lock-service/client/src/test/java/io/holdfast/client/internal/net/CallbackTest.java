@@ -2,11 +2,13 @@ package io.holdfast.client.internal.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.ClientClosedException;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseGroup;
 import io.holdfast.client.LossReason;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -96,6 +98,68 @@ class CallbackTest {
       assertThat(soon(loss)).isIn(LossReason.SESSION_ENDED, LossReason.EXPIRED);
       blocked.countDown();
     }
+  }
+
+  @Test
+  void aLossIsToldWhileManyOtherAlarmsAreBlocked() throws Exception {
+    CountDownLatch blocked = new CountDownLatch(1);
+    CountDownLatch told = new CountDownLatch(100);
+    try (LoopbackPeer peer = new LoopbackPeer();
+        HoldfastClient client =
+            HoldfastClient.builder()
+                .endpoints(peer.address())
+                .sessionTtl(Duration.ofSeconds(3))
+                .build()) {
+      Lease lease = client.lock("a").acquire();
+      for (int number = 0; number < 100; number++) {
+        lease.onLost(
+            reason -> {
+              told.countDown();
+              await(blocked);
+            });
+      }
+      peer.endSessions();
+
+      assertThat(told.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      blocked.countDown();
+    }
+  }
+
+  @Test
+  void noThreadOutlivesCloseAndLaterFuturesStillEnd() throws Exception {
+    try (LoopbackPeer peer = new LoopbackPeer()) {
+      CompletableFuture<Thread> callback = new CompletableFuture<>();
+      CompletableFuture<Thread> alarm = new CompletableFuture<>();
+      HoldfastClient client =
+          client(
+              peer,
+              task -> {
+                callback.complete(Thread.currentThread());
+                task.run();
+              });
+      soon(client.lock("a").acquireAsync()).onLost(why -> alarm.complete(Thread.currentThread()));
+      client.close();
+
+      // Idle threads of an open client would last for ten seconds.
+      for (Thread thread : List.of(soon(callback), soon(alarm))) {
+        thread.join(5_000);
+        assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+      }
+      Throwable refused = soon(client.lock("b").acquireAsync().handle((lease, failure) -> failure));
+      assertThat(refused).isInstanceOf(ClientClosedException.class);
+    }
+  }
+
+  @Test
+  void eachEndpointGoesThroughItsAddressesByItself() {
+    NioRuntime runtime = NioRuntime.start("test");
+    NioConnector connector = new NioConnector(runtime, null);
+    assertThat(
+            List.of("up:1", "down:1", "up:1", "down:1").stream()
+                .map(connector::nextAttempt)
+                .toList())
+        .containsExactly(0, 0, 1, 1);
+    runtime.close();
   }
 
   private static void await(CountDownLatch latch) {
