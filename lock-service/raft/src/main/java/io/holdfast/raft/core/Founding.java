@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * empty.)
  *
  * <p>A peer with a restored backup founds in the same way, on top of what it holds; the others must
- * be empty.
+ * be empty. Peers that are configured to join take part in that, and in no other founding.
  *
  * <p>An operator may give up founders that do not answer, never one that holds something.
  */
@@ -50,6 +50,12 @@ final class Founding {
   private final SortedMap<PeerId, Long> emptyStores = new TreeMap<>();
   private @Nullable SortedMap<PeerId, Long> emptyBefore;
   private final SortedMap<PeerId, Holding> others = new TreeMap<>();
+
+  /**
+   * Peers whose list of founders differs, as it does when they are configured to join. Only they
+   * are told of a backup: to a peer of an earlier version that would be another list.
+   */
+  private final SortedSet<PeerId> mayJoin = new TreeSet<>();
 
   /**
    * The list of founders may be out of date. The members of a cluster that it does not name still
@@ -146,7 +152,11 @@ final class Founding {
                   : TIMEOUTS_BETWEEN_QUESTIONS * state.timing.electionTimeoutMaxNanos());
       for (PeerId peer : founders.voters()) {
         if (!peer.equals(state.self)) {
-          state.outbox.send(peer, new FoundingRequest(question, founders, founds));
+          Configuration told =
+              state.isRestored() && mayJoin.contains(peer)
+                  ? founders.withFounding(Configuration.RESTORED)
+                  : founders;
+          state.outbox.send(peer, new FoundingRequest(question, told, founds));
         }
       }
     }
@@ -182,7 +192,7 @@ final class Founding {
     if (state.isRestored()) {
       return Holding.BACKUP;
     }
-    if (!request.founders().equals(founders)) {
+    if (!agreesWith(request.founders())) {
       return Holding.OTHER_FOUNDERS;
     }
     if (hearsCluster()) {
@@ -194,6 +204,16 @@ final class Founding {
           state.now() + TIMEOUTS_BETWEEN_QUESTIONS * state.timing.electionTimeoutMaxNanos();
     }
     return listens() ? null : Holding.NOTHING;
+  }
+
+  /** The list of a peer that is configured to join lacks the peer itself. */
+  private boolean agreesWith(Configuration told) {
+    if (told.founding() != Configuration.RESTORED) {
+      return told.equals(founders);
+    }
+    SortedMap<PeerId, Member> members = new TreeMap<>(told.members());
+    boolean joins = !founders.isVoter(state.self) && members.remove(state.self) != null;
+    return (joins || founders.isVoter(state.self)) && members.equals(founders.members());
   }
 
   private boolean listens() {
@@ -215,19 +235,27 @@ final class Founding {
       emptyStores.remove(from.peer());
       others.put(from.peer(), reply.answer());
     }
+    if (reply.answer() == Holding.OTHER_FOUNDERS) {
+      mayJoin.add(from.peer());
+    }
   }
 
   /** Why this peer takes no part yet, and what an operator can do; for people. */
   String obstacle() {
     Set<Holding> found = EnumSet.noneOf(Holding.class);
     found.addAll(others.values());
-    if (!founders.isVoter(state.self) || found.contains(Holding.CLUSTER_WITHOUT_ASKER)) {
-      return "it waits to be added to a cluster that has begun without it: 'holdfast member add'";
+    if (state.isRestored() && (hearsCluster() || found.contains(Holding.CLUSTER_WITH_ASKER))) {
+      return "it holds a restored backup, but a cluster with this cluster.id is running; to join"
+          + " that cluster, start this peer with an empty data directory. To replace it, restore"
+          + " with a new cluster.id";
     }
-    if (hearsCluster() && state.isRestored()) {
-      return heardMember
-          + " still runs in the cluster that the backup is of; stop it before the backup takes its"
-          + " place";
+    if (!founders.isVoter(state.self)) {
+      return "it waits to be added to a cluster that has begun without it: 'holdfast member add'."
+          + " If it is to start a new, empty cluster, remove 'cluster.join = true' from its"
+          + " configuration and --join from its command line";
+    }
+    if (found.contains(Holding.CLUSTER_WITHOUT_ASKER)) {
+      return "it waits to be added to a cluster that has begun without it: 'holdfast member add'";
     }
     if (hearsCluster() || found.contains(Holding.CLUSTER_WITH_ASKER)) {
       return "its store is empty, and the cluster has begun; it waits until the leader brings it up"
@@ -243,7 +271,10 @@ final class Founding {
     }
     if (found.contains(Holding.OTHER_FOUNDERS)) {
       return others.keySet()
-          + " were told of other founders; make cluster.peers the same everywhere";
+          + " were told of other founders; make cluster.peers the same everywhere"
+          + (state.isRestored()
+              ? ""
+              : ", and remove 'cluster.join = true' or --join where it is set");
     }
     SortedSet<PeerId> silent = new TreeSet<>(founders.voters());
     silent.removeAll(emptyStores.keySet());

@@ -413,11 +413,18 @@ final class LeaderRole {
     return Math.min(tracker.matchIndex(), state.commitIndex()) > tracker.toldCommit();
   }
 
-  /** The highest feature level that every member knows, as far as they have answered. */
+  /**
+   * The highest feature level that every member knows, as far as they have answered. A founder that
+   * the cluster began without does not count until it answers: it holds nothing, and may never run.
+   */
   int commonFeatureLevel() {
     int common = state.featureLevel;
     for (PeerTracker tracker : trackers.values()) {
-      common = Math.min(common, tracker.featureLevel());
+      boolean neverRan =
+          tracker.store() == Member.UNKNOWN_STORE && state.configuration().isVoter(tracker.peer());
+      if (!neverRan) {
+        common = Math.min(common, tracker.featureLevel());
+      }
     }
     return common;
   }

@@ -6,6 +6,7 @@ import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.raft.message.Message.FoundingReply;
 import io.holdfast.raft.message.Message.FoundingRequest;
 import io.holdfast.raft.message.Message.Heartbeat;
+import io.holdfast.raft.message.Message.HeartbeatReply;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.message.Message.PreVoteRequest;
 import io.holdfast.raft.message.Message.VoteRequest;
@@ -52,6 +53,13 @@ final class MessageRules {
       dispatch(sender, message); // sent by a peer that may have no cluster, and so no term
       return;
     }
+    if (state.isRestored() && !continuesBackup(message)) {
+      if (message instanceof Heartbeat) {
+        // Promises nothing. The leader sends an append next, which shows whose log it has.
+        state.outbox.send(from, new HeartbeatReply(message.term(), 0));
+      }
+      return;
+    }
     if (message.term() - state.currentTerm() > TERM_LEAP_MAX) {
       refusedTerms++;
       return;
@@ -73,6 +81,25 @@ final class MessageRules {
       return;
     }
     dispatch(sender, message);
+  }
+
+  /**
+   * Whether the sender's log reaches the restored backup that this peer holds. A restore skips
+   * indexes, so a cluster that runs already is far behind it. Following such a leader, this peer
+   * would acknowledge entries that it never received.
+   */
+  private boolean continuesBackup(Message message) {
+    long reached = -1;
+    if (message instanceof AppendEntries append) {
+      reached = append.previous().index();
+    } else if (message instanceof InstallSnapshot chunk) {
+      reached = chunk.snapshot().last().index();
+    } else if (message instanceof VoteRequest request) {
+      reached = request.lastEntry().index();
+    } else if (message instanceof PreVoteRequest request) {
+      reached = request.lastEntry().index();
+    }
+    return reached >= state.commitIndex();
   }
 
   private void dispatch(Sender sender, Message message) {

@@ -172,12 +172,22 @@ final class RaftState {
   }
 
   Sender sender() {
-    long founding = configuration().founding();
     return new Sender(
         self,
         featureLevel,
-        founding == Configuration.RESTORED ? 0 : founding,
+        clusterIdentity(),
         persist.isDurable(storeKnownWithBatch) ? store : formerStore);
+  }
+
+  /**
+   * 0 while there is none. An identity that is added to a running cluster counts once it is
+   * committed: until then another leader may replace the entry with another identity.
+   */
+  private long clusterIdentity() {
+    boolean mayBeReplaced =
+        configurations.newest().entry().index() > commitIndex
+            && configurations.newestAddsIdentity();
+    return isRestored() || mayBeReplaced ? 0 : configuration().founding();
   }
 
   /** A random number that no other store has. */

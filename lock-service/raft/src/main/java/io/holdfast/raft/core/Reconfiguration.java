@@ -183,19 +183,23 @@ final class Reconfiguration {
   }
 
   /**
-   * Gives a cluster of the first release an identity, as soon as every member can read it.
+   * Gives a cluster of the first release an identity, as soon as every member can read it. Once
+   * that entry is committed it is written a second time: a peer that restarts has forgotten its
+   * commit index, and learns from the second entry that the identity is final.
    *
-   * @return the configuration that says so, or null when it is too early
+   * @return the configuration to append, or null when none is due
    */
   @Nullable Configuration toIdentify(int commonFeatureLevel, long firstOwnIndex) {
     Configuration current = state.configuration();
-    boolean due =
-        current.founding() == 0
-            && commonFeatureLevel >= IDENTITY_LEVEL
-            && !current.isJoint()
-            && state.commitIndex() >= firstOwnIndex
-            && state.configurations().newest().entry().index() <= state.commitIndex();
-    return due ? current.withFounding(state.newIdentity()) : null;
+    if (current.isJoint()
+        || state.commitIndex() < firstOwnIndex
+        || state.configurations().newest().entry().index() > state.commitIndex()) {
+      return null;
+    }
+    if (current.founding() == 0 && commonFeatureLevel >= IDENTITY_LEVEL) {
+      return current.withFounding(state.newIdentity());
+    }
+    return state.configurations().newestAddsIdentity() ? current : null;
   }
 
   /** The configuration that must follow now: the leader ends a joint one once it is committed. */

@@ -67,6 +67,17 @@ public final class ConfigurationHistory {
     return changed;
   }
 
+  /**
+   * Whether the newest configuration gave an identity to a cluster that ran without one. The entry
+   * that bootstraps a cluster does not: it is the first of the log, or follows a restored backup.
+   */
+  public boolean newestAddsIdentity() {
+    return placed.size() > 1
+        && newest().entry().index() > 1
+        && effective().founding() != 0
+        && placed.get(placed.size() - 2).configuration().founding() == 0;
+  }
+
   /** A peer as the newest configuration that names it describes it. */
   public Optional<Member> lastKnown(PeerId peer) {
     for (int i = placed.size() - 1; i >= 0; i--) {

@@ -3,6 +3,7 @@ package io.holdfast.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.raft.Configuration;
+import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
@@ -12,11 +13,13 @@ import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.message.Message.PreVoteRequest;
 import io.holdfast.raft.message.Sender;
 import io.holdfast.raft.spi.LogStorage.Recovered;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** How clusters begin: from empty stores, without a silent founder, from a restored backup. */
@@ -28,17 +31,22 @@ class FoundingTest {
       new Recovered(HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty());
 
   private final Map<PeerId, RaftCore> cores = new TreeMap<>();
+  private long nowMillis;
 
   private static Member member(int id) {
     return new Member(new PeerId(id), "p" + id + ":1", "p" + id + ":2");
   }
 
   private RaftCore add(int id, Recovered store, boolean withoutSilentOnes) {
+    return add(id, store, FOUNDERS, withoutSilentOnes);
+  }
+
+  private RaftCore add(int id, Recovered store, Configuration listed, boolean withoutSilentOnes) {
     RaftCore core =
         new RaftCore(
             new CoreSettings(
                 new PeerId(id),
-                FOUNDERS,
+                listed,
                 Timing.DEFAULT,
                 ReplicationLimits.DEFAULT,
                 0,
@@ -46,16 +54,16 @@ class FoundingTest {
                 withoutSilentOnes),
             store,
             new Random(id),
-            0);
+            nowMillis * MILLI);
     cores.put(new PeerId(id), core);
     return core;
   }
 
   /** Messages arrive at once, disks write at once. */
   private void run(long millis) {
-    for (long now = 0; now < millis; now += 5) {
+    for (long end = nowMillis + millis; nowMillis < end; nowMillis += 5) {
       for (RaftCore core : cores.values()) {
-        core.observeTime(now * MILLI);
+        core.observeTime(nowMillis * MILLI);
         core.tick();
         Ready ready = core.takeReady();
         if (ready.batch() != null) {
@@ -64,7 +72,7 @@ class FoundingTest {
         for (Outbound outbound : ready.messages()) {
           for (PeerId to : outbound.receivers()) {
             RaftCore receiver = cores.get(to);
-            if (receiver != null) {
+            if (receiver != null && !receiver.isForeign(core.sender())) {
               receiver.step(core.sender(), outbound.message());
             }
           }
@@ -130,6 +138,94 @@ class FoundingTest {
     assertThat(told.configuration().founding()).isPositive();
     assertThat(told.configuration().member(new PeerId(3)).store()).isEqualTo(Member.UNKNOWN_STORE);
     assertThat(told.leader()).isPresent();
+    assertThat(told.commonFeatureLevel()).as("the absent founder does not count").isEqualTo(1);
+  }
+
+  private static Recovered restoredBackup() {
+    EntryId last = new EntryId(3, 1L << 32);
+    SnapshotDescriptor backup =
+        new SnapshotDescriptor(
+            new SnapshotId(last, 10, 7), FOUNDERS.withFounding(Configuration.RESTORED), last);
+    return new Recovered(new HardState(3, null, 77), last, List.of(), Optional.of(backup));
+  }
+
+  private RaftCore addJoining(int id, Recovered store) {
+    List<Member> others =
+        FOUNDERS.members().values().stream().filter(it -> it.id().value() != id).toList();
+    return add(id, store, Configuration.ofVoters(others), false);
+  }
+
+  @Test
+  void peersThatAreConfiguredToJoinStartFromARestoredBackup() {
+    addJoining(1, EMPTY);
+    RaftCore restored = addJoining(2, restoredBackup());
+    addJoining(3, EMPTY);
+    run(3_000);
+    assertThat(restored.role()).isEqualTo(Role.LEADER);
+    assertThat(cores.values())
+        .allMatch(core -> restored.configuration().names(core.self(), core.sender().store()));
+  }
+
+  @Test
+  void aPeerThatIsConfiguredToJoinPreventsAnEmptyClusterAndTheSettingIsNamed() {
+    RaftCore first = add(1, EMPTY, false);
+    add(2, EMPTY, false);
+    RaftCore joining = addJoining(3, EMPTY);
+    run(3_000);
+    assertThat(first.lastEntry()).isEqualTo(EntryId.NONE);
+    assertThat(first.waitsFor()).get().asString().contains("peer-3", "cluster.join");
+    assertThat(joining.waitsFor()).get().asString().contains("cluster.join");
+  }
+
+  @Test
+  void aBackupThatIsRestoredIntoARunningClusterWaitsAndDisturbsNoLeader() {
+    RaftCore leader = add(1, EMPTY, false);
+    add(2, EMPTY, false);
+    add(3, EMPTY, false);
+    run(3_000);
+    long term = leader.currentTerm();
+    RaftCore restored = add(3, restoredBackup(), false);
+    run(5_000);
+    assertThat(leader.role()).isEqualTo(Role.LEADER);
+    assertThat(leader.currentTerm()).isEqualTo(term);
+    assertThat(restored.leader()).isEmpty();
+    assertThat(restored.waitsFor()).get().asString().contains("empty data directory");
+  }
+
+  /** The log of a cluster that began without an identity, with these configurations on top. */
+  private static Recovered upgraded(long term, long... identities) {
+    List<Entry> log = new ArrayList<>(List.of(Entry.noOp(new EntryId(1, 1))));
+    for (long identity : identities) {
+      log.add(
+          Entry.configuration(new EntryId(term, log.size() + 1), FOUNDERS.withFounding(identity)));
+    }
+    return new Recovered(new HardState(term, null), EntryId.NONE, log, Optional.empty());
+  }
+
+  @Test
+  void anIdentityThatWasNeverCommittedGivesWayToTheCommittedOne() {
+    RaftCore two = add(2, upgraded(3, 22), false);
+    add(3, upgraded(3, 22), false);
+    run(3_000);
+    RaftCore deposed = add(1, upgraded(2, 11), false);
+    run(3_000);
+    assertThat(deposed.sender().founding()).isEqualTo(22);
+    assertThat(deposed.commitIndex()).isEqualTo(two.commitIndex());
+  }
+
+  @Test
+  void anAddedIdentityKeepsOtherClustersOutAfterARestart() {
+    RaftCore one = add(1, upgraded(1), false);
+    add(2, upgraded(1), false);
+    add(3, upgraded(1), false);
+    run(3_000);
+    List<Entry> log =
+        LongStream.rangeClosed(1, one.lastEntry().index()).mapToObj(one::entry).toList();
+    HardState hardState = new HardState(one.currentTerm(), null);
+    RaftCore restarted =
+        add(1, new Recovered(hardState, EntryId.NONE, log, Optional.empty()), false);
+    assertThat(restarted.commitIndex()).isZero();
+    assertThat(restarted.isForeign(new Sender(new PeerId(2), 1, 99, 7))).isTrue();
   }
 
   @Test
