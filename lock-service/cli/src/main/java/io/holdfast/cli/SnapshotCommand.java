@@ -10,8 +10,10 @@ import io.holdfast.server.backup.BackupFile;
 import io.holdfast.server.backup.BackupRestore;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
+import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.ConfigSources;
 import io.holdfast.service.backup.BackupException;
+import io.holdfast.service.backup.BackupHeader;
 import io.holdfast.service.backup.BackupReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +62,8 @@ final class SnapshotCommand {
       mixinStandardHelpOptions = true,
       description = {
         "Save the state of a running cluster to a file. The file holds everything that was"
-            + " acknowledged before the command began. It is checked from end to end before it gets"
-            + " its name, and no file is overwritten."
+            + " acknowledged before the command began. It gets its name only after a rehearsal of"
+            + " its restore, and no file is overwritten."
       },
       footer = {"", "Example:", "  holdfast snapshot save monday.backup"})
   static final class Save implements Callable<Integer> {
@@ -80,18 +83,18 @@ final class SnapshotCommand {
       }
       Path absolute = file.toAbsolutePath();
       Path partial = absolute.resolveSibling(absolute.getFileName() + ".partial");
-      BackupReader.Backup backup;
+      Content content;
       try {
         connection.http().download("/v1/snapshot", partial);
         try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
           written.force(true);
         }
-        backup = BackupFile.read(partial);
+        content = prove(partial);
         Files.move(partial, absolute, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(partial);
       }
-      print(spec, file, backup, json);
+      print(spec, file, content, json);
       return ExitCodes.OK;
     }
   }
@@ -100,7 +103,7 @@ final class SnapshotCommand {
   @Command(
       name = "inspect",
       mixinStandardHelpOptions = true,
-      description = "Check a backup from end to end and print what it holds.",
+      description = "Check a backup, rehearse its restore in memory, and print what it holds.",
       footer = {"", "Example:", "  holdfast snapshot inspect monday.backup"})
   static final class Inspect implements Callable<Integer> {
     @Spec private CommandSpec spec;
@@ -113,7 +116,7 @@ final class SnapshotCommand {
 
     @Override
     public Integer call() throws BackupException {
-      print(spec, file, BackupFile.read(file), json);
+      print(spec, file, prove(file), json);
       return ExitCodes.OK;
     }
   }
@@ -126,7 +129,8 @@ final class SnapshotCommand {
         "Make the data directory of the first peer of a new cluster from a backup. Run it for one"
             + " peer and start the others with empty directories: they get the state from it. The"
             + " old cluster must be gone for good. Tokens go on higher than in any cluster before;"
-            + " every session has ended, so that every lock is free."
+            + " every session has ended, so that every lock is free. Run as root, it gives the files"
+            + " to the owner of the data directory, or of its parent if the directory is missing."
       },
       footer = {
         "",
@@ -171,7 +175,7 @@ final class SnapshotCommand {
     private @Nullable String peers;
 
     @Override
-    public Integer call() throws BackupException {
+    public Integer call() throws BackupException, IOException {
       List<String> settings = new ArrayList<>();
       add(settings, "data.dir", dataDirectory);
       add(settings, "cluster.id", clusterId);
@@ -186,12 +190,25 @@ final class SnapshotCommand {
         spec.commandLine().getErr().println(e.getMessage());
         return ExitCodes.USAGE;
       }
-      BackupRestore.Outcome outcome = OfflineRestore.restore(file, config);
+      BackupRestore.Outcome outcome;
+      try {
+        outcome = OfflineRestore.restore(file, config);
+      } catch (OutOfMemoryError full) {
+        throw heapTooSmall(full);
+      }
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
           "restored %s%n  log goes on after index %d%n  tokens go on above %d%n  %d session(s)"
-              + " ended%nStart this peer, and the others with empty data directories.%n",
-          file, outcome.last().index(), outcome.tokenFloor(), outcome.sessionsEnded());
+              + " ended%n  the data directory belongs to user %s%nClients may trust their leases"
+              + " for up to %d ms after the old cluster stopped. When that time is over or%nthose"
+              + " clients have stopped, start this peer, and the others with empty data"
+              + " directories.%n",
+          file,
+          outcome.last().index(),
+          outcome.tokenFloor(),
+          outcome.sessionsEnded(),
+          Files.getOwner(config.get(ConfigKeys.DATA_DIR)).getName(),
+          outcome.leaseMillisMax());
       return ExitCodes.OK;
     }
 
@@ -202,10 +219,46 @@ final class SnapshotCommand {
     }
   }
 
-  private static void print(
-      CommandSpec spec, Path file, BackupReader.Backup backup, boolean asJson) {
+  /** What a backup holds. */
+  private record Content(
+      BackupHeader header,
+      MachineCounts counts,
+      long longestTtlMillis,
+      long leaseMillisMax,
+      long stateBytes) {}
+
+  private static Content prove(Path file) throws BackupException {
+    try {
+      return readAndRehearse(file);
+    } catch (OutOfMemoryError full) {
+      throw heapTooSmall(full);
+    }
+  }
+
+  private static Content readAndRehearse(Path file) throws BackupException {
+    BackupReader.Backup backup = BackupFile.read(file);
+    Content content =
+        new Content(
+            backup.header(),
+            backup.machine().counts(),
+            backup.longestTtlMillis(),
+            backup.leaseMillisMax(),
+            backup.stateBytes());
+    BackupRestore.rehearse(backup, Instant.now());
+    return content;
+  }
+
+  private static BackupException heapTooSmall(OutOfMemoryError full) {
+    return new BackupException(
+        "the backup does not fit into a heap of "
+            + (Runtime.getRuntime().maxMemory() >> 20)
+            + " MB; give this command the heap of a peer, such as HOLDFAST_JAVA_OPTS=-Xmx2g",
+        full);
+  }
+
+  private static void print(CommandSpec spec, Path file, Content backup, boolean asJson) {
     PrintWriter out = spec.commandLine().getOut();
-    MachineCounts counts = backup.machine().counts();
+    MachineCounts counts = backup.counts();
     List<String> peers =
         backup.header().configuration().members().keySet().stream().map(PeerId::toString).toList();
     if (asJson) {
@@ -218,6 +271,7 @@ final class SnapshotCommand {
       peers.forEach(list::add);
       root.put("sessions", counts.sessions());
       root.put("longestTtlMillis", backup.longestTtlMillis());
+      root.put("leaseMillisMax", backup.leaseMillisMax());
       root.put("locks", counts.locks());
       root.put("holds", counts.holds());
       root.put("stateBytes", backup.stateBytes());
@@ -225,7 +279,8 @@ final class SnapshotCommand {
     } else {
       out.printf(
           "%s is whole%n  cluster %s, index %d, term %d, peers %s%n  %d lock(s), %d hold(s), %d"
-              + " session(s), longest TTL %d ms%n",
+              + " session(s), longest TTL %d ms%n  restore rehearsed; a lease may outlive the"
+              + " cluster by up to %d ms%n",
           file,
           backup.header().clusterId(),
           backup.header().last().index(),
@@ -234,7 +289,8 @@ final class SnapshotCommand {
           counts.locks(),
           counts.holds(),
           counts.sessions(),
-          backup.longestTtlMillis());
+          backup.longestTtlMillis(),
+          backup.leaseMillisMax());
     }
   }
 }

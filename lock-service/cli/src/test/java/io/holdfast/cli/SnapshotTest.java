@@ -53,7 +53,8 @@ class SnapshotTest {
         free = released.token();
         released.release();
         assertThat(run("snapshot", "save", backup.toString(), endpoints(old))).isZero();
-        assertThat(out.toString()).contains("is whole", "cluster old", "peer-1 peer-2 peer-3");
+        assertThat(out.toString())
+            .contains("is whole", "restore rehearsed", "cluster old", "peer-1 peer-2 peer-3");
         assertThat(run("snapshot", "save", backup.toString(), endpoints(old)))
             .as("overwrites nothing")
             .isEqualTo(ExitCodes.REFUSED);
@@ -144,7 +145,8 @@ class SnapshotTest {
 
   private int restore(Path backup, ClusterPlan plan, ClusterPlan.PeerPlan peer) throws Exception {
     Files.createDirectories(peer.directory());
-    Files.writeString(peer.configurationFile(), plan.configurationOf(peer));
+    Files.writeString(
+        peer.configurationFile(), plan.configurationOf(peer) + "\ncluster.join = true\n");
     return run("snapshot", "restore", backup.toString(), "--config=" + peer.configurationFile());
   }
 

@@ -58,12 +58,12 @@ final class PeerConfiguration {
         config.get(ConfigKeys.DATA_DIR), config.get(ConfigKeys.CLUSTER_ID), self);
   }
 
-  /** The members that a new cluster begins with. */
+  /** The members that a restored cluster begins with, whatever {@code cluster.join} says. */
   Configuration members() {
-    return node().initialConfiguration();
+    return Configuration.ofVoters(listedPeers());
   }
 
-  private RaftNodeSettings node() {
+  private List<Member> listedPeers() {
     List<Member> members = new ArrayList<>();
     config
         .get(ConfigKeys.CLUSTER_PEERS)
@@ -72,6 +72,11 @@ final class PeerConfiguration {
             (id, address) ->
                 members.add(
                     new Member(new PeerId(id), address.peerAddress(), address.clientAddress())));
+    return members;
+  }
+
+  private RaftNodeSettings node() {
+    List<Member> members = listedPeers();
     if (config.get(ConfigKeys.CLUSTER_JOIN)) {
       // If this peer believed that it may vote, it could elect itself with a minority of the
       // others.

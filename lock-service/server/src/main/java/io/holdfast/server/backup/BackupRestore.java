@@ -1,9 +1,13 @@
 package io.holdfast.server.backup;
 
+import io.holdfast.api.Limits;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.MachineCounts;
 import io.holdfast.locks.SessionView;
+import io.holdfast.locks.TimedHold;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
@@ -21,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *       docs/spec/Restores.tla.
  *   <li>Every session ends, and with it every hold and wait. The backup cannot know which of them
  *       ended later and who holds their locks since; a client that renews its session but has long
- *       forgotten a lock would keep that lock for ever.
+ *       forgotten a lock would keep that lock for ever. Locks that were kept after their release
+ *       are freed too.
  * </ul>
  */
 public final class BackupRestore {
@@ -54,16 +61,15 @@ public final class BackupRestore {
   private static final int BACKLOG_BYTES_MAX = 8 << 20;
 
   private final LockStateMachine machine;
-  private final EntryId last;
-  private final int sessionsEnded;
-  private final long tokenFloor;
+  private final long leaseMillisMax;
+  private EntryId last;
+  private int sessionsEnded;
+  private long tokenFloor;
 
-  private BackupRestore(
-      LockStateMachine machine, EntryId last, int sessionsEnded, long tokenFloor) {
-    this.machine = machine;
-    this.last = last;
-    this.sessionsEnded = sessionsEnded;
-    this.tokenFloor = tokenFloor;
+  private BackupRestore(BackupReader.Backup backup, EntryId begin) {
+    this.machine = backup.machine();
+    this.leaseMillisMax = backup.leaseMillisMax();
+    this.last = begin;
   }
 
   /**
@@ -71,11 +77,18 @@ public final class BackupRestore {
    *
    * @param last the new cluster's log begins after this entry
    * @param tokenFloor every token granted from now on is higher
+   * @param leaseMillisMax see {@link BackupReader.Backup#leaseMillisMax}
    */
-  public record Outcome(EntryId last, int sessionsEnded, long tokenFloor) {}
+  public record Outcome(EntryId last, int sessionsEnded, long tokenFloor, long leaseMillisMax) {
+    /** For a backup whose limits are unknown. */
+    public Outcome(EntryId last, int sessionsEnded, long tokenFloor) {
+      this(last, sessionsEnded, tokenFloor, Limits.TTL_MILLIS_MAX);
+    }
+  }
 
   /**
-   * Writes the directory, and reads it back. Blocks.
+   * Writes the directory, and reads it back. Blocks. What root writes is given to the owner of the
+   * directory or, if that is missing, of its nearest parent.
    *
    * @param target its directory must be missing or empty
    * @param members of the new cluster, the peer of the target among them
@@ -100,10 +113,12 @@ public final class BackupRestore {
               + "\" itself; give the restored cluster another cluster id, so that no peer of the"
               + " old one can ever talk to it");
     }
-    BackupRestore restore = prepare(backup, now.getEpochSecond() << BITS_PER_SECOND);
+    BackupRestore restore = prepare(backup, now);
     try {
+      DirectoryOwner owner = DirectoryOwner.of(target.directory());
       restore.write(target, members);
-    } catch (StorageException e) {
+      owner.takeOver();
+    } catch (StorageException | IOException e) {
       throw new BackupException(
           "restoring into "
               + target.directory()
@@ -112,7 +127,7 @@ public final class BackupRestore {
               + ". Next step: delete the directory and restore again",
           e);
     }
-    return new Outcome(restore.last, restore.sessionsEnded, restore.tokenFloor);
+    return restore.outcome();
   }
 
   private static void requireEmpty(Path directory) throws BackupException {
@@ -131,45 +146,152 @@ public final class BackupRestore {
     }
   }
 
-  /** Changes the state with the commands that a log would hold. */
-  private static BackupRestore prepare(BackupReader.Backup backup, long byClock)
+  /**
+   * Turns the backup's state into the first state of a new cluster, with the commands that a log
+   * would hold. Touches no file.
+   *
+   * @param backup its machine is changed
+   * @param now the time of this restore
+   * @throws BackupException if the result is not a sound state in which every lock is free
+   */
+  public static BackupRestore prepare(BackupReader.Backup backup, Instant now)
       throws BackupException {
-    LockStateMachine machine = backup.machine();
+    long byClock = now.getEpochSecond() << BITS_PER_SECOND;
     EntryId from = backup.header().last();
-    if (from.index() > Long.MAX_VALUE - RAISE) {
+    if (from.index() > Long.MAX_VALUE - 2 * RAISE) {
       throw new BackupException("the backup's index " + from.index() + " cannot be raised");
     }
     long index = from.index() < byClock ? byClock : from.index() + RAISE;
-    EntryId last = new EntryId(Math.max(1, from.term()), index);
-    int ended = 0;
-    List<Long> sessions = someSessions(machine);
-    while (!sessions.isEmpty()) {
-      machine.apply(last, new Command.ExpireSessions(last.term(), sessions));
-      ended += sessions.size();
-      sessions = someSessions(machine);
-    }
-    long floor = raiseTokens(machine, last, 1);
-    long wanted = floor < byClock ? byClock : floor + RAISE;
-    while (floor < wanted) {
-      long by = Math.min(wanted - floor, Command.RaiseTokenFloor.BY_MAX);
-      floor = raiseTokens(machine, last, by);
-    }
+    BackupRestore restore = new BackupRestore(backup, new EntryId(Math.max(1, from.term()), index));
+    restore.endSessions();
+    restore.endKeptHolds();
+    restore.raiseTokens(byClock);
+    requireFree(restore.machine);
+    return restore;
+  }
+
+  /** Each command has an index of its own: idle locks are ordered by the index that freed them. */
+  private CommandResult apply(Command command) {
+    last = new EntryId(last.term(), last.index() + 1);
+    CommandResult result = machine.apply(last, command);
     machine.drainEvents();
-    machine.checkInvariants();
-    return new BackupRestore(machine, last, ended, floor);
+    return result;
   }
 
-  private static long raiseTokens(LockStateMachine machine, EntryId at, long by)
-      throws BackupException {
-    CommandResult raised = machine.apply(at, new Command.RaiseTokenFloor(by));
-    if (raised instanceof CommandResult.TokenFloorRaised floor) {
-      return floor.tokenFloor();
+  private void endSessions() {
+    List<Long> sessions = someSessions();
+    while (!sessions.isEmpty()) {
+      apply(new Command.ExpireSessions(last.term(), sessions));
+      sessionsEnded += sessions.size();
+      sessions = someSessions();
     }
-    throw new BackupException("the token floor cannot be raised by " + by + ": " + raised);
   }
 
-  private static List<Long> someSessions(LockStateMachine machine) {
+  private List<Long> someSessions() {
     return machine.sessions(0, SESSIONS_AT_ONCE).stream().map(SessionView::id).toList();
+  }
+
+  /** After the sessions, so that no waiter is left to be granted these locks. */
+  private void endKeptHolds() {
+    List<HoldRef> kept = machine.timedHolds().stream().map(TimedHold::hold).toList();
+    for (int from = 0; from < kept.size(); from += Command.EndHolds.HOLDS_MAX) {
+      int to = Math.min(kept.size(), from + Command.EndHolds.HOLDS_MAX);
+      apply(new Command.EndHolds(last.term(), kept.subList(from, to)));
+    }
+  }
+
+  private void raiseTokens(long byClock) throws BackupException {
+    raiseTokenFloor(1);
+    long wanted = tokenFloor < byClock ? byClock : tokenFloor + RAISE;
+    while (tokenFloor < wanted) {
+      raiseTokenFloor(Math.min(wanted - tokenFloor, Command.RaiseTokenFloor.BY_MAX));
+    }
+  }
+
+  private void raiseTokenFloor(long by) throws BackupException {
+    CommandResult result = apply(new Command.RaiseTokenFloor(by));
+    if (!(result instanceof CommandResult.TokenFloorRaised raised)) {
+      throw new BackupException("the token floor cannot be raised by " + by + ": " + result);
+    }
+    tokenFloor = raised.tokenFloor();
+  }
+
+  private static void requireFree(LockStateMachine restored) throws BackupException {
+    try {
+      restored.checkInvariants();
+    } catch (IllegalStateException broken) {
+      throw new BackupException("the backup cannot be restored: " + broken.getMessage(), broken);
+    }
+    MachineCounts counts = restored.counts();
+    if (counts.sessions() > 0 || counts.holds() > 0) {
+      throw new BackupException("the backup cannot be restored: locks stay taken, " + counts);
+    }
+  }
+
+  /** What the restore did. */
+  public Outcome outcome() {
+    return new Outcome(last, sessionsEnded, tokenFloor, leaseMillisMax);
+  }
+
+  /** The first thing to store: the snapshot, whose bytes come from {@link #beginSnapshot}. */
+  public SnapshotDescriptor.Draft snapshot(Configuration members) {
+    return new SnapshotDescriptor.Draft(last, members.withFounding(Configuration.RESTORED), last);
+  }
+
+  /** The restored state. */
+  public StateMachine.SnapshotView beginSnapshot() {
+    return machine.beginSnapshot();
+  }
+
+  /**
+   * The second thing to store: an empty log that follows the snapshot.
+   *
+   * @param store the identity of the new data directory; random and positive
+   */
+  public LogStorage.Batch firstBatch(long store) {
+    return new LogStorage.Batch(1, new HardState(last.term(), null, store), last, 0, List.of());
+  }
+
+  /**
+   * Proves that a backup can be restored: restores it in memory, encodes the result, and loads that
+   * as a starting peer does.
+   *
+   * @param backup its machine is left with the restored state
+   * @throws BackupException if a step fails
+   */
+  public static void rehearse(BackupReader.Backup backup, Instant now) throws BackupException {
+    BackupRestore restore = prepare(backup, now);
+    List<byte[]> chunks = new ArrayList<>();
+    try (StateMachine.SnapshotView view = restore.beginSnapshot()) {
+      byte @Nullable [] chunk = view.nextChunk(CHUNK_BYTES);
+      while (chunk != null) {
+        chunks.add(chunk);
+        chunk = view.nextChunk(CHUNK_BYTES);
+      }
+    }
+    MachineCounts written = restore.machine.counts();
+    try {
+      // The heap need not hold two states: an empty one takes the place of the first.
+      try (StateMachine.SnapshotView empty = new LockStateMachine().beginSnapshot()) {
+        restore.load(List.of(Objects.requireNonNull(empty.nextChunk(CHUNK_BYTES))));
+      }
+      restore.load(chunks);
+    } catch (IllegalArgumentException | IllegalStateException refused) {
+      throw new BackupException(
+          "the backup cannot be restored: a peer would refuse it: " + refused.getMessage(),
+          refused);
+    }
+    requireFree(restore.machine);
+    if (!restore.machine.counts().equals(written)) {
+      throw new BackupException(
+          "the backup cannot be restored: " + written + " loads as " + restore.machine.counts());
+    }
+  }
+
+  private void load(List<byte[]> chunks) {
+    StateMachine.Restore loading = machine.beginRestore();
+    chunks.forEach(loading::accept);
+    loading.finish();
   }
 
   private void write(StorageSettings target, Configuration members) throws BackupException {
@@ -177,11 +299,8 @@ public final class BackupRestore {
       storage.recover();
       Written written = new Written();
       storage.start(written);
-      LogStorage.SnapshotWriter writer =
-          storage.writeSnapshot(
-              new SnapshotDescriptor.Draft(
-                  last, members.withFounding(Configuration.RESTORED), last));
-      try (StateMachine.SnapshotView view = machine.beginSnapshot()) {
+      LogStorage.SnapshotWriter writer = storage.writeSnapshot(snapshot(members));
+      try (StateMachine.SnapshotView view = beginSnapshot()) {
         byte @Nullable [] chunk = view.nextChunk(CHUNK_BYTES);
         while (chunk != null) {
           writer.write(chunk);
@@ -191,9 +310,7 @@ public final class BackupRestore {
       }
       writer.finish(null);
       written.awaitSnapshot();
-      long store = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-      HardState hardState = new HardState(last.term(), null, store);
-      storage.persist(new LogStorage.Batch(1, hardState, last, 0, List.of()));
+      storage.persist(firstBatch(new SecureRandom().nextLong(1, Long.MAX_VALUE)));
       written.awaitBatch();
     }
     if (!MapDbLogStorage.inspect(target).head().equals(last)) {

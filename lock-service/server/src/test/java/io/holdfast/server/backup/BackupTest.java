@@ -2,11 +2,13 @@ package io.holdfast.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.Request;
@@ -28,11 +30,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupTest {
   private static final EntryId LAST = new EntryId(3, 40);
@@ -108,7 +114,8 @@ class BackupTest {
     BackupRestore.Outcome outcome =
         BackupRestore.restore(file, target("one", 1), MEMBERS, Instant.EPOCH);
 
-    assertThat(outcome.last()).isEqualTo(new EntryId(3, 40 + BackupRestore.RAISE));
+    assertThat(outcome.last().term()).isEqualTo(3);
+    assertThat(outcome.last().index()).isGreaterThan(40 + BackupRestore.RAISE);
     assertThat(outcome.sessionsEnded()).isEqualTo(2);
     assertThat(outcome.tokenFloor()).isGreaterThanOrEqualTo(BackupRestore.RAISE + 1);
     StorageInspection stored = MapDbLogStorage.inspect(target("one", 1));
@@ -143,6 +150,91 @@ class BackupTest {
     assertRestoreRefused(target("y", 3), "not among the members");
     assertThat(folder.resolve("x")).doesNotExist();
     assertThat(folder.resolve("y")).doesNotExist();
+  }
+
+  @Test
+  void thousandsOfSessionsWaitersAndKeptLocksLeaveEveryLockFree() throws Exception {
+    long index = 100;
+    machine.apply(new EntryId(3, index++), new Command.Activate(1));
+    for (int i = 0; i < 2_500; i++) {
+      long session = index++;
+      open(session, "session-" + i);
+      String lock = "lock-" + (10_000 - i); // later sessions free earlier names
+      acquire(index++, session, lock);
+      acquire(index++, session, "held");
+      if (i % 4 == 0) {
+        machine.apply(
+            new EntryId(3, index++),
+            new Command.Release(
+                new Request(session, RequestId.of(index), 0),
+                LockName.of(lock),
+                "o",
+                new io.holdfast.api.FencingToken(1),
+                60_000));
+      }
+    }
+    assertThat(machine.timedHolds()).hasSize(625);
+    Files.write(file, backupOf(machine));
+    BackupReader.Backup backup = BackupFile.read(file);
+
+    BackupRestore.rehearse(backup, Instant.now());
+
+    assertThat(backup.machine().locks("", "", 10_000).locks())
+        .hasSize(2_502)
+        .allMatch(lock -> lock.holderCount() == 0);
+    assertThat(BackupRestore.restore(file, target("one", 1), MEMBERS, Instant.now()))
+        .extracting(BackupRestore.Outcome::sessionsEnded)
+        .isEqualTo(2_502);
+  }
+
+  @Test
+  void aRehearsalRefusesAnIntactFileThatCannotBeRestored() throws Exception {
+    for (int i = 0; i < 1 << 14; i++) {
+      machine.apply(
+          new EntryId(3, 30), new Command.RaiseTokenFloor(Command.RaiseTokenFloor.BY_MAX - 1));
+    }
+    Files.write(file, backupOf(machine));
+    BackupReader.Backup backup = BackupFile.read(file);
+
+    assertThatThrownBy(() -> BackupRestore.rehearse(backup, Instant.now()))
+        .isInstanceOf(BackupException.class)
+        .hasMessageContaining("token floor");
+  }
+
+  @Test
+  void theWaitCoversSessionsThatWereOpenedAfterTheBackup() throws Exception {
+    assertThat(BackupFile.read(file).longestTtlMillis()).isEqualTo(10_000);
+    assertThat(leaseMillisMaxUnder(60_000)).isEqualTo(60_000);
+    assertThat(leaseMillisMaxUnder(5_000)).as("older sessions keep their TTL").isEqualTo(10_000);
+  }
+
+  private long leaseMillisMaxUnder(long ceilingMillis) throws Exception {
+    machine.apply(
+        new EntryId(3, 30),
+        new Command.Configure(
+            List.of(new Command.Setting(Limit.TTL_CEILING_MILLIS, ceilingMillis))));
+    Files.write(file, backupOf(machine));
+    return BackupRestore.prepare(BackupFile.read(file), Instant.now()).outcome().leaseMillisMax();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"home", "home/missing/data"})
+  void whatRootRestoresBelongsToTheOwnerOfTheDirectory(String directory) throws Exception {
+    assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0), "only root can give files away");
+    Path home = Files.createDirectory(folder.resolve("home"));
+    Files.setAttribute(home, "unix:uid", 10_001);
+    Files.setAttribute(home, "unix:gid", 10_002);
+
+    BackupRestore.restore(file, target(directory, 1), MEMBERS, Instant.now());
+
+    try (Stream<Path> paths = Files.walk(home)) {
+      assertThat(paths.toList())
+          .hasSizeGreaterThan(2)
+          .allSatisfy(
+              path ->
+                  assertThat(Files.readAttributes(path, "unix:uid,gid"))
+                      .isEqualTo(Map.of("uid", 10_001, "gid", 10_002)));
+    }
   }
 
   private void assertRestoreRefused(StorageSettings target, String message) {

@@ -1,7 +1,9 @@
 package io.holdfast.service.backup;
 
+import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.SessionView;
+import io.holdfast.locks.UnknownVersionException;
 import io.holdfast.raft.spi.StateMachine;
 import io.holdfast.raft.wire.WireReader;
 import java.io.BufferedInputStream;
@@ -31,7 +33,15 @@ public final class BackupReader {
    * @param stateBytes its size in the file
    */
   public record Backup(BackupHeader header, LockStateMachine machine, long stateBytes) {
-    /** So long, after the old cluster stopped, a client may still think that it holds a lock. */
+    /**
+     * For this long after the old cluster stopped, a client may still trust a lease. Sessions that
+     * were opened after the backup count too, so this is the longest TTL that the cluster allowed.
+     */
+    public long leaseMillisMax() {
+      return Math.max(longestTtlMillis(), machine.limits().get(Limit.TTL_CEILING_MILLIS));
+    }
+
+    /** The longest TTL of the sessions in the backup. */
     public long longestTtlMillis() {
       long longest = 0;
       List<SessionView> page = machine.sessions(0, LockStateMachine.QUERY_MAX);
@@ -97,6 +107,8 @@ public final class BackupReader {
       checkEnd(frame, in);
       restore.finish();
       return new Backup(header, machine, stateBytes);
+    } catch (UnknownVersionException newer) {
+      throw new BackupException("backup " + file + ": " + newer.getMessage(), newer);
     } catch (IllegalArgumentException invalid) {
       throw damaged(String.valueOf(invalid.getMessage()));
     }
