@@ -40,6 +40,17 @@ class WatchTest {
   }
 
   @Test
+  void theRetryOfARefusedWatchDoesNotDoubleTheOneOnANewConnection() {
+    Script.Line full = script.line();
+    full.answer(Request.Watch.class, Reply.Failed.of(ErrorCode.OVERLOADED, "the disk is full"));
+    full.tell(new Event.GoingAway());
+    script.advanceMillis(150);
+
+    assertThat(script.line()).isNotSameAs(full);
+    assertThat(script.line().all(Request.Watch.class)).hasSize(1);
+  }
+
+  @Test
   void leavesAPeerThatDoesNotAnswer() {
     Script.Line silent = watching();
     silent.tell(changed(5));

@@ -42,6 +42,9 @@ public final class WatchCore {
   /** Whether the listener still has to hear that its events came from another cluster. */
   private boolean resetDue;
 
+  /** Whether a request is in flight on the line in use; a second would bring each event twice. */
+  private boolean asking;
+
   private boolean suspended;
   private boolean closed;
 
@@ -96,11 +99,12 @@ public final class WatchCore {
   /** Asks for the events on the line in use. */
   void start() {
     number = 0;
+    asking = false;
     if (suspended) {
       return;
     }
     repeatsToSkip = seenOfLast;
-    link.sendOnce(new Request.Watch(lock, prefix, lastIndex), this::answered);
+    asking = link.sendOnce(new Request.Watch(lock, prefix, lastIndex), this::answered);
   }
 
   /**
@@ -112,6 +116,7 @@ public final class WatchCore {
   }
 
   private void answered(Reply reply) {
+    asking = false;
     if (reply instanceof Reply.Watching watching) {
       number = watching.watch();
       if (closed || suspended) {
@@ -135,7 +140,7 @@ public final class WatchCore {
   }
 
   private void startAgain() {
-    if (!closed && number == 0) {
+    if (!closed && number == 0 && !asking) {
       start();
     }
   }
