@@ -17,7 +17,6 @@ import io.holdfast.raft.sim.SimPeer;
 import io.holdfast.raft.sim.SimStorage;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.sim.TimingRules;
-import io.holdfast.server.storage.StorageLimits;
 import io.holdfast.service.PeerServiceSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The peers, networks and clients of one run, with the operations on them. */
 final class Cluster {
-  private static final StorageLimits SMALL_SEGMENTS =
-      new StorageLimits(64 << 10, 60, 128 << 10, 4_096);
-
   private static final int LATE_KEEP_ALIVE_PROBES = 3;
 
   /** The part of the disks that are slow, if some are. */
@@ -177,8 +173,7 @@ final class Cluster {
     }
     boolean wrong = plan.faults().contains(Fault.CLOCK_RATE);
     long rate = SeededRandom.between(random, -plan.clockMillionths(), plan.clockMillionths());
-    DiskBackend disk =
-        plan.volume() ? new VolumeDisk(world, member.id(), SMALL_SEGMENTS) : new ModelDisk(world);
+    DiskBackend disk = plan.volume() ? new VolumeDisk(world, member.id()) : new ModelDisk(world);
     ServicePeer peer =
         new ServicePeer(
             world,

@@ -61,7 +61,16 @@ public enum Fault {
   /** The cluster was founded by the former version, and peers are upgraded and taken back. */
   FORMER_VERSION,
   /** Disks often have no room for a snapshot, until the faults end. */
-  TIGHT_DISK;
+  TIGHT_DISK,
+  /** A file of a killed peer has a zeroed or stale sector, is cut, or is missing. */
+  DAMAGED_FILE,
+  /** One disk is full until the faults end, while a client waits for a lock at its peer. */
+  FULL_DISK,
+  /** One peer is down, cut off, without its disk or without entries for most of a long run. */
+  LONG_OUTAGE;
+
+  /** Faults that cost much time. They are drawn separately, each with its own share. */
+  static final Set<Fault> COSTLY = EnumSet.of(DAMAGED_FILE, FULL_DISK, LONG_OUTAGE);
 
   /** Faults that operators cause. They are drawn separately, because each is rare. */
   static final Set<Fault> OF_OPERATORS =
@@ -78,7 +87,7 @@ public enum Fault {
           TIGHT_DISK);
 
   /** What only the real storage can notice. */
-  static final Set<Fault> OF_VOLUMES = EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES);
+  static final Set<Fault> OF_VOLUMES = EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES, DAMAGED_FILE);
 
   /** The name in options and traces: lower case, words joined by hyphens. */
   public String title() {

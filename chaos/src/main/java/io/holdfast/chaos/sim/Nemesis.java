@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -37,12 +38,14 @@ final class Nemesis {
   private final Cluster cluster;
   private final Plan plan;
   private final OperatorMistakes mistakes;
+  private final LongFaults longFaults;
 
   Nemesis(SimWorld world, Cluster cluster, Plan plan) {
     this.world = world;
     this.cluster = cluster;
     this.plan = plan;
     this.mistakes = new OperatorMistakes(world, cluster);
+    this.longFaults = new LongFaults(world, cluster);
   }
 
   /** The faults of a plan that come and go; the others are part of the network or the clocks. */
@@ -58,8 +61,10 @@ final class Nemesis {
             Fault.SLOW_DISK,
             Fault.TIGHT_DISK));
     kinds.remove(Fault.MEMBERSHIP);
+    kinds.removeAll(LongFaults.KINDS);
     Collections.sort(kinds);
     List<Action> actions = new ArrayList<>();
+    addLongFaults(draws.of("long-faults", 0), plan, actions);
     long at = 500 + SeededRandom.between(random, 0, plan.gapMillisMean());
     while (!kinds.isEmpty() && at < plan.faultMillis()) {
       Fault fault = kinds.get(random.nextInt(kinds.size()));
@@ -72,6 +77,16 @@ final class Nemesis {
       addChanges(draws.of("members", 0), plan, actions);
     }
     return actions;
+  }
+
+  private static void addLongFaults(RandomGenerator random, Plan plan, List<Action> actions) {
+    for (Fault fault : LongFaults.KINDS) {
+      long at = SeededRandom.between(random, 1_000, 3_000);
+      if (plan.faults().contains(fault) && at < plan.faultMillis()) {
+        long lasts = plan.faultMillis() - at;
+        actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
+      }
+    }
   }
 
   /** Changes of members follow their own rhythm, so that they meet all kinds of faults. */
@@ -109,7 +124,10 @@ final class Nemesis {
       case PAUSE -> pause(choices, lastsNanos);
       case DISK_HANG -> diskStall(choices, lastsNanos);
       case DISK_ERROR -> diskError(choices, lastsNanos);
-      case BIT_FLIP -> bitFlip(choices, lastsNanos);
+      case BIT_FLIP -> damage(target(choices), ServicePeer::flipBit, choices, lastsNanos);
+      case DAMAGED_FILE -> damageFile(choices, lastsNanos);
+      case FULL_DISK -> longFaults.fillDisk(choices);
+      case LONG_OUTAGE -> longFaults.outage(choices);
       case CLOCK -> clockJump(choices, action.lastsMillis());
       case CLIENT_PAUSE -> cluster.clients().pause(choices, lastsNanos);
       case CLIENT_CRASH -> cluster.clients().crash(choices, lastsNanos);
@@ -302,13 +320,24 @@ final class Nemesis {
         });
   }
 
-  /** Only if the other peers can go on with their stores under every later configuration. */
-  private void bitFlip(Random choices, long lastsNanos) {
+  /**
+   * Copies of the files are damaged in any case, the files themselves if the cluster affords it.
+   */
+  private void damageFile(Random choices, long lastsNanos) {
     ServicePeer victim = target(choices);
+    cluster.crash(victim);
+    victim.damageCopiesOfFiles();
+    cluster.restart(victim);
+    damage(victim, ServicePeer::damageFile, choices, lastsNanos);
+  }
+
+  /** Only if the other peers can go on with their stores under every later configuration. */
+  private void damage(
+      ServicePeer victim, Consumer<ServicePeer> how, Random choices, long lastsNanos) {
     boolean affordable = mistakes.canBeMissed(victim) && !plan.faults().contains(Fault.MEMBERSHIP);
     if (plan.volume() && affordable && !cluster.hasFlipped()) {
       cluster.crash(victim);
-      victim.flipBit();
+      how.accept(victim);
       cluster.noteFlip();
       later(
           lastsNanos,

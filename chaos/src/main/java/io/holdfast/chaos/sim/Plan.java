@@ -71,6 +71,7 @@ record Plan(
     for (Fault fault : Fault.values()) {
       if (fault != Fault.MEMBERSHIP
           && !Fault.OF_OPERATORS.contains(fault)
+          && !Fault.COSTLY.contains(fault)
           && SeededRandom.chance(random, share)) {
         faults.add(fault);
       }
@@ -84,10 +85,12 @@ record Plan(
         faults.add(fault);
       }
     }
+    addCostly(draws.of("costly", 0), faults);
     if (options.faults() != null) {
       faults = EnumSet.noneOf(Fault.class);
       faults.addAll(options.faults());
     }
+    faultMillis = Math.max(faultMillis, LongFaults.millisNeeded(faults));
     Timing timing =
         switch (random.nextInt(4)) {
           case 0 -> new Timing(20, 100, 200, 1_000, 10, 0);
@@ -116,6 +119,18 @@ record Plan(
         slowDisk ? 20_000_000 : 900_000,
         SeededRandom.oneOf(random, 100L, 2_000L, 50_000L),
         SeededRandom.chance(random, 0.12) || !Collections.disjoint(faults, Fault.OF_VOLUMES));
+  }
+
+  private static void addCostly(RandomGenerator random, Set<Fault> faults) {
+    boolean hasVolumeAnyway = !Collections.disjoint(faults, Fault.OF_VOLUMES);
+    if (SeededRandom.chance(random, 0.5) && hasVolumeAnyway) {
+      faults.add(Fault.DAMAGED_FILE);
+    }
+    if (SeededRandom.chance(random, 0.08)) {
+      faults.add(Fault.FULL_DISK);
+    } else if (SeededRandom.chance(random, 0.025)) {
+      faults.add(Fault.LONG_OUTAGE);
+    }
   }
 
   private static SnapshotPolicy snapshots(RandomGenerator random) {

@@ -16,6 +16,7 @@ import io.holdfast.server.storage.StorageLimits;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class VolumeDisk implements DiskBackend {
   private static final int WRITES_BEFORE_CUT_MAX = 8;
+  private static final int DAMAGED_COPIES = 4;
+
+  /** Two of three disks have these, so that segments end often. The others have a server's. */
+  private static final StorageLimits SMALL_SEGMENTS =
+      new StorageLimits(64 << 10, 60, 128 << 10, 4_096);
 
   /** MapDB begins a file with one word, repeated. */
   private static final int HEADER_BYTES = 32_800;
@@ -50,10 +56,11 @@ final class VolumeDisk implements DiskBackend {
   private boolean flipped;
   private boolean foreign;
 
-  VolumeDisk(SimWorld world, PeerId peer, StorageLimits limits) {
+  VolumeDisk(SimWorld world, PeerId peer) {
     this.world = world;
     this.peer = peer;
-    this.limits = limits;
+    RandomGenerator sizes = world.random().of("segments", peer.value());
+    this.limits = sizes.nextInt(3) == 0 ? StorageLimits.DEFAULT : SMALL_SEGMENTS;
   }
 
   private StorageCore core() {
@@ -73,7 +80,7 @@ final class VolumeDisk implements DiskBackend {
       world.violate("storage", peer + " started on the data of another peer");
       return found;
     }
-    String problem = compare(found);
+    String problem = compare(opened, found, flipped);
     if (problem != null) {
       world.violate("storage", peer + " recovered what was not stored: " + problem);
     }
@@ -108,34 +115,55 @@ final class VolumeDisk implements DiskBackend {
     }
   }
 
-  /** All acknowledged batches must be there, and then any number of the undecided ones. */
-  private @Nullable String compare(LogStorage.Recovered found) {
-    String problem = difference(found);
-    for (LogStorage.Batch batch : undecided) {
-      if (problem == null) {
-        return null;
-      }
-      image.apply(batch);
-      problem = difference(found);
+  /**
+   * All acknowledged batches must be there, and then any number of the undecided ones.
+   *
+   * @param damaged whether an older snapshot may stand in for the newest
+   */
+  private @Nullable String compare(
+      StorageCore opened, LogStorage.Recovered found, boolean damaged) {
+    DiskImage expected = new DiskImage(image);
+    String problem = difference(expected, found);
+    for (int next = 0; problem != null && next < undecided.size(); next++) {
+      expected.apply(undecided.get(next));
+      problem = difference(expected, found) == null ? null : problem;
     }
-    return problem;
+    return problem != null ? problem : snapshotDifference(opened, found, damaged);
   }
 
-  private @Nullable String difference(LogStorage.Recovered found) {
-    if (!found.hardState().equals(image.hardState())) {
-      return found.hardState() + " instead of " + image.hardState();
+  private static @Nullable String difference(DiskImage expected, LogStorage.Recovered found) {
+    if (!found.hardState().equals(expected.hardState())) {
+      return found.hardState() + " instead of " + expected.hardState();
+    }
+    if (!found.head().equals(expected.head())) {
+      return "the log starts after " + found.head() + " instead of " + expected.head();
     }
     long last = found.head().index() + found.entries().size();
-    if (last != image.lastIndex()) {
-      return "the log ends at " + last + " instead of " + image.lastIndex();
+    if (last != expected.lastIndex()) {
+      return "the log ends at " + last + " instead of " + expected.lastIndex();
     }
     for (Entry entry : found.entries()) {
-      Entry known = image.entry(entry.index());
-      if (known != null && !known.equals(entry)) {
-        return "entry " + entry + " instead of " + known;
+      if (!entry.equals(expected.entry(entry.index()))) {
+        return "entry " + entry + " instead of " + expected.entry(entry.index());
       }
     }
     return null;
+  }
+
+  private @Nullable String snapshotDifference(
+      StorageCore opened, LogStorage.Recovered found, boolean damaged) {
+    SnapshotId id = found.snapshot().map(SnapshotDescriptor::id).orElse(null);
+    long covered = id == null ? 0 : id.last().index();
+    long due = damaged ? found.head().index() : image.snapshotIndex();
+    if (covered < due) {
+      return "the newest snapshot ends at " + covered + " instead of " + due;
+    }
+    byte[] written = id == null ? null : image.snapshotBytes(id);
+    boolean differs =
+        id != null
+            && written != null
+            && !Arrays.equals(written, opened.readSnapshot(id, 0, written.length));
+    return differs ? "other bytes in snapshot " + id : null;
   }
 
   @Override
@@ -192,8 +220,9 @@ final class VolumeDisk implements DiskBackend {
     undecided = new ArrayList<>(group);
     SimulatedDisk[] left = new SimulatedDisk[1];
     if (core != null && !group.isEmpty()) {
-      // Most commits are one write and its force, and only a cut between the two tears a record.
-      int[] until = {choices.nextInt(4) == 0 ? choices.nextInt(WRITES_BEFORE_CUT_MAX) : 1};
+      // Most commits write and force a record, then the log's end. Only a cut between the first two
+      // steps tears a record.
+      int[] until = {choices.nextBoolean() ? choices.nextInt(WRITES_BEFORE_CUT_MAX) : 1};
       volume.observe(
           operation -> {
             if (until[0]-- == 0) {
@@ -329,5 +358,35 @@ final class VolumeDisk implements DiskBackend {
     volume.flipBit(name, bitToFlip(bytes, atEnd, random));
     flipped = true;
     return true;
+  }
+
+  @Override
+  public void damageFile(RandomGenerator random) {
+    if (core == null) {
+      Optional<String> damage = FileDamage.inflict(volume, random);
+      damage.ifPresent(what -> world.note(peer, () -> what));
+      flipped |= damage.isPresent();
+    }
+  }
+
+  @Override
+  public void damageCopiesOfFiles(RandomGenerator random) {
+    for (int i = 0; i < DAMAGED_COPIES && core == null && !isDamaged(); i++) {
+      SimulatedDisk copy = volume.afterKill();
+      FileDamage.inflict(copy, random).ifPresent(what -> startOnDamaged(copy, what));
+    }
+  }
+
+  private void startOnDamaged(SimulatedDisk copy, String damage) {
+    StorageCore opened = new StorageCore(copy, new StorageIdentity(CLUSTER, peer), limits);
+    try {
+      String problem = compare(opened, opened.recover(), true);
+      if (problem != null) {
+        world.violate("storage", peer + " starts although " + damage + ": " + problem);
+      }
+      world.coverage().mark("disk: damage that loses nothing");
+    } catch (StorageException refused) {
+      world.coverage().mark("disk: damaged copy refused");
+    }
   }
 }

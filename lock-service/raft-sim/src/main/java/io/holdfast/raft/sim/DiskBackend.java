@@ -63,7 +63,7 @@ public interface DiskBackend {
   /** Whether a second process on the directory of the one that runs is refused. */
   boolean refusesSecondProcess();
 
-  /** Whether a bit was ever changed, or the data is another peer's, so that it may be refused. */
+  /** Whether a file was ever damaged, or the data is another peer's, so that it may be refused. */
   boolean isDamaged();
 
   /**
@@ -79,6 +79,15 @@ public interface DiskBackend {
    * Changes a stored bit; only while no process uses the disk. Returns false if the disk is empty.
    */
   boolean flipBit(RandomGenerator random);
+
+  /**
+   * Zeroes a sector, gives it an earlier content, or cuts or deletes a file; only while no process
+   * uses the disk. A model has no files.
+   */
+  default void damageFile(RandomGenerator random) {}
+
+  /** Checks what a start would make of such damage, and leaves the disk as it is. */
+  default void damageCopiesOfFiles(RandomGenerator random) {}
 
   /** Writes the first batch of an empty disk, as a tool does before the process starts. */
   default void prepare(LogStorage.Batch first) {

@@ -275,6 +275,16 @@ public abstract class SimPeer {
     }
   }
 
+  /** Damages a file of a stopped peer. */
+  public final void damageFile() {
+    parts.disk().damageFile(random);
+  }
+
+  /** See {@link DiskBackend#damageCopiesOfFiles}. */
+  public final void damageCopiesOfFiles() {
+    parts.disk().damageCopiesOfFiles(random);
+  }
+
   /** Changes the settings of the process from its next start on. */
   public final void configure(RaftNodeSettings next) {
     settings = next;
