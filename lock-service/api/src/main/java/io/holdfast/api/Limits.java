@@ -17,6 +17,12 @@ public final class Limits {
    */
   public static final int FEATURE_LEVEL = 4;
 
+  /** Request keys of a session that are refused as too old after their answers were dropped. */
+  public static final int FORGOTTEN_KEYS_MAX = 16_384;
+
+  /** Most lost holds that a keep-alive lists. */
+  public static final int LOST_HOLDS_MAX = 100;
+
   /** Longest frame body on the stream, in bytes. */
   public static final int FRAME_BYTES_MAX = 1 << 20;
 

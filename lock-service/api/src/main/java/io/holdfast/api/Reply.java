@@ -62,8 +62,22 @@ public sealed interface Reply {
    * @param ttlMillis the session lives at least this long after the keep-alive was sent
    * @param index no grant with a higher log index was committed when the keep-alive was sent; 0
    *     from a peer below level 4
+   * @param lost holds of the session that were revoked or ended by their longest time, oldest
+   *     first. Each is listed until its holder releases it. Empty below feature level 4
+   * @param lostOmitted how many were dropped from that list because it was full, since the session
+   *     was opened
    */
-  record KeptAlive(long session, long ttlMillis, long index) implements Reply {
+  record KeptAlive(long session, long ttlMillis, long index, List<LostHold> lost, long lostOmitted)
+      implements Reply {
+    public KeptAlive {
+      lost = List.copyOf(lost);
+    }
+
+    /** Without lost holds. */
+    public KeptAlive(long session, long ttlMillis, long index) {
+      this(session, ttlMillis, index, List.of(), 0);
+    }
+
     /** Without a log index. */
     public KeptAlive(long session, long ttlMillis) {
       this(session, ttlMillis, 0);

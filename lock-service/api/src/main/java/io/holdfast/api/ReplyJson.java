@@ -32,6 +32,8 @@ final class ReplyJson {
         json.writeNumberField("session", kept.session());
         json.writeNumberField("ttlMillis", kept.ttlMillis());
         RequestJson.optional(json, "index", kept.index());
+        lost(json, kept.lost());
+        RequestJson.optional(json, "lostOmitted", kept.lostOmitted());
       }
       case SESSION_CLOSED ->
           json.writeNumberField("session", ((Reply.SessionClosed) reply).session());
@@ -187,6 +189,28 @@ final class ReplyJson {
     json.writeEndArray();
   }
 
+  private static void lost(JsonGenerator json, List<LostHold> lost) throws IOException {
+    if (lost.isEmpty()) {
+      return;
+    }
+    json.writeArrayFieldStart("lost");
+    for (LostHold hold : lost) {
+      json.writeStartObject();
+      json.writeStringField("lock", hold.lock());
+      json.writeNumberField("token", hold.token());
+      json.writeStringField("reason", hold.reason().wireName());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+
+  private static LostHold takeLost(JsonFields hold) {
+    return new LostHold(
+        hold.requiredLock("lock"),
+        positive(hold, "token"),
+        hold.requiredOneOf("reason", WireNames.REVOCATIONS));
+  }
+
   static void holders(JsonGenerator json, List<Holder> holders) throws IOException {
     json.writeArrayFieldStart("holders");
     for (Holder holder : holders) {
@@ -307,7 +331,11 @@ final class ReplyJson {
           new Reply.KeptAlive(
               session(fields),
               fields.requiredLong("ttlMillis", 1, Long.MAX_VALUE),
-              optional(fields, "index"));
+              optional(fields, "index"),
+              fields.optionalObjects("lost", Limits.LOST_HOLDS_MAX).stream()
+                  .map(ReplyJson::takeLost)
+                  .toList(),
+              optional(fields, "lostOmitted"));
       case SESSION_CLOSED -> new Reply.SessionClosed(session(fields));
       case ATTACHED ->
           new Reply.Attached(

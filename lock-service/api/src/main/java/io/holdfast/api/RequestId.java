@@ -4,8 +4,9 @@ package io.holdfast.api;
  * The id that makes a request of a session take effect once, however often it is sent.
  *
  * <p>A {@link Sequence} is remembered until the client acknowledges it, and always refused
- * afterwards. A {@link Key} is remembered for a bounded number of later keyed requests of the same
- * session; a retry after that runs again.
+ * afterwards. The answer to a {@link Key} is remembered for a bounded number of later keys of the
+ * same session, and a grant as long as its hold lasts. After that the key is refused, until {@link
+ * Limits#FORGOTTEN_KEYS_MAX} further answers were dropped; a still later retry runs again.
  *
  * <p>Both forms are comparable, because clients choose them and may make their hashes collide. A
  * hash table then sorts them, and stays fast.

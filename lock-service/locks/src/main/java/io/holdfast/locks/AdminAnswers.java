@@ -12,20 +12,26 @@ final class AdminAnswers {
 
   private final Map<String, AdminAnswer> byNonce = new LinkedHashMap<>();
 
+  /** Nonces that have left the window. */
+  final ForgottenKeys forgotten = new ForgottenKeys();
+
   @Nullable CommandResult get(String nonce) {
     AdminAnswer answer = byNonce.get(nonce);
     return answer == null ? null : answer.result();
   }
 
-  void add(AdminAnswer answer, long windowMax) {
+  void add(AdminAnswer answer, long windowMax, boolean retainsNonces) {
     byNonce.put(answer.nonce(), answer);
-    trim(windowMax);
+    trim(windowMax, retainsNonces);
   }
 
-  void trim(long windowMax) {
+  void trim(long windowMax, boolean retainsNonces) {
     Iterator<AdminAnswer> oldest = byNonce.values().iterator();
     while (byNonce.size() > windowMax) {
-      oldest.next();
+      String nonce = oldest.next().nonce();
+      if (retainsNonces) {
+        forgotten.add(nonce);
+      }
       oldest.remove();
     }
   }

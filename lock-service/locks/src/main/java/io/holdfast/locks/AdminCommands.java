@@ -24,7 +24,7 @@ final class AdminCommands {
     }
     state.limits = changed;
     state.ended.trim(changed.get(Limit.ENDED_SESSIONS));
-    state.adminAnswers.trim(changed.get(Limit.ADMIN_ANSWERS));
+    state.adminAnswers.trim(changed.get(Limit.ADMIN_ANSWERS), state.retains());
     return new CommandResult.Configured(changed);
   }
 

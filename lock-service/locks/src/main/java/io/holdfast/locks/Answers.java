@@ -1,14 +1,18 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.RequestId;
+import io.holdfast.raft.wire.WireReader;
+import io.holdfast.raft.wire.WireWriter;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The exactly-once memory of a session: final answers by sequence, above an acknowledged mark, and
- * by key, in a window of bounded length. Requests that still wait are not here.
+ * by key, in a window of bounded length. Requests that still wait are not here. What leaves the
+ * windows goes to {@link RetainedAnswers}.
  *
  * <p>Sequences stand sorted in arrays, since they arrive almost in order and leave at the front.
  */
@@ -26,6 +30,7 @@ final class Answers {
   private int size;
   private long bytes;
   private @Nullable Map<String, Answer> byKey;
+  private @Nullable RetainedAnswers retained;
 
   long acknowledgedBelow() {
     return acknowledgedBelow;
@@ -33,10 +38,15 @@ final class Answers {
 
   /** {@link Weight} of all answers. */
   long bytes() {
-    return bytes;
+    return retained == null ? bytes : bytes + retained.bytes();
   }
 
   @Nullable Answer get(RequestId id) {
+    Answer answer = inWindow(id);
+    return answer == null && retained != null ? retained.get(id) : answer;
+  }
+
+  private @Nullable Answer inWindow(RequestId id) {
     if (id instanceof RequestId.Key key) {
       return byKey == null ? null : byKey.get(key.key());
     }
@@ -46,7 +56,9 @@ final class Answers {
 
   /** Whether the answer, if there was one, is certainly forgotten. */
   boolean isTooOld(RequestId id) {
-    return id instanceof RequestId.Sequence sequence && sequence.number() < acknowledgedBelow;
+    return id instanceof RequestId.Key key
+        ? retained != null && retained.isForgotten(key.key())
+        : number(id) < acknowledgedBelow;
   }
 
   /** Forgets answers below the mark. */
@@ -60,49 +72,102 @@ final class Answers {
     }
   }
 
-  /**
-   * Remembers an answer, and drops the oldest above the bound: of sequences the lowest, as if the
-   * client had acknowledged it. The client no longer needs an answer below the mark.
-   */
+  /** Remembers an answer by the rules below {@link Command#RETENTION_LEVEL}. */
   void put(RequestId id, Answer answer, LimitsInForce limits) {
-    if (id instanceof RequestId.Key key) {
-      putKey(key.key(), answer, limits.get(Limit.CACHED_KEYS));
-    } else if (!isTooOld(id)) {
+    put(id, answer, limits, null);
+  }
+
+  /**
+   * Remembers an answer, and evicts the oldest above the bound: of sequences the lowest, as if the
+   * client had acknowledged it.
+   *
+   * @param isHeld whether the session has a hold; null if evicted answers are simply dropped
+   */
+  void put(RequestId id, Answer answer, LimitsInForce limits, @Nullable Predicate<HoldRef> isHeld) {
+    if (isHeld != null && RetainedAnswers.isGenerated(id)) {
+      retained().putGenerated(id, answer, limits.get(Limit.CACHED_KEYS));
+    } else if (id instanceof RequestId.Key key) {
+      if (byKey == null) {
+        byKey = new LinkedHashMap<>(4);
+      }
+      bytes += weight(answer) - weight(byKey.put(key.key(), answer));
+      while (byKey.size() > limits.get(Limit.CACHED_KEYS)) {
+        evictKey(byKey, isHeld);
+      }
+    } else if (isTooOld(id)) {
+      evicted(id, answer, isHeld);
+    } else {
       putSequence(number(id), answer);
-      long cached = limits.get(Limit.CACHED_ANSWERS);
-      while (size > cached) {
-        acknowledgedBelow = sequences[from] + 1;
-        dropFirst();
+      while (size > limits.get(Limit.CACHED_ANSWERS)) {
+        evictSequence(isHeld);
       }
     }
   }
 
   /**
-   * Forgets the oldest answers until the rest weigh no more than this. Keeps at least one of each
-   * form.
+   * Evicts the oldest answers until the rest weigh no more than this. Keeps at least one of each
+   * form, and the grants whose holds last.
    */
-  void shrink(long bytesMax) {
-    while (bytes > bytesMax && size > 1) {
-      acknowledgedBelow = sequences[from] + 1;
-      dropFirst();
+  void shrink(long bytesMax, @Nullable Predicate<HoldRef> isHeld) {
+    int forgotten = retained == null ? 0 : retained.forgottenCount();
+    while (bytes() > bytesMax && retained != null && retained.generatedCount() > 1) {
+      retained.dropGenerated();
     }
-    while (bytes > bytesMax && byKey != null && byKey.size() > 1) {
-      dropFirstKey(byKey);
+    while (bytes() > bytesMax && size > 1) {
+      evictSequence(isHeld);
     }
-  }
-
-  private void putKey(String key, Answer answer, long keysMax) {
-    if (byKey == null) {
-      byKey = new LinkedHashMap<>(4);
+    while (bytes() > bytesMax && byKey != null && byKey.size() > 1) {
+      evictKey(byKey, isHeld);
     }
-    bytes += weight(answer) - weight(byKey.put(key, answer));
-    while (byKey.size() > keysMax) {
-      dropFirstKey(byKey);
+    if (bytes() > bytesMax && retained != null) {
+      retained.trimForgotten(forgotten);
     }
   }
 
-  private void dropFirstKey(Map<String, Answer> keys) {
-    bytes -= weight(keys.remove(keys.keySet().iterator().next()));
+  private void evictSequence(@Nullable Predicate<HoldRef> isHeld) {
+    acknowledgedBelow = sequences[from] + 1;
+    evicted(RequestId.of(sequences[from]), answers[from], isHeld);
+    dropFirst();
+  }
+
+  private void evictKey(Map<String, Answer> keys, @Nullable Predicate<HoldRef> isHeld) {
+    Map.Entry<String, Answer> oldest = keys.entrySet().iterator().next();
+    bytes -= weight(oldest.getValue());
+    evicted(RequestId.of(oldest.getKey()), oldest.getValue(), isHeld);
+    keys.remove(oldest.getKey());
+  }
+
+  private void evicted(RequestId id, Answer answer, @Nullable Predicate<HoldRef> isHeld) {
+    if (isHeld != null) {
+      retained().take(id, answer, isHeld);
+    }
+  }
+
+  /** The session has lost or released a hold. */
+  void holdEnded(Hold hold, Predicate<HoldRef> isHeld) {
+    if (retained != null) {
+      retained.holdEnded(hold.ref(), isHeld);
+    }
+  }
+
+  private RetainedAnswers retained() {
+    if (retained == null) {
+      retained = new RetainedAnswers();
+    }
+    return retained;
+  }
+
+  void writeRetained(WireWriter out) {
+    out.flag(retained != null && !retained.isEmpty());
+    if (retained != null && !retained.isEmpty()) {
+      retained.write(out);
+    }
+  }
+
+  void readRetained(WireReader in) {
+    if (in.flag("retained")) {
+      retained().read(in);
+    }
   }
 
   private static long weight(@Nullable Answer answer) {

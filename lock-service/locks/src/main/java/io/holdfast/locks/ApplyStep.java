@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Event;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Answers.Answer;
@@ -114,6 +115,11 @@ final class ApplyStep {
     state.change(lock);
     state.change(hold.session);
     state.unlink(hold);
+    if (cause == FreeCause.FORCED) {
+      state.noteLost(hold, Event.Revocation.FORCED);
+    } else if (cause == FreeCause.HOLD_EXPIRED) {
+      state.noteLost(hold, Event.Revocation.HOLD_EXPIRED);
+    }
     lock.changedAt = index;
     emit(new LockEvent.Freed(index, lock.name, hold.view(), cause));
     endValue(hold);

@@ -80,6 +80,12 @@ public sealed interface Command {
   int TIMERS_LEVEL = 4;
 
   /**
+   * The feature level from which on the state retains grants while their holds last, the keys of
+   * dropped answers, and the holds that sessions lost.
+   */
+  int RETENTION_LEVEL = 4;
+
+  /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
    * returns the session it opened before, with the TTL in force, as long as that session lives;
    * after its end, and within the window of ended sessions, the answer is {@link

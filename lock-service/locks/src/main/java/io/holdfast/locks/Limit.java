@@ -39,7 +39,10 @@ public enum Limit {
    * had acknowledged it.
    */
   CACHED_ANSWERS(10, "cachedAnswers", 1_024, 1, 65_536),
-  /** Answers by key that a session remembers; above it the oldest is dropped. */
+  /**
+   * Answers by key that a session remembers; above it the oldest is dropped, except a grant whose
+   * hold lasts. Keys that peers generated have a window of their own.
+   */
   CACHED_KEYS(11, "cachedKeys", 256, 1, 65_536),
   /** Sessions remembered after their end, so that a retry learns why they ended. */
   ENDED_SESSIONS(12, "endedSessions", 10_000, 0, 1_000_000),

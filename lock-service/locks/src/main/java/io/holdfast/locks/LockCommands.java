@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Limits;
+import io.holdfast.api.RequestId;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Answers.Answer;
 import io.holdfast.locks.LockEvent.FreeCause;
@@ -74,6 +75,7 @@ final class LockCommands {
   private CommandResult release(Command.Release release, SessionRecord session) {
     Hold hold = hold(release.lock(), session, release.owner(), release.token());
     if (hold == null) {
+      step.state().forgetLost(session, release.lock(), release.token());
       return notHolder(release.lock(), release.token());
     }
     if (release.keepMillis() > 0) {
@@ -148,6 +150,9 @@ final class LockCommands {
     if (before != null) {
       return new CommandResult.Repeated(before);
     }
+    if (state.adminAnswers.forgotten.contains(force.nonce())) {
+      return new CommandResult.RequestTooOld(RequestId.of(force.nonce()), 0);
+    }
     LockRecord lock = state.locks.get(force.lock());
     List<Hold> holds = new ArrayList<>();
     for (Hold hold = lock == null ? null : lock.firstHold; hold != null; hold = hold.nextOfLock) {
@@ -159,7 +164,9 @@ final class LockCommands {
     }
     CommandResult result = new CommandResult.ForceReleased(force.lock(), holds.size());
     state.adminAnswers.add(
-        new AdminAnswers.AdminAnswer(force.nonce(), result), state.limits.get(Limit.ADMIN_ANSWERS));
+        new AdminAnswers.AdminAnswer(force.nonce(), result),
+        state.limits.get(Limit.ADMIN_ANSWERS),
+        state.retains());
     return result;
   }
 

@@ -320,6 +320,12 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return holds;
   }
 
+  /** The holds that a live session has lost and not released since. */
+  public LostHolds lostHolds(long session) {
+    SessionRecord live = state.sessions.get(session);
+    return live == null ? LostHolds.NONE : live.lost;
+  }
+
   /** Requests of the session that wait, in the order they were queued. */
   public List<WaitView> waits(long session) {
     SessionRecord live = state.sessions.get(session);

@@ -24,6 +24,7 @@ final class SessionRecord {
   final NonceKey nonce;
   final String metadata;
   final Answers answers = new Answers();
+  LostHolds lost = LostHolds.NONE;
 
   /** Null if neither principal nor address of its client is known. */
   @Nullable Account account;

@@ -57,6 +57,9 @@ final class SnapshotFormat {
     if (level >= Command.TIMERS_LEVEL) {
       out.number(state.time.recordedAt);
     }
+    if (level >= Command.RETENTION_LEVEL) {
+      state.adminAnswers.forgotten.write(out);
+    }
     return frame(HEADER, out);
   }
 
@@ -95,6 +98,10 @@ final class SnapshotFormat {
     if (level >= Command.ADDRESS_LEVEL) {
       out.text(session.address());
     }
+    if (level >= Command.RETENTION_LEVEL) {
+      session.answers.writeRetained(out);
+      session.lost.write(out);
+    }
     return frame(SESSION, out);
   }
 
@@ -111,7 +118,7 @@ final class SnapshotFormat {
     }
   }
 
-  private static void answer(WireWriter out, Answer answer) {
+  static void answer(WireWriter out, Answer answer) {
     ResultCodec.write(out.int32(answer.fingerprint()), answer.result());
   }
 

@@ -1,5 +1,8 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Event;
+import io.holdfast.api.FencingToken;
+import io.holdfast.api.LostHold;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.locks.Answers.Answer;
@@ -11,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,11 +125,47 @@ final class State {
    */
   void remember(SessionRecord session, RequestId request, Answer answer) {
     long before = session.answers.bytes();
-    session.answers.put(request, answer, limits);
+    Predicate<HoldRef> isHeld = retains() ? heldBy(session) : null;
+    session.answers.put(request, answer, limits, isHeld);
     if (bytes + session.answers.bytes() - before > limits.get(Limit.STATE_BYTES)) {
-      session.answers.shrink(before);
+      session.answers.shrink(before, isHeld);
     }
     weigh(session, session.answers.bytes() - before);
+  }
+
+  boolean retains() {
+    return level >= Command.RETENTION_LEVEL;
+  }
+
+  private Predicate<HoldRef> heldBy(SessionRecord session) {
+    return ref -> {
+      LockRecord lock = locks.get(ref.lock());
+      Hold hold = lock == null ? null : lock.holdOf(ref.token());
+      return hold != null && hold.session == session;
+    };
+  }
+
+  private void holdEnded(SessionRecord session, Hold hold) {
+    long before = session.answers.bytes();
+    session.answers.holdEnded(hold, heldBy(session));
+    weigh(session, session.answers.bytes() - before);
+  }
+
+  /** Notes a hold that ended without a release by its holder, whose session lives on. */
+  void noteLost(Hold hold, Event.Revocation reason) {
+    SessionRecord session = hold.session;
+    if (retains() && !session.isKeeper()) {
+      long before = Weight.of(session);
+      session.lost = session.lost.with(new LostHold(hold.lock.name.value(), hold.token, reason));
+      weigh(session, Weight.of(session) - before);
+    }
+  }
+
+  /** The holder has released a hold that it had lost, so it needs no further report. */
+  void forgetLost(SessionRecord session, LockName lock, FencingToken token) {
+    long before = Weight.of(session);
+    session.lost = session.lost.without(lock, token);
+    weigh(session, Weight.of(session) - before);
   }
 
   void acknowledge(SessionRecord session, long mark) {
@@ -236,6 +276,7 @@ final class State {
     weigh(hold.session, -Weight.of(hold));
     count(hold.session, hold.lock, -1, 0);
     timed.remove(hold);
+    holdEnded(hold.session, hold);
   }
 
   /** Moves the hold from its session, which may end, to a keeper. */
@@ -244,7 +285,9 @@ final class State {
     publish(hold, null);
     SessionRecord keeper = SessionRecord.keeper(hold.session.id);
     keeper.account = hold.session.account;
+    SessionRecord holder = hold.session;
     hold.session = keeper;
+    holdEnded(holder, hold);
     hold.actor = null;
     hold.endsAfterMillis = millis;
     hold.start = time.start();

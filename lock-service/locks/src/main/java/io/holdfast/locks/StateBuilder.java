@@ -94,6 +94,9 @@ final class StateBuilder {
     if (state.level >= Command.TIMERS_LEVEL) {
       state.time.recordedAt = in.number("timeRecordedAt");
     }
+    if (state.retains()) {
+      state.adminAnswers.forgotten.read(in);
+    }
   }
 
   private RecordedTime.Start start(WireReader in) {
@@ -125,7 +128,9 @@ final class StateBuilder {
       throw new WireException("the nonce " + nonce + " is answered twice");
     }
     state.adminAnswers.add(
-        new AdminAnswers.AdminAnswer(nonce, ResultCodec.read(in)), Limit.ADMIN_ANSWERS.max());
+        new AdminAnswers.AdminAnswer(nonce, ResultCodec.read(in)),
+        Limit.ADMIN_ANSWERS.max(),
+        false);
   }
 
   private void session(WireReader in) {
@@ -151,6 +156,10 @@ final class StateBuilder {
     int addressMax = session.nonce.principal().isEmpty() ? Command.ADDRESS_BYTES_MAX : 0;
     String address =
         state.level < Command.ADDRESS_LEVEL ? "" : in.text("address", Command.ADDRESS_BYTES_MAX);
+    if (state.retains()) {
+      session.answers.readRetained(in);
+      session.lost = LostHolds.read(in);
+    }
     state.addSession(session, Names.requireText("address", address, 0, addressMax));
   }
 
@@ -182,7 +191,7 @@ final class StateBuilder {
           .with(Limit.CACHED_ANSWERS, Limit.CACHED_ANSWERS.max())
           .with(Limit.CACHED_KEYS, Limit.CACHED_KEYS.max());
 
-  private static Answer answer(WireReader in) {
+  static Answer answer(WireReader in) {
     int fingerprint = in.int32("fingerprint");
     return new Answer(ResultCodec.read(in), fingerprint);
   }

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.Holder;
+import io.holdfast.api.LostHold;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,16 @@ final class Weight {
   }
 
   static long of(SessionRecord session) {
-    return ofSession(session.metadata, session.nonce);
+    long bytes = ofSession(session.metadata, session.nonce);
+    for (LostHold lost : session.lost.holds()) {
+      bytes += TEXT + text(lost.lock());
+    }
+    return bytes;
+  }
+
+  /** Their ring may be half empty. */
+  static long ofForgottenKeys(int count) {
+    return 2L * Long.BYTES * count;
   }
 
   static long ofSession(String metadata, SessionRecord.NonceKey nonce) {

@@ -38,6 +38,7 @@ final class ReferenceModel {
     String metadata = "";
     long acknowledgedBelow;
     final List<Remembered> answers = new ArrayList<>();
+    final List<Remembered> evicted = new ArrayList<>();
   }
 
   private record Remembered(RequestId id, Command command, CommandResult result) {}
@@ -134,6 +135,7 @@ final class ReferenceModel {
   private final Map<String, CommandResult> adminAnswers = new LinkedHashMap<>();
   private LimitsInForce limits = LimitsInForce.DEFAULTS;
   private final TreeMap<Long, Command.RecordTime> records = new TreeMap<>();
+  private final List<String> forgottenNonces = new ArrayList<>();
   private int level;
   private long floor;
   private long raised;
@@ -304,15 +306,16 @@ final class ReferenceModel {
             : new CommandResult.RequestIdReused(request.id());
       }
     }
-    for (Remembered answer : session.answers) {
+    for (Remembered answer : remembered(session)) {
       if (answer.id().equals(request.id())) {
         return likeness(answer.command()).equals(likeness(command)) || isDone(command, answer)
             ? new CommandResult.Repeated(answer.result())
             : new CommandResult.RequestIdReused(request.id());
       }
     }
-    if (request.id() instanceof RequestId.Sequence sequence
-        && sequence.number() < session.acknowledgedBelow) {
+    if ((request.id() instanceof RequestId.Sequence sequence
+            && sequence.number() < session.acknowledgedBelow)
+        || session.evicted.stream().anyMatch(old -> old.id().equals(request.id()))) {
       return new CommandResult.RequestTooOld(request.id(), session.acknowledgedBelow);
     }
     CommandResult result = run.get();
@@ -344,13 +347,15 @@ final class ReferenceModel {
   private void remember(Session session, Remembered answer) {
     if (answer.id() instanceof RequestId.Sequence sequence
         && sequence.number() < session.acknowledgedBelow) {
+      evict(session, answer);
       return;
     }
     session.answers.removeIf(old -> old.id().equals(answer.id()));
     session.answers.add(answer);
     if (answer.id() instanceof RequestId.Key) {
       while (count(session, RequestId.Key.class) > max(Limit.CACHED_KEYS)) {
-        session.answers.remove(
+        evict(
+            session,
             session.answers.stream()
                 .filter(old -> old.id() instanceof RequestId.Key)
                 .findFirst()
@@ -358,9 +363,40 @@ final class ReferenceModel {
       }
     } else {
       while (count(session, RequestId.Sequence.class) > max(Limit.CACHED_ANSWERS)) {
-        acknowledge(session, lowestSequence(session) + 1);
+        long lowest = lowestSequence(session);
+        evict(
+            session,
+            session.answers.stream()
+                .filter(old -> old.id().equals(RequestId.of(lowest)))
+                .findFirst()
+                .orElseThrow());
+        acknowledge(session, lowest + 1);
       }
     }
+  }
+
+  private void evict(Session session, Remembered answer) {
+    session.answers.remove(answer);
+    if (level >= 4) {
+      session.evicted.add(answer);
+    }
+  }
+
+  /** The answers in the windows, and the evicted grants of holds that last. */
+  private List<Remembered> remembered(Session session) {
+    List<Remembered> found = new ArrayList<>(session.answers);
+    for (Remembered old : session.evicted) {
+      List<CommandResult> grants =
+          old.result() instanceof CommandResult.GrantedAll all
+              ? List.copyOf(all.grants())
+              : List.of(old.result());
+      if (holds.stream()
+          .filter(held -> held.isOfSession(session.id))
+          .anyMatch(held -> grants.contains(granted(List.of(held), false)))) {
+        found.add(old);
+      }
+    }
+    return found;
   }
 
   private static long lowestSequence(Session session) {
@@ -848,7 +884,7 @@ final class ReferenceModel {
         return new CommandResult.WaitCancelled(cancel.waiting(), reason);
       }
     }
-    return session.answers.stream()
+    return remembered(session).stream()
         .filter(answer -> answer.id().equals(cancel.waiting()))
         .map(Remembered::result)
         .findFirst()
@@ -859,6 +895,9 @@ final class ReferenceModel {
     CommandResult before = adminAnswers.get(force.nonce());
     if (before != null) {
       return new CommandResult.Repeated(before);
+    }
+    if (forgottenNonces.contains(force.nonce())) {
+      return new CommandResult.RequestTooOld(RequestId.of(force.nonce()), 0);
     }
     List<Held> present = holders(force.lock());
     present.forEach(held -> free(held, FreeCause.FORCED));
@@ -871,7 +910,11 @@ final class ReferenceModel {
 
   private void trimAdminAnswers() {
     while (adminAnswers.size() > max(Limit.ADMIN_ANSWERS)) {
-      adminAnswers.remove(adminAnswers.keySet().iterator().next());
+      String oldest = adminAnswers.keySet().iterator().next();
+      adminAnswers.remove(oldest);
+      if (level >= 4) {
+        forgottenNonces.add(oldest);
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockEvent.RequestRef;
 import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.LostHolds;
 import io.holdfast.locks.SessionView;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.driver.ProposalCallback;
@@ -184,10 +185,15 @@ final class LeaderRequests {
             finish(call, foreign(session));
           } else {
             context.metrics().add(PeerCounter.KEEP_ALIVES);
-            finish(
-                call, new Reply.KeptAlive(session, view.get().ttlMillis(), context.appliedIndex()));
+            finish(call, keptAlive(view.get()));
           }
         });
+  }
+
+  private Reply keptAlive(SessionView session) {
+    LostHolds lost = context.machine().lostHolds(session.id());
+    return new Reply.KeptAlive(
+        session.id(), session.ttlMillis(), context.appliedIndex(), lost.holds(), lost.omitted());
   }
 
   private void read(Call call) {

@@ -340,6 +340,13 @@ final class Replies {
 
   /** Not a definite refusal: an attempt before it may have taken effect. */
   private static Reply.Failed requestTooOld(CommandResult.RequestTooOld old) {
+    if (old.request() instanceof RequestId.Key) {
+      return Reply.Failed.of(
+          ErrorCode.REQUEST_TOO_OLD,
+          "requestId",
+          null,
+          "a request with this requestId ran before, and its answer is not stored any more; it is not run again");
+    }
     return refused(
         ErrorCode.REQUEST_TOO_OLD,
         "requestId",

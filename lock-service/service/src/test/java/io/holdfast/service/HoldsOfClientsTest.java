@@ -8,6 +8,7 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Holder;
+import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -131,7 +132,8 @@ class HoldsOfClientsTest {
     Event.Revoked told = client.awaitEvent(Event.Revoked.class);
     assertThat(told.reason()).isEqualTo(Event.Revocation.HOLD_EXPIRED);
     assertThat(told.owner()).isEqualTo("billing on host-7");
-    client.call(Reply.KeptAlive.class, new Request.KeepAlive(session));
+    assertThat(client.call(Reply.KeptAlive.class, new Request.KeepAlive(session)).lost())
+        .containsExactly(new LostHold("x", 1, Event.Revocation.HOLD_EXPIRED));
   }
 
   @Test
@@ -243,5 +245,20 @@ class HoldsOfClientsTest {
         .isEqualTo(new Reply.ForceReleased("a/f", 1, true));
     assertThat(client.await(client.sendAs("adm-b", new Request.ForceRelease("b/f", id))))
         .isEqualTo(new Reply.ForceReleased("b/f", 1, false));
+  }
+
+  @Test
+  void requestsWithoutAnIdDoNotDisplaceTheAnswersToKeys() {
+    ServiceCluster cluster = new ServiceCluster(9);
+    activate(cluster);
+    ServiceCluster.Client client = cluster.client(cluster.follower());
+    long session = client.openSession("a", 60_000);
+    client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
+    Request release = new Request.Release(session, RequestId.of("k"), "x", "main", 1);
+    client.call(Reply.Released.class, release);
+    for (int count = 0; count < 300; count++) {
+      client.call(Reply.Failed.class, new Request.Release(session, null, "y", "main", 1));
+    }
+    assertThat(client.call(Reply.Released.class, release).repeated()).isTrue();
   }
 }

@@ -1,0 +1,164 @@
+package io.holdfast.locks;
+
+import io.holdfast.api.RequestId;
+import io.holdfast.locks.Answers.Answer;
+import io.holdfast.raft.wire.WireException;
+import io.holdfast.raft.wire.WireReader;
+import io.holdfast.raft.wire.WireWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a session remembers outside the windows of {@link Answers}, from {@link
+ * Command#RETENTION_LEVEL} on: grants whose holds last, answers to keys that peers generated, and
+ * the keys of dropped answers.
+ */
+final class RetainedAnswers {
+  /** A full state still leaves a session this many forgotten keys. */
+  private static final int FORGOTTEN_MIN = 256;
+
+  private final Map<RequestId, Answer> grants = new TreeMap<>(RequestId::compare);
+
+  /** Every hold that {@link #grants} names; never iterated. */
+  private final Map<HoldRef, RequestId> requestOf = new LinkedHashMap<>();
+
+  /** Oldest first. */
+  private final Map<RequestId, Answer> generated = new LinkedHashMap<>();
+
+  private final ForgottenKeys forgotten = new ForgottenKeys();
+  private long answerBytes;
+
+  /** Whether the key has the form that peers give to a request without an id. */
+  static boolean isGenerated(RequestId id) {
+    return id instanceof RequestId.Key key
+        && key.key().length() == 37
+        && (key.key().startsWith("peer-") || key.key().startsWith("http-"))
+        && key.key()
+            .chars()
+            .skip(5)
+            .allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
+  }
+
+  long bytes() {
+    return answerBytes + Weight.ofForgottenKeys(forgotten.size());
+  }
+
+  @Nullable Answer get(RequestId id) {
+    Answer grant = grants.get(id);
+    return grant != null ? grant : generated.get(id);
+  }
+
+  boolean isForgotten(String key) {
+    return forgotten.contains(key);
+  }
+
+  int forgottenCount() {
+    return forgotten.size();
+  }
+
+  void trimForgotten(int count) {
+    forgotten.trim(Math.max(count, FORGOTTEN_MIN));
+  }
+
+  /** Takes an answer that has left its window. */
+  void take(RequestId id, Answer answer, Predicate<HoldRef> isHeld) {
+    List<HoldRef> holds = holdsOf(answer);
+    // At feature level 0 two requests could get the same hold. The first one is retained.
+    if (holds.stream().anyMatch(isHeld) && holds.stream().noneMatch(requestOf::containsKey)) {
+      putGrant(id, answer);
+    } else {
+      forget(id);
+    }
+  }
+
+  private void putGrant(RequestId id, Answer answer) {
+    grants.put(id, answer);
+    holdsOf(answer).forEach(hold -> requestOf.put(hold, id));
+    answerBytes += Weight.of(answer.result());
+  }
+
+  /** A sequence needs no entry: it is below the session's mark. */
+  private void forget(RequestId id) {
+    if (id instanceof RequestId.Key key) {
+      forgotten.add(key.key());
+    }
+  }
+
+  /** Drops the grant of this hold, if that was its last. */
+  void holdEnded(HoldRef hold, Predicate<HoldRef> isHeld) {
+    RequestId id = requestOf.get(hold);
+    Answer answer = id == null ? null : grants.get(id);
+    if (id != null && answer != null && holdsOf(answer).stream().noneMatch(isHeld)) {
+      grants.remove(id);
+      holdsOf(answer).forEach(requestOf::remove);
+      answerBytes -= Weight.of(answer.result());
+      forget(id);
+    }
+  }
+
+  private static List<HoldRef> holdsOf(Answer answer) {
+    List<CommandResult.Granted> granted =
+        answer.result() instanceof CommandResult.GrantedAll all
+            ? all.grants()
+            : answer.result() instanceof CommandResult.Granted one ? List.of(one) : List.of();
+    return granted.stream().map(one -> new HoldRef(one.lock(), one.token())).toList();
+  }
+
+  /** Only the peer that generated a key repeats it, and soon; so a plain window is enough. */
+  void putGenerated(RequestId id, Answer answer, long max) {
+    Answer before = generated.put(id, answer);
+    answerBytes += Weight.of(answer.result()) - (before == null ? 0 : Weight.of(before.result()));
+    while (generated.size() > max) {
+      dropGenerated();
+    }
+  }
+
+  int generatedCount() {
+    return generated.size();
+  }
+
+  void dropGenerated() {
+    Map.Entry<RequestId, Answer> oldest = generated.entrySet().iterator().next();
+    answerBytes -= Weight.of(oldest.getValue().result());
+    generated.remove(oldest.getKey());
+  }
+
+  boolean isEmpty() {
+    return grants.isEmpty() && generated.isEmpty() && forgotten.size() == 0;
+  }
+
+  void write(WireWriter out) {
+    for (Map<RequestId, Answer> answers : List.of(grants, generated)) {
+      out.number(answers.size());
+      answers.forEach(
+          (id, answer) -> {
+            Fields.requestId(out, id);
+            SnapshotFormat.answer(out, answer);
+          });
+    }
+    forgotten.write(out);
+  }
+
+  void read(WireReader in) {
+    for (int left = in.number("grants", Integer.MAX_VALUE); left > 0; left--) {
+      putGrant(newId(in), StateBuilder.answer(in));
+    }
+    long max = Limit.CACHED_KEYS.max();
+    for (int left = in.number("generated keys", (int) max); left > 0; left--) {
+      putGenerated(newId(in), StateBuilder.answer(in), max);
+    }
+    forgotten.read(in);
+  }
+
+  private RequestId newId(WireReader in) {
+    RequestId id = Fields.requestId(in);
+    if (get(id) != null) {
+      throw new WireException("request " + id + " is answered twice");
+    }
+    return id;
+  }
+}
