@@ -10,6 +10,7 @@ import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.LockRow;
+import io.holdfast.api.LostHold;
 import io.holdfast.api.MemberRole;
 import io.holdfast.api.MemberRow;
 import io.holdfast.api.PeerRole;
@@ -235,7 +236,13 @@ final class FakePeer implements PeerPort, AutoCloseable {
           new Reply.Welcome("peer-1", LEADER, new ServerLimits(1_000, 86_400_000, 64, 1024), 0);
       case OPEN_SESSION ->
           new Reply.SessionOpened(7, ((Request.OpenSession) request).ttlMillis(), true);
-      case KEEP_ALIVE -> new Reply.KeptAlive(((Request.KeepAlive) request).session(), 10_000, 41);
+      case KEEP_ALIVE ->
+          new Reply.KeptAlive(
+              ((Request.KeepAlive) request).session(),
+              10_000,
+              41,
+              List.of(new LostHold("a", 3, Event.Revocation.FORCED)),
+              1);
       case CLOSE_SESSION -> new Reply.SessionClosed(((Request.CloseSession) request).session());
       case ATTACH -> new Reply.Attached(((Request.Attach) request).session(), null);
       case ACQUIRE -> new Reply.Granted(((Request.Acquire) request).lock(), 3, 7, 42, true, true);
