@@ -114,7 +114,7 @@ public final class Models {
     if (functions.contains("acquire") || functions.contains("tryAcquire")) {
       return Optional.of(guessLock(history, functions));
     }
-    if (functions.contains("txn")) {
+    if (functions.contains("txn") || readsBySteps(history)) {
       return Optional.of("multi-register");
     }
     if (functions.contains("enqueue") || functions.contains("dequeue")) {
@@ -137,6 +137,21 @@ public final class Models {
     return functions.contains("write") || functions.contains("read")
         ? Optional.of("register")
         : Optional.empty();
+  }
+
+  /** Whether the first read is invoked with steps of a transaction, as {@code [[:r :x nil]]}. */
+  private static boolean readsBySteps(History history) {
+    int read = history.functions().indexOf("read");
+    for (int id = 0; read >= 0 && id < history.size(); id++) {
+      if (history.functionId(id) == read) {
+        return history.operation(id).input() instanceof List<?> steps
+            && !steps.isEmpty()
+            && steps.get(0) instanceof List<?> step
+            && step.size() == 3
+            && ("r".equals(step.get(0)) || "read".equals(step.get(0)));
+      }
+    }
+    return false;
   }
 
   private static boolean readsNumber(History history) {
