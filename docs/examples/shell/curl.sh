@@ -1,20 +1,67 @@
 #!/bin/sh
 # A job under a lock with nothing but curl: ./curl.sh localhost:7070 jobs/nightly ./nightly.sh
-# Ends with code 22 if another machine runs the job.
+# Ends with code 22 if another machine runs the job. If the lock is lost, it stops the job and ends with code 76.
+# shellcheck disable=SC2317 # Traps call the functions.
 set -eu
 peer=$1 lock=$2
 shift 2
 
-post() { # path, body
-  curl -fsS "http://$peer/v1/$1" -H 'content-type: application/json' -d "$2"
+# The TTL is ten steps, and a request takes one at most. So opening the session and acquiring (2), three failed
+# keep-alives with their pauses (6) and stopping the job (1) end before the service can expire the session.
+step=${HOLDFAST_STEP_SECONDS:-3}
+
+call() { # path, options of curl
+  path=$1
+  shift
+  curl -sS --max-time "$step" -H 'content-type: application/json' "http://$peer/v1/$path" "$@"
 }
 number() { # field, answer
   printf '%s' "$2" | sed "s/.*\"$1\":\([0-9]*\).*/\1/"
 }
+renew_until_lost() {
+  failures=0
+  while [ "$failures" -lt 3 ]; do
+    sleep "$step"
+    kill -0 $$ 2>/dev/null || { signal_job KILL; exit; } # This script was killed.
+    case $(call "sessions/$session/keepalive" -d '{}' || true) in
+      *'"lost":'* | *'"session-expired"'*) return ;;
+      *'"keptAlive"'*) failures=0 ;;
+      *) failures=$((failures + 1)) ;;
+    esac
+  done
+}
+signal_job() { # signal
+  kill "-$1" "-$job" 2>/dev/null || kill "-$1" "$job" 2>/dev/null || true
+}
+finish() {
+  trap '' USR1 HUP INT TERM
+  [ -z "$renewer" ] || kill "$renewer" 2>/dev/null || true
+  if [ -n "$job" ]; then
+    signal_job TERM
+    sleep "$step"
+    signal_job KILL
+  fi
+  call "sessions/$session" -X DELETE >/dev/null || true
+}
 
-session=$(number session "$(post sessions '{"ttlMillis":30000}')")
-while sleep 10; do post "sessions/$session/keepalive" '{}'; done >/dev/null &
-trap 'kill $!; curl -fsS -X DELETE "http://$peer/v1/sessions/$session" >/dev/null' EXIT
+opened=$(call sessions -f -d "{\"ttlMillis\":$((step * 10000))}")
+session=$(number session "$opened") job='' renewer=''
+trap finish EXIT
+trap 'echo "$0: lost the lock $lock; stopping the job" >&2; exit 76' USR1
+trap 'exit 129' HUP
+trap 'exit 130' INT
+trap 'exit 143' TERM
 
-granted=$(post "locks/$lock/acquire" "{\"session\":$session}")
-HOLDFAST_TOKEN=$(number token "$granted") "$@"
+granted=$(call "locks/$lock/acquire" -f -d "{\"session\":$session}")
+
+# With setsid the job is a process group, so that its children are stopped too. It keeps our standard input.
+exec 3<&0
+# shellcheck disable=SC2046
+HOLDFAST_TOKEN=$(number token "$granted") $(command -v setsid || true) "$@" <&3 3<&- &
+job=$!
+{ renew_until_lost; kill -USR1 $$; } >/dev/null &
+renewer=$!
+status=0
+wait "$job" || status=$?
+job=''
+exit "$status"

@@ -89,6 +89,8 @@ final class Samples {
           new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 4, "00ff"),
           new Reply.KeptAlive(5, 10_000),
           new Reply.KeptAlive(5, 10_000, 77),
+          new Reply.KeptAlive(
+              5, 10_000, 77, List.of(new LostHold("a", 3, Event.Revocation.HOLD_EXPIRED)), 2),
           new Reply.Granted("orders/42", 41, 5, 1_000, true, false),
           new Reply.GrantedAll(List.of(new Grant("a", 1)), 5, 1_000, true, true),
           new Reply.WaitCancelled(

@@ -237,9 +237,15 @@ final class HttpCall extends LoopClient {
     state = State.LASTING;
   }
 
-  /** Sends a request to the peer and ignores the answer. */
-  void askLast(Request asked) {
-    parts.peer().submit(this, principal(), List.of(new RequestMessage(REQUEST_ID + 1, asked)));
+  /**
+   * Sends a further request to the peer. The responder gets its answer, unless the call has ended.
+   *
+   * @return false if the peer takes none
+   */
+  boolean askAgain(Request asked) {
+    return parts
+        .peer()
+        .submit(this, principal(), List.of(new RequestMessage(REQUEST_ID + 1, asked)));
   }
 
   /** From now on only the responder ends the call. */
@@ -282,13 +288,24 @@ final class HttpCall extends LoopClient {
       end(new HttpProblem(failed));
       return;
     }
+    end(reply, Buffer.buffer(ProtocolCodec.encodeBody(reply)));
+  }
+
+  /** Answers with a reply that is no failure, and one more field that only HTTP has. */
+  void end(Reply reply, String field, long value) {
+    byte[] object = ProtocolCodec.encodeBody(reply);
+    Buffer open = Buffer.buffer().appendBytes(object, 0, object.length - 1);
+    end(reply, open.appendString(",\"" + field + "\":" + value + "}"));
+  }
+
+  private void end(Reply reply, Buffer body) {
     int status =
         switch (reply.kind()) {
           case QUEUED -> 202;
           case BUSY -> 409;
           default -> 200;
         };
-    end(status, JSON, Buffer.buffer(ProtocolCodec.encodeBody(reply)));
+    end(status, JSON, body);
   }
 
   /** Answers with a problem. */

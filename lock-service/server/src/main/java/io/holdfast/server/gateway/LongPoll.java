@@ -24,6 +24,7 @@ final class LongPoll implements HttpCall.Responder {
   private final boolean withdrawnWhenAbandoned;
   private final long patienceMillis;
   private Reply.@Nullable Queued queued;
+  private @Nullable PollRenewal renewal;
   private long timer = -1;
 
   /**
@@ -81,11 +82,17 @@ final class LongPoll implements HttpCall.Responder {
 
   @Override
   public void answer(HttpCall call, Reply reply) {
-    if (reply instanceof Reply.Queued place) {
+    if (renewal != null) {
+      renewal.answer(reply);
+    } else if (reply instanceof Reply.Queued place) {
       queued = place;
       call.last();
       call.parts().metrics().add(GatewayCounter.LONG_POLLS);
-      timer = vertx.setTimer(patienceMillis, unused -> call.end(place));
+      timer = vertx.setTimer(patienceMillis, unused -> finish(call, place));
+      if (askedSession == 0) {
+        renewal = new PollRenewal(vertx, call, place.session());
+        renewal.renew();
+      }
     } else {
       call.end(reply);
     }
@@ -161,8 +168,19 @@ final class LongPoll implements HttpCall.Responder {
   }
 
   private void finish(HttpCall call, Reply reply) {
+    stopTimers();
+    if (renewal != null && (reply instanceof Reply.Granted || reply instanceof Reply.Queued)) {
+      call.end(reply, "renewedMillis", renewal.renewedMillis());
+    } else {
+      call.end(reply);
+    }
+  }
+
+  private void stopTimers() {
     vertx.cancelTimer(timer);
-    call.end(reply);
+    if (renewal != null) {
+      renewal.stop();
+    }
   }
 
   @Override
@@ -174,11 +192,11 @@ final class LongPoll implements HttpCall.Responder {
 
   @Override
   public void abandoned(HttpCall call) {
-    vertx.cancelTimer(timer);
+    stopTimers();
     long session = queued == null ? askedSession : queued.session();
     if (withdrawnWhenAbandoned && session != 0) {
       // The answer may still be under way. The peer serves the requests of one client in order.
-      call.askLast(new Request.CancelWait(session, requestId));
+      call.askAgain(new Request.CancelWait(session, requestId));
     }
   }
 }

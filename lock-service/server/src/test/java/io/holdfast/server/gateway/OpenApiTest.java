@@ -232,7 +232,8 @@ class OpenApiTest {
   /** The replies of the fake peer have a value in every field, so that the sets are equal. */
   private void assertFields(String schemaName, JsonNode value) {
     JsonNode schema = schema(schemaName);
-    Set<String> documented = names(schema.path("properties"));
+    Set<String> documented = new TreeSet<>(names(schema.path("properties")));
+    documented.remove("renewedMillis"); // Only after a wait: see WaitingTest.
     assertThat(names(value)).as(schemaName).isEqualTo(documented);
     schema.path("required").forEach(name -> assertThat(documented).contains(name.asText()));
     for (String name : documented) {

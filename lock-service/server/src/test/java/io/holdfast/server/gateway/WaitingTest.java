@@ -2,6 +2,7 @@ package io.holdfast.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -39,6 +40,34 @@ class WaitingTest {
       assertThat(answer.statusCode()).isEqualTo(200);
       assertThat(answer.body()).contains("\"token\":10", "\"index\":61");
       assertThat(harness.peer.takeClosed()).isSameAs(asked.channel());
+    }
+  }
+
+  @Test
+  void aPollRenewsTheSessionThatItOpenedAndReportsOnlyAcknowledgedRenewals() throws Exception {
+    try (GatewayHarness harness = new GatewayHarness(settings.build())) {
+      harness.peer.answer(
+          request -> request instanceof Request.Acquire ? new Reply.Queued("a", 1, 7) : null);
+      long sentNanos = System.nanoTime();
+      CompletableFuture<HttpResponse<String>> poll =
+          poll(harness, "{\"ttlMillis\":200,\"requestId\":\"k\",\"waitMillis\":-1}");
+      FakePeer.Asked acquire = harness.peer.takeAsked();
+      long acknowledgedMillis = 0;
+      for (int count = 0; count < 3; count++) {
+        FakePeer.Asked renewal = harness.peer.takeAsked();
+        acknowledgedMillis = (System.nanoTime() - sentNanos) / 1_000_000;
+        assertThat(renewal.request()).isEqualTo(new Request.KeepAlive(7));
+        harness.peer.reply(renewal, new Reply.KeptAlive(7, 200));
+      }
+      harness.peer.reply(
+          harness.peer.takeAsked(), Reply.Failed.of(ErrorCode.NO_LEADER, "no leader"));
+      assertThat(harness.peer.takeAsked().request()).isEqualTo(new Request.KeepAlive(7));
+
+      harness.peer.push(acquire.channel(), new Event.Granted(7, RequestId.of("k"), "a", 10, 61));
+
+      assertThat(poll.get().statusCode()).isEqualTo(200);
+      assertThat(GatewayHarness.JSON.readTree(poll.get().body()).path("renewedMillis").asLong())
+          .isBetween(100L, acknowledgedMillis);
     }
   }
 
