@@ -43,12 +43,8 @@ final class PlantedBugs {
     PlantedBugs planted = new PlantedBugs(given.getOut());
     PlantedBug bug = planted.catalogue.named(name);
     given.getOut().printf("%s: %s%n", name, bug.title());
-    if (bug.attack() != PlantedBug.Attack.SIMULATION) {
-      String where =
-          bug.attack() == PlantedBug.Attack.APPLICATIONS
-              ? "Applications find it: --bugs " + name + ". "
-              : "A simulation does not find it. ";
-      given.getOut().println(where + bug.note());
+    if (bug.attack() == PlantedBug.Attack.NONE) {
+      given.getOut().println("There is nothing to plant. " + bug.note());
       return MISSED;
     }
     Object faulty = planted.hunter.load(bug, SimulateCommand.class);
@@ -57,6 +53,9 @@ final class PlantedBugs {
             .setOut(given.getOut())
             .setErr(given.getErr())
             .execute(arguments(given.getParseResult().originalArgs(), name));
+    if (code == RunExit.VALID && bug.attack() == PlantedBug.Attack.PROCESSES) {
+      given.getOut().println("It is in code that the simulation replaces. " + bug.note());
+    }
     return code == RunExit.VALID ? MISSED : code == RunExit.INVALID ? FOUND : code;
   }
 

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.planted.PlantedBugException;
 import io.holdfast.chaos.sim.Fault;
 import io.holdfast.chaos.sim.ScheduleFilter;
+import io.holdfast.chaos.sim.SimAttack;
 import io.holdfast.chaos.sim.SimFailure;
 import io.holdfast.chaos.sim.SimOptions;
 import io.holdfast.chaos.sim.SimOutcome;
 import io.holdfast.chaos.sim.SimReport;
-import io.holdfast.chaos.sim.SimRun;
 import io.holdfast.raft.sim.Coverage;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -73,6 +73,14 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "A,B",
       description = "Only these kinds of faults, all in each run; none for none (default: drawn).")
   private @Nullable String faults;
+
+  @Option(
+      names = "--attacks",
+      paramLabel = "A,B",
+      description =
+          "Run each seed with these attacks: simulation, applications (default: simulation; with"
+              + " --bug, all).")
+  private @Nullable String attacks;
 
   @Option(
       names = "--fault-millis",
@@ -153,6 +161,7 @@ public final class SimulateCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     long[] range = range();
     SimOptions options = options();
+    List<SimAttack> chosen = attacks();
     try {
       if (bug != null) {
         return PlantedBugs.simulate(bug, spec.commandLine());
@@ -167,7 +176,13 @@ public final class SimulateCommand implements Callable<Integer> {
     long seed = range[0];
     boolean more = true;
     while (more) {
-      boolean clean = runSeed(seed, options);
+      runs++;
+      boolean clean = true;
+      for (SimAttack attack : chosen) {
+        if (clean || keepGoing) {
+          clean &= runSeed(attack, seed, options);
+        }
+      }
       progress(seed);
       seed++;
       more = (clean || keepGoing) && (minutes == null ? seed <= range[1] : isTimeLeft());
@@ -180,9 +195,8 @@ public final class SimulateCommand implements Callable<Integer> {
     return minutes != null && System.nanoTime() - beganNanos < minutes * 60e9;
   }
 
-  private boolean runSeed(long seed, SimOptions options) throws IOException {
-    SimOutcome outcome = SimRun.run(seed, options);
-    runs++;
+  private boolean runSeed(SimAttack attack, long seed, SimOptions options) throws IOException {
+    SimOutcome outcome = attack.run(seed, options);
     virtualNanos += outcome.virtualNanos();
     events += outcome.events();
     operations += outcome.operations();
@@ -195,25 +209,28 @@ public final class SimulateCommand implements Callable<Integer> {
       undecided++;
       out().println("seed " + seed + ": the checker ran out of its budget");
     }
-    if (twice && SimRun.run(seed, options).hash() != outcome.hash()) {
+    if (twice && attack.run(seed, options).hash() != outcome.hash()) {
       violations++;
       out().println("seed " + seed + ": two runs have different hashes (I18)");
       return false;
     }
     if (!outcome.isClean()) {
       violations++;
-      SimFailure failure = SimFailure.of(outcome, !asDrawn);
-      failed(planted == null ? failure : failure.withBug(planted));
+      SimFailure failure = SimFailure.of(attack, outcome, !asDrawn);
+      failed(attack, planted == null ? failure : failure.withBug(planted));
     }
     return outcome.isClean();
   }
 
-  private void failed(SimFailure failure) throws IOException {
-    Path report = SimReport.write(reports, failure);
+  private void failed(SimAttack attack, SimFailure failure) throws IOException {
+    Path parent = attack == SimAttack.SIMULATION ? reports : reports.resolve(attack.title());
+    Path report = SimReport.write(parent, failure);
     if (json) {
-      out().println(SimReport.json(failure, report));
+      ObjectNode found = (ObjectNode) new ObjectMapper().readTree(SimReport.json(failure, report));
+      out().println(found.put("attack", attack.title()));
     } else {
       SimReport.lines(failure, report).forEach(out()::println);
+      out().println("found by attack: " + attack.title());
     }
     out().flush();
   }
@@ -229,6 +246,19 @@ public final class SimulateCommand implements Callable<Integer> {
       throw usage("--seeds is '" + seeds + "'; expected at most " + SEEDS_MAX + ", ascending");
     }
     return new long[] {from, to};
+  }
+
+  private List<SimAttack> attacks() {
+    List<SimAttack> all = List.of(SimAttack.values());
+    if (attacks == null) {
+      return planted == null ? List.of(SimAttack.SIMULATION) : all;
+    }
+    List<String> titles = all.stream().map(SimAttack::title).toList();
+    List<String> named = List.of(attacks.split(",", -1));
+    if (!titles.containsAll(named)) {
+      throw usage("--attacks is '" + attacks + "'; expected some of " + String.join(",", titles));
+    }
+    return all.stream().filter(attack -> named.contains(attack.title())).toList();
   }
 
   private SimOptions options() {

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One sequence of operations inside a client process. */
-final class ClientFiber {
+/** Takes, releases and reads locks, and records all of it for the linearizability checker. */
+final class ClientFiber extends Fiber {
   private static final int SEMAPHORE_LIMIT = 3;
   private static final double MILLION = 1e6;
   private static final double LONG_FROM = 0.95;
@@ -20,61 +20,19 @@ final class ClientFiber {
 
   private final Clients clients;
   private final ClientHost host;
-  private final int number;
   private final SimWorld world;
   private final HistoryRecorder history;
-  private boolean busy;
-  private String doing = "";
 
   ClientFiber(Clients clients, ClientHost host, int number) {
+    super(clients, host, number);
     this.clients = clients;
     this.host = host;
-    this.number = number;
     this.world = clients.world();
     this.history = clients.history();
   }
 
-  boolean isIdle() {
-    return !busy;
-  }
-
   @Override
-  public String toString() {
-    return host.name() + " with " + doing;
-  }
-
-  void start() {
-    later(1 + number, this::next);
-  }
-
-  /** Runs in the client's own process, and pauses with it. */
-  private void later(long millis, Runnable step) {
-    world.afterMillis(millis, () -> host.execute(step));
-  }
-
-  private void next() {
-    busy = false;
-    if (clients.isFinishing()) {
-      return;
-    }
-    int operation = clients.nextOperation(number);
-    RandomGenerator random =
-        world.random().of("operation", (long) number * ScheduleFilter.OPERATIONS_MAX + operation);
-    long think = random.nextInt((int) clients.plan().client().thinkMillisMax());
-    later(
-        think,
-        () -> {
-          if (clients.isFinishing() || clients.isLeftOut(number, operation)) {
-            next();
-          } else {
-            busy = true;
-            clients.noteBegun(number, operation);
-            begin(random);
-          }
-        });
-  }
-
-  private void begin(RandomGenerator random) {
+  void begin(RandomGenerator random) {
     int locks = clients.plan().client().locks();
     int kind = random.nextInt(100);
     if (kind < 50) {
@@ -118,7 +76,7 @@ final class ClientFiber {
   }
 
   private void acquire(RandomGenerator random, AcquireWish wish) {
-    doing = "a session to be opened";
+    doing("a session to be opened");
     var unused =
         host.session()
             .get()
@@ -134,7 +92,7 @@ final class ClientFiber {
 
   private void acquire(Session session, RandomGenerator random, AcquireWish wish) {
     Attempt attempt = history.asks(host, wish);
-    doing = attempt.owner() + " " + wish;
+    doing(attempt.owner() + " " + wish);
     DistributedLock lock = lock(session, wish, attempt);
     if (wish.waitMillis() >= 0) {
       var unused =
@@ -229,7 +187,7 @@ final class ClientFiber {
 
   private void read(String lock) {
     long process = history.reads(lock);
-    doing = "read of " + lock;
+    doing("read of " + lock);
     var unused =
         host.client()
             .reads()

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** One life of a client process: time, turns and connections for the production client. */
 final class ClientHost implements ClientRuntime, Connector {
   private static final long TURN_NANOS = 1_000;
+  private static final String NAME = "client-";
 
   /**
    * The settings of a client process.
@@ -42,6 +43,7 @@ final class ClientHost implements ClientRuntime, Connector {
   private long pausedUntilNanos;
   private EventQueue.@Nullable Planned plannedDrain;
   private boolean dead;
+  private boolean blocked;
 
   ClientHost(
       SimWorld world,
@@ -75,7 +77,12 @@ final class ClientHost implements ClientRuntime, Connector {
   }
 
   String name() {
-    return "client-" + settings.number();
+    return NAME + settings.number();
+  }
+
+  /** The number of the client of this name; -1 if it is no client's. */
+  static int numberOf(String name) {
+    return name.startsWith(NAME) ? Integer.parseInt(name.substring(NAME.length())) : -1;
   }
 
   int number() {
@@ -120,9 +127,24 @@ final class ClientHost implements ClientRuntime, Connector {
     return settings.clock().local(world.now());
   }
 
+  /** Makes a call that waits for one task of the client's core, by running that task at once. */
+  void blocking(Runnable call) {
+    blocked = true;
+    try {
+      call.run();
+    } finally {
+      blocked = false;
+    }
+  }
+
   @Override
   public void execute(Runnable task) {
     if (dead) {
+      return;
+    }
+    if (blocked) {
+      blocked = false;
+      task.run();
       return;
     }
     tasks.add(task);

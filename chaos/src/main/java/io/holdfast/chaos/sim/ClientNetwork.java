@@ -13,9 +13,12 @@ import io.holdfast.service.ClientChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -31,6 +34,8 @@ final class ClientNetwork {
   private static final long RETRY_NANOS = 40_000_000;
 
   private final SimWorld world;
+  private final Tenancy tenancy;
+  private final List<Tap> taps = new ArrayList<>();
   private final long delayNanosMin;
   private final long delayNanosMax;
   private final boolean encoded;
@@ -42,8 +47,34 @@ final class ClientNetwork {
   private ObjLongConsumer<String> acquires = (owner, session) -> {};
   private @Nullable Ambush ambush;
 
-  ClientNetwork(SimWorld world, long delayNanosMin, long delayNanosMax, boolean encoded) {
+  /** Sees what clients send, and what they receive once their core has acted on it. */
+  interface Tap {
+    default void sent(Exchange exchange) {}
+
+    default void answered(Exchange exchange, Reply reply) {}
+
+    default void pushed(Event event) {}
+  }
+
+  /**
+   * One attempt at a request.
+   *
+   * @param peerIndex what the peer had applied when it was sent
+   * @param attaching whether the client was waiting to attach the request's session
+   */
+  record Exchange(
+      ClientHost client,
+      Connector.Connection connection,
+      ServicePeer peer,
+      Request request,
+      long sentNanos,
+      long peerIndex,
+      boolean attaching) {}
+
+  ClientNetwork(
+      SimWorld world, Tenancy tenancy, long delayNanosMin, long delayNanosMax, boolean encoded) {
     this.world = world;
+    this.tenancy = tenancy;
     this.delayNanosMin = delayNanosMin;
     this.delayNanosMax = delayNanosMax;
     this.encoded = encoded;
@@ -53,6 +84,10 @@ final class ClientNetwork {
   /** Learns the owner and the session of each request for a lock when it leaves its client. */
   void onAcquire(ObjLongConsumer<String> listener) {
     acquires = listener;
+  }
+
+  void tap(Tap tap) {
+    taps.add(tap);
   }
 
   void add(ServicePeer peer) {
@@ -111,6 +146,35 @@ final class ClientNetwork {
 
   /** Holds back answers to a client until one time, and its requests until another. */
   private record Hold(long answersNanos, long questionsNanos) {}
+
+  /** Holds back the requests of a client for a time. */
+  void silence(int client, long nanos) {
+    held.put(client, new Hold(world.now(), world.now() + nanos));
+  }
+
+  /** The peer to which a client is connected. */
+  Optional<ServicePeer> peerOf(int client) {
+    return lines.stream()
+        .filter(line -> line.client.number() == client && line.greeted)
+        .map(line -> line.peer)
+        .findFirst();
+  }
+
+  /**
+   * Breaks the connection of a request that is being sent, for the client only, as a proxy may.
+   *
+   * @return delivers the request, and then the end of the connection
+   */
+  Runnable strand(Exchange exchange) {
+    Line line = (Line) exchange.connection();
+    List<Runnable> stranded = new ArrayList<>();
+    line.stranded = stranded;
+    line.broken("connection reset by a proxy");
+    return () -> {
+      stranded.forEach(line.up::put);
+      line.up.put(line::leave);
+    };
+  }
 
   /** Breaks the connections of a client, and tells both ends. */
   void reset(int client) {
@@ -191,6 +255,9 @@ final class ClientNetwork {
     private final Way up = new Way(true);
     private final Way down = new Way(false);
     private final List<ServerMessage> leaving = new ArrayList<>();
+    private final Map<Long, Exchange> unanswered = new HashMap<>();
+    private final Set<Long> attaching = new HashSet<>();
+    private @Nullable List<Runnable> stranded;
     private int life;
     private boolean greeted;
     private boolean over;
@@ -235,7 +302,46 @@ final class ClientNetwork {
       } else if (request.request() instanceof Request.Acquire acquire) {
         acquires.accept(acquire.owner(), acquire.session());
       }
-      up.put(() -> handle(carried));
+      noteSent(request);
+      if (stranded == null) {
+        up.put(() -> handle(carried));
+      } else {
+        stranded.add(() -> handle(carried));
+      }
+    }
+
+    private void noteSent(RequestMessage message) {
+      Request request = message.request();
+      if (request instanceof Request.Attach) {
+        attaching.add(request.session());
+      }
+      long peerIndex = isPeerGone() ? 0 : peer.core().appliedIndex();
+      boolean attaches = attaching.contains(request.session());
+      Exchange exchange =
+          new Exchange(client, this, peer, request, world.now(), peerIndex, attaches);
+      unanswered.put(message.id(), exchange);
+      if (!over) {
+        taps.forEach(tap -> tap.sent(exchange));
+      }
+    }
+
+    private void noteReceived(ServerMessage message) {
+      if (message instanceof Event event) {
+        taps.forEach(tap -> tap.pushed(event));
+      } else if (message instanceof ServerMessage.Answer answer) {
+        if (answer.reply() instanceof Reply.Attached attached) {
+          attaching.remove(attached.session());
+        }
+        Exchange exchange = unanswered.remove(answer.id());
+        if (exchange != null) {
+          taps.forEach(tap -> tap.answered(exchange, answer.reply()));
+        }
+      }
+    }
+
+    @Override
+    public String address() {
+      return tenancy.address(client.number());
     }
 
     private void handle(RequestMessage message) {
@@ -249,7 +355,7 @@ final class ClientNetwork {
         greeted = true;
         peer.service().opened(this);
       }
-      if (!peer.service().submit(this, "", List.of(message))) {
+      if (!peer.service().submit(this, tenancy.principal(client.number()), List.of(message))) {
         reply(message.id(), Reply.Failed.of(ErrorCode.OVERLOADED, "the peer has too much to do"));
         flush();
       }
@@ -312,6 +418,7 @@ final class ClientNetwork {
                       if (!over) {
                         world.note(client.name(), () -> "<- " + peer.id() + " " + messages);
                         listener.received(messages);
+                        messages.forEach(this::noteReceived);
                       }
                     }));
       }

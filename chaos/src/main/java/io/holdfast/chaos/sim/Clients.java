@@ -11,10 +11,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The clients of a run: their processes and the operations in them. */
 final class Clients {
-  private static final int FIBERS_MAX = 2;
+  private static final int FIBERS_MAX = 3;
+
+  /** So many of the clients also run a {@link TimedFiber}. */
+  private static final int TIMED_CLIENTS = 4;
 
   private final SimWorld world;
   private final Plan plan;
@@ -25,6 +29,7 @@ final class Clients {
   private final List<Place> places = new ArrayList<>();
   private final Observers observers;
   private final Set<Integer> begun = new TreeSet<>();
+  private @Nullable LeaseCheck leases;
   private boolean finishing;
 
   /** A place where one client process runs after the other. */
@@ -33,7 +38,7 @@ final class Clients {
     private final RandomGenerator random;
     private final PeerClock clock;
     private final int[] operations = new int[FIBERS_MAX];
-    private final List<ClientFiber> fibers = new ArrayList<>();
+    private final List<Fiber> fibers = new ArrayList<>();
     private ClientHost host;
     private long holdsUntilNanos;
 
@@ -83,17 +88,20 @@ final class Clients {
         new Marks(number));
   }
 
-  void start() {
+  void start(LeaseCheck check) {
+    leases = check;
     places.forEach(this::begin);
   }
 
   private void begin(Place place) {
-    int fibers = 1 + place.number % FIBERS_MAX;
-    for (int i = 0; i < fibers; i++) {
-      ClientFiber fiber = new ClientFiber(this, place.host, place.number * FIBERS_MAX + i);
-      place.fibers.add(fiber);
-      fiber.start();
+    int first = place.number * FIBERS_MAX;
+    for (int i = 0; i <= place.number % 2; i++) {
+      place.fibers.add(new ClientFiber(this, place.host, first + i));
     }
+    if (leases != null && place.number < TIMED_CLIENTS) {
+      place.fibers.add(new TimedFiber(this, place.host, first + FIBERS_MAX - 1, leases));
+    }
+    place.fibers.forEach(Fiber::start);
     observers.begin(place.host);
   }
 
@@ -157,7 +165,7 @@ final class Clients {
   List<String> busy() {
     List<String> busy = new ArrayList<>();
     for (Place place : places) {
-      for (ClientFiber fiber : place.fibers) {
+      for (Fiber fiber : place.fibers) {
         if (!place.host.isDead() && !fiber.isIdle()) {
           busy.add(fiber.toString());
         }

@@ -39,7 +39,7 @@ final class Cluster {
 
   private static final double SNAPSHOTS_WITHOUT_ROOM = 0.5;
 
-  private static final long FEW_LOCKS = 6;
+  private static final long FEW_LOCKS = 10;
 
   private final SimWorld world;
   private final Plan plan;
@@ -50,6 +50,8 @@ final class Cluster {
   private final HistoryRecorder history;
   private final Observers observers;
   private final Clients clients;
+  private final Tenancy tenancy;
+  private final ClientSide clientSide;
   private final ProtocolProbe protocolProbe;
   private final Operator operator;
   private final StaleReadProbe staleReadProbe;
@@ -61,7 +63,7 @@ final class Cluster {
   private int lastIdentity;
   private boolean flipped;
 
-  Cluster(SimWorld world, Plan plan, ScheduleFilter filter) {
+  Cluster(SimWorld world, Plan plan, ScheduleFilter filter, boolean ownClients) {
     this.world = world;
     this.plan = plan;
     lastIdentity = plan.peers();
@@ -70,16 +72,19 @@ final class Cluster {
         new RaftInvariants(
             world, new TimingRules(world, plan.node().timing().electionTimeoutMaxNanos()));
     network = new PeerNetwork(world, plan.identities(), plan.conditions(), invariants);
+    forgetful = SeededRandom.chance(world.random().of("few-locks", 0), 0.25);
+    tenancy =
+        ownClients ? Tenancy.draw(world.random().of("tenancy", 0), forgetful) : Tenancy.UNLIMITED;
     boolean far = SeededRandom.chance(world.random().of("client-link", 0), 0.12);
     clientNetwork =
         new ClientNetwork(
             world,
+            tenancy,
             far ? 10_000_000 : 100_000,
             far ? 75_000_000 : 1_500_000,
             plan.conditions().encoded());
     boolean exact =
         !plan.faults().contains(Fault.CLOCK_RATE) && !plan.faults().contains(Fault.CLOCK);
-    forgetful = SeededRandom.chance(world.random().of("few-locks", 0), 0.25);
     history = new HistoryRecorder(world, exact, !forgetful);
     clientNetwork.onAcquire(history::sent);
     observers = new Observers(world);
@@ -100,6 +105,7 @@ final class Cluster {
       }
     }
     clients = new Clients(world, plan, filter, clientNetwork, history, observers, endpoints());
+    clientSide = new ClientSide(world, this, plan, tenancy);
     protocolProbe = new ProtocolProbe(world, this);
     operator = new Operator(world, this);
     staleReadProbe = new StaleReadProbe(world, this);
@@ -171,6 +177,7 @@ final class Cluster {
     if (forgetful) {
       service = service.withLimits(Map.of(Limit.LOCKS, FEW_LOCKS)); // idle ones are forgotten
     }
+    service = tenancy.applyTo(service);
     boolean wrong = plan.faults().contains(Fault.CLOCK_RATE);
     long rate = SeededRandom.between(random, -plan.clockMillionths(), plan.clockMillionths());
     DiskBackend disk = plan.volume() ? new VolumeDisk(world, member.id()) : new ModelDisk(world);
@@ -201,7 +208,8 @@ final class Cluster {
   void start(@Nullable ExternalWorkload external) {
     peers.forEach(ServicePeer::start);
     if (external == null) {
-      clients.start();
+      clients.start(clientSide.leases());
+      clientSide.start();
     } else {
       external.begin(new SimEnvironment(world, clientNetwork, endpoints()));
     }
@@ -225,6 +233,10 @@ final class Cluster {
 
   Clients clients() {
     return clients;
+  }
+
+  ClientSide clientSide() {
+    return clientSide;
   }
 
   Operator operator() {

@@ -38,6 +38,14 @@ public enum Fault {
   CLIENT_CRASH,
   /** Connections of clients break, or clients cannot reach a peer. */
   CLIENT_CUT,
+  /** An administrator takes a lock from its holder, or ends a session. */
+  REVOKE,
+  /** A client is cut off at its grant, or waits at a follower that applies nothing. */
+  HIDDEN_GRANT,
+  /** An attempt at a request is delayed, and its retry overtakes it. */
+  LATE_REQUEST,
+  /** Leadership changes again and again, for longer than timed holds last. */
+  ELECTIONS,
   /** Leadership is handed over. */
   TRANSFER,
   /** Members are added, promoted, demoted and removed. */
@@ -85,6 +93,9 @@ public enum Fault {
           RESTORED_BACKUP,
           FORMER_VERSION,
           TIGHT_DISK);
+
+  /** Faults aimed at holds and requests. They come beside the others, at their own rate. */
+  static final Set<Fault> OF_HOLDS = EnumSet.of(REVOKE, HIDDEN_GRANT, LATE_REQUEST, ELECTIONS);
 
   /** What only the real storage can notice. */
   static final Set<Fault> OF_VOLUMES = EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES, DAMAGED_FILE);

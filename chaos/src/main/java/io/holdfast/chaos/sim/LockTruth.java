@@ -11,9 +11,11 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -47,6 +49,8 @@ final class LockTruth {
   private final Map<Long, String> digests = new HashMap<>();
   private final List<Listener> listeners = new ArrayList<>();
   private final QueueOrder order;
+  private final Ledger ledger;
+  private final Set<LockName> unrecorded = new HashSet<>();
   private final List<Consumer<List<Long>>> expiryListeners = new ArrayList<>();
   private long appliedIndex;
   private int level;
@@ -54,11 +58,26 @@ final class LockTruth {
   LockTruth(SimWorld world) {
     this.world = world;
     this.order = new QueueOrder(world);
+    this.ledger = new Ledger(world);
   }
 
   /** Follows a lock. */
   void follow(String name) {
     names.add(LockName.of(name));
+  }
+
+  /** Follows a lock that has no history: only the ledger learns of it, and no listener. */
+  void followInLedger(String name) {
+    follow(name);
+    unrecorded.add(LockName.of(name));
+  }
+
+  boolean follows(LockName name) {
+    return names.contains(name);
+  }
+
+  Ledger ledger() {
+    return ledger;
   }
 
   void listen(Listener listener) {
@@ -101,7 +120,7 @@ final class LockTruth {
       appliedIndex = index;
       level = peer.machine().level();
       world.mix(index * 31 + id.term());
-      lookAtLocks(peer.machine(), index, command);
+      lookAtLocks(peer.machine(), id, result, command);
       if (result instanceof CommandResult.SessionsExpired expired) {
         expiryListeners.forEach(listener -> listener.accept(expired.sessions()));
       }
@@ -134,36 +153,39 @@ final class LockTruth {
     }
   }
 
-  private void lookAtLocks(LockStateMachine machine, long index, byte @Nullable [] command) {
+  private void lookAtLocks(
+      LockStateMachine machine, EntryId id, CommandResult result, byte @Nullable [] payload) {
+    Command command = payload == null ? null : CommandCodec.decode(payload);
+    List<LockView> changed = new ArrayList<>();
     for (LockName name : names) {
       Optional<LockView> view = machine.lock(name);
-      if (view.isPresent() && view.get().changedAt() == index) {
-        compare(view.get(), index, isRelease(command, name));
+      if (view.isPresent() && view.get().changedAt() == id.index()) {
+        changed.add(view.get());
+        boolean byRelease = command instanceof Command.Release it && it.lock().equals(name);
+        compare(view.get(), id.index(), byRelease);
       }
     }
-  }
-
-  private static boolean isRelease(byte @Nullable [] command, LockName name) {
-    return command != null
-        && CommandCodec.decode(command) instanceof Command.Release release
-        && release.lock().equals(name);
+    if (command != null) {
+      ledger.applied(new Ledger.Entry(id, command, result), changed);
+    }
   }
 
   private void compare(LockView view, long index, boolean byRelease) {
     Map<Long, Holder> before = holds.computeIfAbsent(view.name(), none -> new TreeMap<>());
+    List<Listener> told = unrecorded.contains(view.name()) ? List.of() : listeners;
     Map<Long, Holder> after = new TreeMap<>();
     view.holders().forEach(holder -> after.put(holder.token().value(), holder));
     for (Holder holder : List.copyOf(before.values())) {
       if (!after.containsKey(holder.token().value())) {
         before.remove(holder.token().value());
-        listeners.forEach(it -> it.freed(view.name(), holder, index, byRelease));
+        told.forEach(it -> it.freed(view.name(), holder, index, byRelease));
       }
     }
     for (Holder holder : after.values()) {
       if (before.putIfAbsent(holder.token().value(), holder) == null) {
         checkToken(view.name(), holder);
         order.granted(view, holder);
-        listeners.forEach(it -> it.granted(view.name(), holder, index));
+        told.forEach(it -> it.granted(view.name(), holder, index));
       }
     }
     order.noted(view);

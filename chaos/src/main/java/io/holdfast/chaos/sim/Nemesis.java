@@ -62,6 +62,7 @@ final class Nemesis {
             Fault.TIGHT_DISK));
     kinds.remove(Fault.MEMBERSHIP);
     kinds.removeAll(LongFaults.KINDS);
+    kinds.removeAll(Fault.OF_HOLDS);
     Collections.sort(kinds);
     List<Action> actions = new ArrayList<>();
     addLongFaults(draws.of("long-faults", 0), plan, actions);
@@ -76,6 +77,11 @@ final class Nemesis {
     if (plan.faults().contains(Fault.MEMBERSHIP)) {
       addChanges(draws.of("members", 0), plan, actions);
     }
+    for (Fault fault : Fault.OF_HOLDS) {
+      if (plan.faults().contains(fault)) {
+        addAimed(draws.of(fault.title(), 0), fault, plan, actions);
+      }
+    }
     return actions;
   }
 
@@ -86,6 +92,17 @@ final class Nemesis {
         long lasts = plan.faultMillis() - at;
         actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
       }
+    }
+  }
+
+  private static void addAimed(
+      RandomGenerator random, Fault fault, Plan plan, List<Action> actions) {
+    long gapMax = fault == Fault.ELECTIONS ? 12_000 : 3_000;
+    long at = 500 + SeededRandom.between(random, 0, 3_000);
+    while (at < plan.faultMillis()) {
+      long lasts = SeededRandom.between(random, 50, 3_000);
+      actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
+      at += SeededRandom.between(random, gapMax / 4, gapMax);
     }
   }
 
@@ -132,6 +149,10 @@ final class Nemesis {
       case CLIENT_PAUSE -> cluster.clients().pause(choices, lastsNanos);
       case CLIENT_CRASH -> cluster.clients().crash(choices, lastsNanos);
       case CLIENT_CUT -> clientCut(choices, lastsNanos);
+      case REVOKE -> cluster.clientSide().faults().revoke(choices);
+      case HIDDEN_GRANT -> cluster.clientSide().faults().hideGrant(choices);
+      case LATE_REQUEST -> cluster.clientSide().faults().delayRequests(choices, lastsNanos);
+      case ELECTIONS -> cluster.clientSide().faults().elections(choices);
       case TRANSFER -> transfer(choices, lastsNanos);
       case MEMBERSHIP -> cluster.operator().change(choices, lastsNanos);
       case LOST_STORE -> mistakes.loseStore(target(choices), choices, lastsNanos);
@@ -349,6 +370,7 @@ final class Nemesis {
   }
 
   private void clockJump(Random choices, long millis) {
+    cluster.clientSide().clocks().jumped(millis * 1_000_000);
     if (choices.nextInt(3) == 0) {
       cluster.clients().jumpClock(choices, millis * 1_000_000);
     } else {

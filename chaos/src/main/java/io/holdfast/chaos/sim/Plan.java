@@ -72,6 +72,7 @@ record Plan(
       if (fault != Fault.MEMBERSHIP
           && !Fault.OF_OPERATORS.contains(fault)
           && !Fault.COSTLY.contains(fault)
+          && !Fault.OF_HOLDS.contains(fault)
           && SeededRandom.chance(random, share)) {
         faults.add(fault);
       }
@@ -86,6 +87,12 @@ record Plan(
       }
     }
     addCostly(draws.of("costly", 0), faults);
+    RandomGenerator holds = draws.of("holds", 0);
+    for (Fault fault : Fault.OF_HOLDS) {
+      if (SeededRandom.chance(holds, fault == Fault.ELECTIONS ? 0.15 : 0.5)) {
+        faults.add(fault);
+      }
+    }
     if (options.faults() != null) {
       faults = EnumSet.noneOf(Fault.class);
       faults.addAll(options.faults());

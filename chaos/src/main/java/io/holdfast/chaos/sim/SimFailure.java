@@ -32,7 +32,14 @@ public record SimFailure(
 
   /** Minimises a failure and describes it. */
   public static SimFailure of(SimOutcome failed, boolean minimise) {
-    Minimizer.Minimal minimal = Minimizer.minimize(failed, minimise ? RUNS_MAX : 1);
+    return of(SimAttack.SIMULATION, failed, minimise);
+  }
+
+  /** Minimises a failure of this attack and describes it. */
+  public static SimFailure of(SimAttack attack, SimOutcome failed, boolean minimise) {
+    Minimizer.Minimal minimal =
+        Minimizer.minimize(
+            failed, minimise ? RUNS_MAX : 1, options -> attack.run(failed.seed(), options));
     SimOutcome outcome = minimal.outcome();
     Violation violation = outcome.violation();
     if (violation == null) {
@@ -44,7 +51,8 @@ public record SimFailure(
         violation.check(),
         violation.message(),
         violation.atNanos() / 1_000_000,
-        replay(failed.seed(), minimal.options()),
+        replay(failed.seed(), minimal.options())
+            + (attack == SimAttack.SIMULATION ? "" : " --attacks " + attack.title()),
         outcome.schedule(),
         outcome.begun().size(),
         outcome.trace(),

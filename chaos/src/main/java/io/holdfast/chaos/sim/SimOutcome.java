@@ -49,6 +49,26 @@ public record SimOutcome(
     return violation == null;
   }
 
+  /** The same run, failed by a check outside the simulator. */
+  SimOutcome with(Violation found) {
+    return new SimOutcome(
+        seed,
+        options,
+        found,
+        undecided,
+        hash,
+        events,
+        virtualNanos,
+        operations,
+        grants,
+        entries,
+        coverage,
+        begun,
+        schedule,
+        trace,
+        histories);
+  }
+
   /** The hash as text. */
   public String hashText() {
     return String.format("%016x", hash);

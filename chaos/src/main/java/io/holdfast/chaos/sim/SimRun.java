@@ -62,7 +62,7 @@ public final class SimRun {
     world = new SimWorld(seed, options.tracing());
     plan = Plan.draw(world.random(), options);
     schedule = Nemesis.schedule(world.random(), plan);
-    cluster = new Cluster(world, plan, options.kept());
+    cluster = new Cluster(world, plan, options.kept(), external == null);
   }
 
   /**
@@ -156,6 +156,11 @@ public final class SimRun {
             REST_MILLIS_MAX,
             () -> cluster.clients().busy().isEmpty(),
             () -> "not at rest: " + cluster.clients().busy())
+        || !await(
+            "abandoned",
+            REST_MILLIS_MAX,
+            () -> cluster.clientSide().abandoned().isEmpty(),
+            () -> "no client knows of " + cluster.clientSide().abandoned())
         || !settles(core)
         || !await(
             "watch",

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class SimulateCommandTest {
@@ -37,6 +39,23 @@ class SimulateCommandTest {
     assertThat(simulate("--seeds", "all")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--faults", "meteor")).isEqualTo(RunExit.USAGE);
     assertThat(err.toString()).contains("meteor").contains("client-crash");
+  }
+
+  @Test
+  void aPlantedBugMeetsEveryAttackAndTheReportNamesTheOneThatFoundIt(@TempDir Path reports) {
+    String[] args = {
+      "--bug", "C10", "--seeds", "1..20", "--no-minimise", "--reports", "" + reports
+    };
+
+    assertThat(simulate(args)).isZero();
+    assertThat(out.toString())
+        .contains("found by attack: applications", "--attacks applications --bug C10");
+  }
+
+  @Test
+  void anUnknownAttackIsAnErrorOfUse() {
+    assertThat(simulate("--attacks", "siege")).isEqualTo(RunExit.USAGE);
+    assertThat(err.toString()).contains("siege", "simulation,applications");
   }
 
   @Test

@@ -444,8 +444,9 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
   private void checkAttested(SimPeer sender, long term, long index) {
     DiskImage image = sender.image();
     long entryTerm = sender.core().termAt(index);
-    boolean held =
-        entryTerm > 0 ? image.holds(new EntryId(entryTerm, index)) : image.holdsUpTo(index);
+    // An entry of a later term has replaced the attested one in the turn that sends the answer.
+    boolean isKnown = entryTerm > 0 && entryTerm <= term;
+    boolean held = isKnown ? image.holds(new EntryId(entryTerm, index)) : image.holdsUpTo(index);
     if (image.hardState().currentTerm() < term || !held) {
       violate(sender, "I12", "attested its log up to " + index + " before it was durable");
     }

@@ -1,0 +1,43 @@
+package io.holdfast.chaos.sim;
+
+import io.holdfast.client.Lease;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One acquire of a {@link TimedFiber}: what it asked for, and the leases that it got. */
+final class Claim {
+  /**
+   * The terms of an acquire.
+   *
+   * @param waitMillis 0 to try, -1 for ever
+   * @param holdMillis the longest hold; 0 without end
+   */
+  record Terms(List<String> locks, long waitMillis, long holdMillis) {}
+
+  final String owner;
+  final ClientHost host;
+  final Terms terms;
+
+  /** By the fastest clock. */
+  final long askedNanos;
+
+  final List<Lease> leases = new ArrayList<>();
+
+  /** The longest hold is not over before this, by the client's clock. */
+  long holdEndNanos = Long.MAX_VALUE;
+
+  /** The end that was last set for the first lease, by the client's clock. */
+  long setEndNanos = Long.MAX_VALUE;
+
+  Claim(String owner, ClientHost host, Terms terms, long askedNanos) {
+    this.owner = owner;
+    this.host = host;
+    this.terms = terms;
+    this.askedNanos = askedNanos;
+  }
+
+  @Override
+  public String toString() {
+    return owner + " of " + host.name() + " " + terms;
+  }
+}

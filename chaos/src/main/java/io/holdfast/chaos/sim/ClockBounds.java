@@ -1,0 +1,41 @@
+package io.holdfast.chaos.sim;
+
+import io.holdfast.raft.sim.SimWorld;
+
+/**
+ * Two clocks between which all clocks of a run go, so that times can be judged while clocks drift
+ * and jump.
+ */
+final class ClockBounds {
+  private final SimWorld world;
+  private final double drift;
+  private final boolean exact;
+  private long jumpedNanos;
+
+  ClockBounds(SimWorld world, Plan plan) {
+    this.world = world;
+    boolean drifts = plan.faults().contains(Fault.CLOCK_RATE);
+    this.drift = drifts ? plan.clockMillionths() / 1e6 : 0;
+    this.exact = !drifts && !plan.faults().contains(Fault.CLOCK);
+  }
+
+  /** Whether all clocks run right, which the safety of leases assumes. */
+  boolean areExact() {
+    return exact;
+  }
+
+  /** Some clock jumped ahead. */
+  void jumped(long nanos) {
+    jumpedNanos += nanos;
+  }
+
+  /** No clock advances by more than this one. */
+  long fastestNanos() {
+    return world.now() + (long) (world.now() * drift) + jumpedNanos;
+  }
+
+  /** No clock advances by less than this one. */
+  long slowestNanos() {
+    return world.now() - (long) (world.now() * drift);
+  }
+}

@@ -1,0 +1,68 @@
+package io.holdfast.chaos.sim;
+
+import io.holdfast.chaos.sim.Ledger.Asked;
+import io.holdfast.chaos.sim.Ledger.Entry;
+import io.holdfast.chaos.sim.Ledger.Stake;
+import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.LockName;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The log refuses a request as a deadlock only if its wait would close a cycle. */
+final class DeadlockCheck implements Ledger.Listener {
+  private final SimWorld world;
+  private final LockTruth truth;
+
+  DeadlockCheck(SimWorld world, LockTruth truth) {
+    this.world = world;
+    this.truth = truth;
+  }
+
+  @Override
+  public void applied(Entry entry) {
+    if (entry.result() instanceof CommandResult.Deadlock refusal) {
+      Asked asked = Asked.by(entry.command()).orElseThrow();
+      if (truth.follows(asked.items().get(0).lock())) {
+        world.coverage().mark("deadlock: refused by the log");
+        if (!closesCycle(asked)) {
+          world.violate("deadlock", entry.command() + " closes no cycle, and gets " + refusal);
+        }
+      }
+    }
+  }
+
+  /** Follows all that the request would wait for, until it comes to its own thread. */
+  private boolean closesCycle(Asked asked) {
+    List<Stake> reached = new ArrayList<>();
+    asked.items().forEach(item -> addAhead(item.lock(), Long.MAX_VALUE, reached));
+    for (int at = 0; at < reached.size(); at++) {
+      Asked blocker = reached.get(at).asked;
+      if (isSameThread(blocker, asked)) {
+        return true;
+      }
+      for (Stake wait : truth.ledger().open()) {
+        if (!wait.isHold() && isSameThread(wait.asked, blocker)) {
+          addAhead(wait.lock, wait.index, reached);
+        }
+      }
+    }
+    return false;
+  }
+
+  /** A kept lock waits for no thread. */
+  private void addAhead(LockName lock, long queuedAt, List<Stake> reached) {
+    for (Stake stake : truth.ledger().open()) {
+      boolean ahead = stake.isHold() ? !stake.isKept() : stake.index < queuedAt;
+      if (ahead && stake.lock.equals(lock) && !reached.contains(stake)) {
+        reached.add(stake);
+      }
+    }
+  }
+
+  private static boolean isSameThread(Asked one, Asked other) {
+    String actor = one.actor();
+    return one.session() == other.session()
+        && (actor == null ? one.id().equals(other.id()) : actor.equals(other.actor()));
+  }
+}

@@ -1,0 +1,248 @@
+package io.holdfast.chaos.sim;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Event;
+import io.holdfast.api.Grant;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.chaos.sim.Ledger.Entry;
+import io.holdfast.chaos.sim.Ledger.Stake;
+import io.holdfast.client.Lease;
+import io.holdfast.client.LossReason;
+import io.holdfast.locks.Command;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Compares what the Java client tells a {@link TimedFiber} with the log: no lease is handed out or
+ * stays valid whose hold has ended, and none is lost or refused before its time.
+ */
+final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
+  private static final long MILLI = 1_000_000;
+
+  /** A client knows of an administrator's act by this many keep-alives at a peer that knows it. */
+  private static final int KEEP_ALIVES_MAX = 2;
+
+  /** The client counts the rest of a wait, and reads the wall clock, in whole milliseconds. */
+  private static final long ROUNDING_MILLIS = 2;
+
+  private final SimWorld world;
+  private final Ledger ledger;
+  private final ClockBounds clocks;
+  private final Map<String, Claim> claims = new HashMap<>();
+
+  /** When the request left whose answer first brought a grant; 0 if an event brought it. */
+  private final Map<Grant, Long> askedForNanos = new HashMap<>();
+
+  private final List<Revoked> unheard = new ArrayList<>();
+
+  /** A lease whose hold an administrator ended, while its client does not know. */
+  private static final class Revoked {
+    private final Claim claim;
+    private final Lease lease;
+    private final Entry end;
+    private final long sinceNanos;
+    private int keepAlives;
+
+    private Revoked(Claim claim, Lease lease, Entry end, long sinceNanos) {
+      this.claim = claim;
+      this.lease = lease;
+      this.end = end;
+      this.sinceNanos = sinceNanos;
+    }
+  }
+
+  LeaseCheck(SimWorld world, Ledger ledger, ClockBounds clocks) {
+    this.world = world;
+    this.ledger = ledger;
+    this.clocks = clocks;
+  }
+
+  Claim asks(ClientHost host, Claim.Terms terms) {
+    Claim claim = new Claim("t" + claims.size(), host, terms, clocks.fastestNanos());
+    if (terms.holdMillis() > 0) {
+      claim.holdEndNanos = host.nanoTime() + terms.holdMillis() * MILLI;
+    }
+    claims.put(claim.owner, claim);
+    world.note(host.name(), () -> "asks as " + claim);
+    return claim;
+  }
+
+  Optional<Claim> claimOf(Stake stake) {
+    return Optional.ofNullable(claims.get(stake.asked.name()));
+  }
+
+  @Override
+  public void began(Stake stake, Entry entry) {
+    Claim claim = claimOf(stake).orElse(null);
+    if (claim == null || !stake.isHold()) {
+      return;
+    }
+    world.note("log", () -> entry.index() + " begins " + stake);
+    if (stake.asked.holdMillis() != claim.terms.holdMillis()) {
+      world.violate("timed-end", claim + " is granted for " + stake.asked.holdMillis() + " ms");
+    }
+    for (Stake other : ledger.open()) {
+      if (other != stake
+          && other.lock.equals(stake.lock)
+          && other.session.equals(stake.session)
+          && other.asked.name().equals(claim.owner)) {
+        world.violate("retry", claim + " has " + stake + " besides " + other);
+      }
+    }
+  }
+
+  @Override
+  public void kept(Stake hold, Entry entry) {
+    ended(hold, entry);
+  }
+
+  @Override
+  public void ended(Stake stake, Entry entry) {
+    Claim claim = claimOf(stake).orElse(null);
+    if (claim != null && stake.isHold()) {
+      world.note("log", () -> entry.index() + " ends " + stake + ": " + entry.command());
+      for (Lease lease : claim.leases) {
+        if (lease.token() == stake.token && lease.lock().equals(stake.lock.value())) {
+          checkDistrusted(claim, lease, entry);
+        }
+      }
+    }
+  }
+
+  /** The fiber gets a lease. */
+  void leased(Claim claim, Lease lease) {
+    world.mix(lease.token());
+    world.note(claim.host.name(), () -> claim.owner + " got " + lease);
+    claim.leases.add(lease);
+    Stake hold = ledger.hold(lease.lock(), lease.token()).orElse(null);
+    if (hold == null || !hold.asked.name().equals(claim.owner)) {
+      world.violate("history", claim + " has " + lease + ", which the log did not grant to it");
+      return;
+    }
+    if (claim.terms.holdMillis() > 0) {
+      checkEndsWithin(claim, lease, claim.terms.holdMillis());
+    }
+    Entry end = hold.end;
+    if (end == null) {
+      return;
+    }
+    long askedNanos = askedForNanos.getOrDefault(new Grant(lease.lock(), lease.token()), 0L);
+    if (lease.isValid() && askedNanos > hold.endedNanos) {
+      world.violate(
+          "lease",
+          "%s gets a valid lease by a request that left %d ms after %s ended %s"
+              .formatted(claim, (askedNanos - hold.endedNanos) / MILLI, end.command(), hold));
+    }
+    checkDistrusted(claim, lease, end);
+  }
+
+  /** Only an administrator can end a hold before its client has given it up. */
+  private void checkDistrusted(Claim claim, Lease lease, Entry end) {
+    if (!lease.isValid() || claim.host.isDead()) {
+      return;
+    }
+    Command cause = end.command();
+    if (cause instanceof Command.ForceRelease || cause instanceof Command.CloseSession) {
+      unheard.add(new Revoked(claim, lease, end, world.now()));
+    } else if (clocks.areExact() || cause instanceof Command.Release) {
+      world.violate(
+          "lease",
+          "%s trusts %s for %d ms more, though %s has ended its hold"
+              .formatted(claim, lease, lease.remaining().toMillis(), cause));
+    }
+  }
+
+  /** The fiber has set the end of a lease. */
+  void endsAfter(Claim claim, Lease lease, long millis) {
+    world.coverage().mark("lease: end set by its holder");
+    claim.setEndNanos = claim.host.nanoTime() + millis * MILLI;
+    checkEndsWithin(claim, lease, millis);
+  }
+
+  private void checkEndsWithin(Claim claim, Lease lease, long millis) {
+    if (lease.remaining().toNanos() > millis * MILLI) {
+      world.violate(
+          "timed-end",
+          "%s trusts %s for %d ms more, but it must end within %d ms"
+              .formatted(claim, lease, lease.remaining().toMillis(), millis));
+    }
+  }
+
+  /** The fiber is told of a loss. */
+  void lost(Claim claim, Lease lease, LossReason reason) {
+    world.note(claim.host.name(), () -> claim.owner + " lost " + lease + ": " + reason);
+    world.coverage().mark("lease: lost as " + reason);
+    boolean stands =
+        ledger.hold(lease.lock(), lease.token()).filter(hold -> hold.end == null).isPresent();
+    boolean early =
+        claim.host.nanoTime() + ROUNDING_MILLIS * MILLI
+            < Math.min(claim.holdEndNanos, claim.setEndNanos);
+    if (stands && (reason == LossReason.REVOKED || (reason == LossReason.HOLD_EXPIRED && early))) {
+      world.violate("lease", claim + " loses " + lease + " as " + reason + " without cause");
+    }
+  }
+
+  /** The fiber is told that the lock was not granted within its time to wait. */
+  void notGranted(Claim claim) {
+    long passedMillis = (clocks.fastestNanos() - claim.askedNanos) / MILLI;
+    long waitMillis = claim.terms.waitMillis();
+    if (waitMillis < 0 || passedMillis + ROUNDING_MILLIS < waitMillis) {
+      world.violate("timed-end", claim + " is refused after " + passedMillis + " ms");
+    }
+  }
+
+  /** The fiber is told that its release succeeded. */
+  void released(Claim claim, Lease lease, long keepMillis) {
+    Stake hold = ledger.hold(lease.lock(), lease.token()).orElseThrow();
+    if (hold.keepMillis != keepMillis || (keepMillis == 0 && hold.end == null)) {
+      world.violate(
+          "history",
+          "%s released %s to be kept for %d ms, but the log did not do that"
+              .formatted(claim, lease, keepMillis));
+    }
+  }
+
+  @Override
+  public void pushed(Event event) {
+    if (event instanceof Event.Granted granted) {
+      askedForNanos.putIfAbsent(new Grant(granted.lock(), granted.token()), 0L);
+    } else if (event instanceof Event.GrantedAll granted) {
+      granted.grants().forEach(grant -> askedForNanos.putIfAbsent(grant, 0L));
+    }
+  }
+
+  @Override
+  public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    if (reply instanceof Reply.Granted granted) {
+      askedForNanos.putIfAbsent(new Grant(granted.lock(), granted.token()), exchange.sentNanos());
+    } else if (reply instanceof Reply.GrantedAll granted) {
+      granted.grants().forEach(grant -> askedForNanos.putIfAbsent(grant, exchange.sentNanos()));
+    } else if (exchange.request() instanceof Request.KeepAlive && !unheard.isEmpty()) {
+      boolean expired =
+          reply instanceof Reply.Failed failed && failed.error() == ErrorCode.SESSION_EXPIRED;
+      if (expired || (reply instanceof Reply.KeptAlive && !exchange.attaching())) {
+        keptAlive(exchange);
+      }
+    }
+  }
+
+  private void keptAlive(ClientNetwork.Exchange keepAlive) {
+    unheard.removeIf(it -> !it.lease.isValid());
+    for (Revoked revoked : unheard) {
+      if (revoked.lease.session() == keepAlive.request().session()
+          && keepAlive.sentNanos() > revoked.sinceNanos
+          && keepAlive.peerIndex() >= revoked.end.index()
+          && ++revoked.keepAlives >= KEEP_ALIVES_MAX) {
+        world.violate(
+            "lease",
+            "%s trusts %s after %d keep-alives at a peer that had applied %s"
+                .formatted(revoked.claim, revoked.lease, KEEP_ALIVES_MAX, revoked.end.command()));
+      }
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package io.holdfast.chaos.sim;
+
+import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Holder;
+import io.holdfast.api.RequestId;
+import io.holdfast.api.Waiter;
+import io.holdfast.locks.Command;
+import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.LockName;
+import io.holdfast.locks.LockView;
+import io.holdfast.raft.EntryId;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions, holds and waits that the log began, with their terms and the entries that ended
+ * them. An entry counts from the moment at which the first peer applies it.
+ */
+final class Ledger {
+  /** An entry of the log. */
+  record Entry(EntryId id, Command command, CommandResult result) {
+    long index() {
+      return id.index();
+    }
+  }
+
+  /** A command that asks for one lock or for several, in one form. */
+  record Asked(
+      long session,
+      RequestId id,
+      String owner,
+      List<Command.Item> items,
+      long waitMillis,
+      long holdMillis,
+      @Nullable String actor) {
+    static Optional<Asked> by(Command command) {
+      if (command instanceof Command.Acquire one) {
+        List<Command.Item> items = List.of(new Command.Item(one.lock(), one.mode()));
+        long session = one.request().session();
+        return Optional.of(
+            new Asked(
+                session,
+                one.request().id(),
+                one.owner(),
+                items,
+                one.waitMillis(),
+                one.holdMillis(),
+                one.actor()));
+      }
+      if (command instanceof Command.AcquireAll all) {
+        long session = all.request().session();
+        return Optional.of(
+            new Asked(
+                session,
+                all.request().id(),
+                all.owner(),
+                all.items(),
+                all.waitMillis(),
+                all.holdMillis(),
+                all.actor()));
+      }
+      return Optional.empty();
+    }
+
+    /** The owner as its client named it: at feature level 0 the log adds the request id. */
+    String name() {
+      int added = owner.indexOf(" #");
+      return added < 0 ? owner : owner.substring(0, added);
+    }
+  }
+
+  /**
+   * A session, living or ended.
+   *
+   * @param account its principal or address; empty if it has neither
+   */
+  record Session(long id, long ttlMillis, String account) {}
+
+  /** A hold of one lock, or a place in its queue. */
+  static final class Stake {
+    final LockName lock;
+    final Asked asked;
+    final AcquireMode mode;
+    final Session session;
+
+    /** The entry that granted or queued it. */
+    final long index;
+
+    /** 0 for a place in the queue. */
+    final long token;
+
+    /** How long the lock stays taken after its release; 0 before that. */
+    long keepMillis;
+
+    @Nullable Entry end;
+    long endedNanos;
+
+    private Stake(
+        LockName lock, Asked asked, AcquireMode mode, Session session, long index, long token) {
+      this.lock = lock;
+      this.asked = asked;
+      this.mode = mode;
+      this.session = session;
+      this.index = index;
+      this.token = token;
+    }
+
+    boolean isHold() {
+      return token != 0;
+    }
+
+    boolean isKept() {
+      return keepMillis > 0;
+    }
+
+    @Override
+    public String toString() {
+      String what =
+          isHold() ? "the hold of " + lock + " with token " + token : "the wait for " + lock;
+      return what + " by " + asked.owner() + " of session " + session.id();
+    }
+  }
+
+  /** Learns what an entry did, in this order. */
+  interface Listener {
+    default void ended(Stake stake, Entry entry) {}
+
+    default void began(Stake stake, Entry entry) {}
+
+    /** A hold was released, and its lock stays taken. */
+    default void kept(Stake hold, Entry entry) {}
+
+    default void applied(Entry entry) {}
+  }
+
+  private record HoldId(String lock, long token) {}
+
+  private final SimWorld world;
+  private final List<Listener> listeners = new ArrayList<>();
+  private final List<Stake> open = new ArrayList<>();
+  private final Map<HoldId, Stake> holds = new HashMap<>();
+  private final Map<Long, Session> sessions = new HashMap<>();
+  private final List<Session> living = new ArrayList<>();
+
+  Ledger(SimWorld world) {
+    this.world = world;
+  }
+
+  void listen(Listener listener) {
+    listeners.add(listener);
+  }
+
+  /** The holds and waits that have not ended, oldest first. */
+  List<Stake> open() {
+    return open;
+  }
+
+  List<Session> livingSessions() {
+    return living;
+  }
+
+  /** A hold, ended or not. */
+  Optional<Stake> hold(String lock, long token) {
+    return Optional.ofNullable(holds.get(new HoldId(lock, token)));
+  }
+
+  /**
+   * @param changed the followed locks that the entry changed
+   */
+  void applied(Entry entry, List<LockView> changed) {
+    if (entry.command() instanceof Command.OpenSession opening
+        && entry.result() instanceof CommandResult.SessionOpened opened
+        && opened.session() == entry.index()) {
+      String account = opening.principal().isEmpty() ? opening.address() : opening.principal();
+      Session session = new Session(opened.session(), opened.ttlMillis(), account);
+      sessions.put(session.id(), session);
+      living.add(session);
+    }
+    if (entry.result() instanceof CommandResult.SessionClosed
+        || entry.result() instanceof CommandResult.SessionsExpired) {
+      living.removeIf(session -> endsSession(entry, session.id()));
+    }
+    changed.forEach(view -> compare(view, entry));
+    tell(it -> it.applied(entry));
+  }
+
+  static boolean endsSession(Entry entry, long session) {
+    return (entry.command() instanceof Command.CloseSession close && close.session() == session)
+        || (entry.command() instanceof Command.ExpireSessions expiry
+            && expiry.sessions().contains(session));
+  }
+
+  private void tell(Consumer<Listener> what) {
+    listeners.forEach(what);
+  }
+
+  private void compare(LockView view, Entry entry) {
+    List<Stake> before = open.stream().filter(stake -> stake.lock.equals(view.name())).toList();
+    for (Stake stake : before) {
+      if (!stands(stake, view)) {
+        open.remove(stake);
+        stake.end = entry;
+        stake.endedNanos = world.now();
+        tell(it -> it.ended(stake, entry));
+      }
+    }
+    for (Holder holder : view.holders()) {
+      long token = holder.token().value();
+      Stake hold = holds.get(new HoldId(view.name().value(), token));
+      if (hold == null) {
+        Optional<Asked> waited =
+            before.stream()
+                .filter(it -> !it.isHold() && it.end != null)
+                .map(it -> it.asked)
+                .filter(it -> it.session() == holder.session() && it.owner().equals(holder.owner()))
+                .findFirst();
+        begin(view.name(), waited.or(() -> Asked.by(entry.command())), holder.mode(), token, entry);
+      } else if (holder.kept() && !hold.isKept()) {
+        keep(hold, entry);
+      }
+    }
+    for (Waiter waiter : view.waiters()) {
+      if (waiter.queuedAt() == entry.index()) {
+        begin(view.name(), Asked.by(entry.command()), waiter.mode(), 0, entry);
+      }
+    }
+  }
+
+  private static boolean stands(Stake stake, LockView view) {
+    return stake.isHold()
+        ? view.holders().stream().anyMatch(it -> it.token().value() == stake.token)
+        : view.waiters().stream().anyMatch(it -> it.queuedAt() == stake.index);
+  }
+
+  private void begin(
+      LockName lock, Optional<Asked> asked, AcquireMode mode, long token, Entry entry) {
+    Session session = asked.map(it -> sessions.get(it.session())).orElse(null);
+    if (session == null) {
+      world.violate("history", entry + " gives " + lock + " a holder or waiter that did not ask");
+      return;
+    }
+    Stake stake = new Stake(lock, asked.orElseThrow(), mode, session, entry.index(), token);
+    open.add(stake);
+    if (stake.isHold()) {
+      holds.put(new HoldId(lock.value(), token), stake);
+    }
+    tell(it -> it.began(stake, entry));
+  }
+
+  private void keep(Stake hold, Entry entry) {
+    if (entry.command() instanceof Command.Release release && release.keepMillis() > 0) {
+      hold.keepMillis = release.keepMillis();
+      tell(it -> it.kept(hold, entry));
+    } else {
+      world.violate("history", hold + " is kept by " + entry.command());
+    }
+  }
+}
