@@ -86,7 +86,7 @@ public final class Interest {
           create table if not exists holdfast_fences (
             lock_name varchar(512) not null primary key,
             token bigint not null,
-            used_at timestamp not null
+            used_at timestamp with time zone not null
           )
           """);
       statement.execute("create table if not exists accounts (id int primary key, balance int)");

@@ -39,6 +39,20 @@ enum Dialect {
   MYSQL {
     @Override
     long raise(Connection connection, String table, String lock, long token) throws SQLException {
+      try {
+        return upsert(connection, table, lock, token);
+      } catch (SQLException e) {
+        if (e.getErrorCode() != RECORD_CHANGED) {
+          throw e;
+        }
+        SQLException repeat = repeat();
+        repeat.initCause(e);
+        throw repeat;
+      }
+    }
+
+    private long upsert(Connection connection, String table, String lock, long token)
+        throws SQLException {
       update(
           connection,
           """
@@ -76,6 +90,9 @@ enum Dialect {
   };
 
   private static final String INTEGRITY_VIOLATION = "23";
+
+  /** How MariaDB with {@code innodb_snapshot_isolation} reports a conflict, with state HY000. */
+  private static final int RECORD_CHANGED = 1020;
 
   static Dialect of(Connection connection) throws SQLException {
     String product = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);

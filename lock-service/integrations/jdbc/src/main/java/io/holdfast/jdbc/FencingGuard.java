@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * row until the transaction ends: two transactions under one lock run one after the other, and the
  * second sees what the first has done.
  *
- * <p>Two rules make it safe:
+ * <p>Three rules make it safe:
  *
  * <ul>
  *   <li>Call {@link #admit} in each transaction that writes, as its first statement.
  *   <li>After each acquire, call it before the first read on which a later write depends.
+ *   <li>Use what was read in a later transaction only if the reading one committed: a rollback lets
+ *       older holders in again. After {@link #fence} this does not matter.
  * </ul>
  *
  * Safe for use by many threads.
@@ -58,6 +60,38 @@ public final class FencingGuard {
     }
     this.table = table;
     this.dialect = dialect;
+  }
+
+  /** Shuts out all older holders for good; see {@link #fence(Connection, String, long)}. */
+  public long fence(Connection connection, Lease lease) throws SQLException {
+    return fence(connection, lease.lock(), lease.token());
+  }
+
+  /**
+   * Shuts out all older holders for good: raises the token and <b>commits</b>, or rolls back if it
+   * throws. Call it right after the acquire, on a connection without uncommitted work. Later reads
+   * then need no {@link #admit}, and may end with a rollback. Transactions that write still do.
+   *
+   * @return the token
+   * @throws StaleTokenException if the database has seen a newer token
+   */
+  public long fence(Connection connection, String lock, long token) throws SQLException {
+    boolean autoCommit = connection.getAutoCommit();
+    connection.setAutoCommit(false);
+    try {
+      admit(connection, lock, token);
+      connection.commit();
+    } catch (SQLException | RuntimeException e) {
+      try {
+        connection.rollback();
+        connection.setAutoCommit(autoCommit);
+      } catch (SQLException broken) {
+        e.addSuppressed(broken);
+      }
+      throw e;
+    }
+    connection.setAutoCommit(autoCommit);
+    return token;
   }
 
   /**

@@ -151,6 +151,42 @@ abstract class GuardContract {
   }
 
   @Test
+  void aRolledBackReadLetsOlderHoldersInAgainUnlessTheyWereFenced() throws SQLException {
+    try (Connection old = database.connect();
+        Connection next = database.connect()) {
+      guard.admit(next, "rolled-back", 2);
+      next.rollback();
+      assertThat(guard.fence(old, "rolled-back", 1)).isOne();
+
+      next.setAutoCommit(true);
+      guard.fence(next, "rolled-back", 2);
+      assertThat(next.getAutoCommit()).isTrue();
+      next.setAutoCommit(false);
+      guard.admit(next, "rolled-back", 2);
+      next.rollback();
+      assertThatThrownBy(() -> guard.fence(old, "rolled-back", 1))
+          .isInstanceOf(StaleTokenException.class);
+      assertThat(guard.fence(next, "rolled-back", 3)).as("the row is not left locked").isEqualTo(3);
+    }
+  }
+
+  @Test
+  void aFreshRowIsFreshInEveryTimeZone() throws SQLException {
+    try (Connection west = database.connect();
+        Connection east = database.connect()) {
+      Sql.update(west, database.setTimeZone("-08:00"));
+      Sql.update(east, database.setTimeZone("+08:00"));
+      guard.fence(west, "zones", 1);
+      assertThat(
+              Sql.number(
+                  east,
+                  "select count(*) from holdfast_fences where lock_name = 'zones' and used_at between"
+                      + " current_timestamp - interval '1' hour and current_timestamp + interval '1' hour"))
+          .isOne();
+    }
+  }
+
+  @Test
   void aConnectionThatCommitsByItselfIsRefused() throws SQLException {
     try (Connection connection = database.connect()) {
       connection.setAutoCommit(true);

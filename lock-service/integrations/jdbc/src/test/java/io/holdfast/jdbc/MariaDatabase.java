@@ -11,32 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A MariaDB server from the program that is installed on this machine. */
+/** A database on a MariaDB server of the test's own. */
 final class MariaDatabase implements TestDatabase {
-  private final ServerProcess server = new ServerProcess();
-  private final String url = "jdbc:mariadb://127.0.0.1:" + server.port() + "/";
+  private final MariaServer server = new MariaServer();
+  private final String url = server.url();
   private final Connection observer;
 
   MariaDatabase() throws IOException, InterruptedException, SQLException {
-    Path program = program().orElseThrow(() -> new IOException("MariaDB is not installed"));
-    server.run(Path.of("/bin/mkdir"), "-m700", server.data().toString());
-    // Without users and system tables, an empty directory is enough to begin with.
-    server.start(
-        "ready for connections",
-        program,
-        "--no-defaults",
-        "--skip-grant-tables",
-        "--datadir=" + server.data(),
-        "--socket=" + server.data().resolve("socket"),
-        "--bind-address=127.0.0.1",
-        "--port=" + server.port(),
-        "--innodb-flush-log-at-trx-commit=0");
     observer = DriverManager.getConnection(url);
     Sql.update(observer, "create database guard");
-  }
-
-  static Optional<Path> program() {
-    return ServerProcess.program("mariadbd", List.of(Path.of("/usr/sbin")));
   }
 
   @Override
@@ -60,6 +43,11 @@ final class MariaDatabase implements TestDatabase {
       return Stream.of(rows.getString("Status").split("---TRANSACTION "))
           .anyMatch(it -> it.contains("LOCK WAIT") && it.contains("thread id " + number + ","));
     }
+  }
+
+  @Override
+  public String setTimeZone(String offset) {
+    return "set time_zone = '" + offset + "'";
   }
 
   @Override

@@ -23,6 +23,10 @@ interface TestDatabase extends AutoCloseable {
     return true;
   }
 
+  default String setTimeZone(String offset) {
+    return "set time zone '" + offset + "'";
+  }
+
   /** The script that users run, for this product. */
   default String schema() {
     return "schema.sql";
