@@ -14,6 +14,7 @@ public final class Migration {
   private static final String DATABASE = "jdbc:h2:tcp://localhost/./shop";
 
   public static void main(String[] args) throws Exception {
+    System.setProperty("liquibase.analytics.enabled", "false");
     String url = args.length > 0 ? args[0] : DATABASE;
     try (Liquibase liquibase =
         new Liquibase(

@@ -1,14 +1,11 @@
 package io.holdfast.jdbc;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A database on a MariaDB server of the test's own. */

@@ -1,6 +1,5 @@
 package io.holdfast.jdbc;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class MariaGuardTest extends GuardContract {
   MariaGuardTest() throws Exception {

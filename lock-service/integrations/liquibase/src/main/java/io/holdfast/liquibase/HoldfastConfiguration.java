@@ -20,6 +20,12 @@ public final class HoldfastConfiguration implements AutoloadedConfigurations {
   /** {@code liquibase.holdfast.enabled}: false leaves the lock to Liquibase's own table. */
   public static final ConfigurationDefinition<Boolean> ENABLED;
 
+  /**
+   * {@code liquibase.holdfast.connectionLock}: false takes no advisory lock on the migration's
+   * connection.
+   */
+  public static final ConfigurationDefinition<Boolean> CONNECTION_LOCK;
+
   static {
     ConfigurationDefinition.Builder builder =
         new ConfigurationDefinition.Builder("liquibase.holdfast");
@@ -39,6 +45,12 @@ public final class HoldfastConfiguration implements AutoloadedConfigurations {
             .define("lock", String.class)
             .setDescription(
                 "Name of the lock. If not set: liquibase/CATALOG/SCHEMA of the changelog table")
+            .build();
+    CONNECTION_LOCK =
+        builder
+            .define("connectionLock", Boolean.class)
+            .setDescription("Whether a migration also takes an advisory lock on its connection")
+            .setDefaultValue(true)
             .build();
     ENABLED =
         builder

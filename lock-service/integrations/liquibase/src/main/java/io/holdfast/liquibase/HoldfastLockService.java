@@ -2,7 +2,7 @@ package io.holdfast.liquibase;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseGroup;
 import io.holdfast.client.LockInfo;
 import io.holdfast.client.LossReason;
 import java.sql.Connection;
@@ -12,8 +12,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Date;
 import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Locale;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,7 +51,7 @@ public final class HoldfastLockService implements LockService {
   private static final Map<Database, Hold> HOLDS =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
-  private record Hold(Lease lease, Access access) {}
+  private record Hold(LeaseGroup leases, Access access, Optional<ConnectionLock> onConnection) {}
 
   private interface Question<T> {
     T ask(HoldfastClient client) throws InterruptedException;
@@ -122,14 +121,18 @@ public final class HoldfastLockService implements LockService {
       minutes = GlobalConfiguration.CHANGELOGLOCK_WAIT_TIME.getCurrentValue();
     }
     if (!acquire(Duration.ofMinutes(minutes))) {
+      String holders =
+          Stream.of(listLocks())
+              .map(DatabaseChangeLogLock::getLockedBy)
+              .collect(Collectors.joining(", "));
       throw new LockException(
           "The lock '%s' was not free for %d minutes; it is held by %s"
               .formatted(
                   name(),
                   minutes,
-                  Stream.of(listLocks())
-                      .map(DatabaseChangeLogLock::getLockedBy)
-                      .collect(Collectors.joining(", "))));
+                  holders.isEmpty()
+                      ? "the database connection of an earlier migration, which is still open"
+                      : holders));
     }
   }
 
@@ -142,38 +145,54 @@ public final class HoldfastLockService implements LockService {
     if (hasChangeLogLock()) {
       return true;
     }
+    long began = System.nanoTime();
+    String[] names = ChangelogLockNames.of(database()).toArray(String[]::new);
+    Optional<ConnectionLock> onConnection = ConnectionLock.of(database(), names[0]);
     Access access = Access.open();
-    Optional<Lease> lease = Optional.empty();
+    Optional<LeaseGroup> leases = Optional.empty();
     try {
-      lease =
-          ask(access, "grant", it -> it.lock(name()).owner(owner()).tryAcquire(wait))
-              .map(granted -> granted.onLost(this::cutConnection));
-      lease.ifPresent(granted -> HOLDS.put(database(), new Hold(granted, access)));
+      leases = ask(access, "grant", it -> it.locks(names).owner(owner()).tryAcquire(wait));
     } finally {
-      if (lease.isEmpty()) {
+      if (leases.isEmpty()) {
         access.close();
       }
     }
-    if (lease.isPresent()) {
-      forgetWhatWasReadBefore();
+    if (leases.isEmpty()) {
+      return false;
     }
-    return lease.isPresent();
+    HOLDS.put(database(), new Hold(leases.get(), access, onConnection));
+    boolean ready = false;
+    try {
+      leases.get().leases().forEach(lease -> lease.onLost(this::cutConnection));
+      ready = prepare(onConnection, wait.minusNanos(System.nanoTime() - began));
+      return ready;
+    } finally {
+      if (!ready) {
+        releaseLock();
+      }
+    }
   }
 
-  /** Another process may have migrated the database while this one waited. */
-  private void forgetWhatWasReadBefore() throws LockException {
+  /** Waits for statements of earlier holders, and forgets what was read before they ended. */
+  private boolean prepare(Optional<ConnectionLock> onConnection, Duration wait)
+      throws LockException {
     try {
       database().rollback();
-    } catch (DatabaseException e) {
-      releaseLock();
+      if (onConnection.isPresent() && !onConnection.get().acquire(wait)) {
+        return false;
+      }
+    } catch (DatabaseException | SQLException e) {
       throw new LockException(e);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
     }
     Scope.getCurrentScope().getSingleton(ChangeLogHistoryServiceFactory.class).resetAll();
+    return true;
   }
 
   private void cutConnection(LossReason why) {
     Logger log = Scope.getCurrentScope().getLog(HoldfastLockService.class);
-    log.severe("The lock '" + name() + "' is lost (" + why + "): the migration ends here");
+    log.severe("The changelog lock is lost (" + why + "): the migration ends here");
     if (database().getConnection() instanceof JdbcConnection connection) {
       try {
         Connection underlying = connection.getUnderlyingConnection();
@@ -188,19 +207,33 @@ public final class HoldfastLockService implements LockService {
   @Override
   public void releaseLock() {
     Hold hold = HOLDS.remove(database());
-    if (hold != null) {
-      hold.lease().close();
+    if (hold == null) {
+      return;
+    }
+    try {
+      if (hold.onConnection().isPresent()) {
+        hold.onConnection().get().release();
+      }
+    } catch (SQLException e) {
+      Scope.getCurrentScope()
+          .getLog(HoldfastLockService.class)
+          .warning("The advisory lock stays until the database connection is closed", e);
+    } finally {
+      hold.leases().close();
       hold.access().close();
     }
   }
 
   @Override
   public DatabaseChangeLogLock[] listLocks() throws LockException {
-    List<LockInfo.Holder> holders;
+    Map<String, LockInfo.Holder> holders = new LinkedHashMap<>();
     try (Access access = Access.open()) {
-      holders = ask(access, "describe", it -> it.reads().lock(name()).holders());
+      for (String name : ChangelogLockNames.of(database())) {
+        ask(access, "describe", it -> it.reads().lock(name).holders())
+            .forEach(holder -> holders.putIfAbsent(holder.owner(), holder));
+      }
     }
-    return holders.stream()
+    return holders.values().stream()
         .map(
             holder ->
                 new DatabaseChangeLogLock(
@@ -212,7 +245,9 @@ public final class HoldfastLockService implements LockService {
   @Override
   public void forceReleaseLock() throws LockException {
     try (Access access = Access.open()) {
-      ask(access, "take back", it -> it.forceRelease(name()));
+      for (String name : ChangelogLockNames.of(database())) {
+        ask(access, "take back", it -> it.forceRelease(name));
+      }
     }
     releaseLock();
   }
@@ -221,24 +256,20 @@ public final class HoldfastLockService implements LockService {
     try {
       return question.ask(access.client());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LockException("Interrupted while waiting for the lock '" + name() + "'", e);
+      throw interrupted(e);
     } catch (HoldfastException e) {
       throw new LockException("Holdfast did not " + what + " the lock '" + name() + "'", e);
     }
   }
 
+  private LockException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new LockException("Interrupted while waiting for the lock '" + name() + "'", cause);
+  }
+
   /** Deployments that share a changelog table have the same name. */
   private String name() {
-    String configured = HoldfastConfiguration.LOCK.getCurrentValue();
-    if (configured != null) {
-      return configured;
-    }
-    return Stream.of(
-            "liquibase", database().getLiquibaseCatalogName(), database().getLiquibaseSchemaName())
-        .filter(part -> part != null && !part.isEmpty())
-        .map(part -> part.toLowerCase(Locale.ROOT))
-        .collect(Collectors.joining("/"));
+    return ChangelogLockNames.of(database()).get(0);
   }
 
   /** What operators and {@code liquibase list-locks} see. */
