@@ -186,6 +186,31 @@ abstract class GuardContract {
     }
   }
 
+  /** For databases whose table had a column without a time zone. */
+  void assertThatTheMigrationKeepsTokensAndMakesRowsFresh() throws SQLException {
+    try (Connection connection = database.connect()) {
+      guard.fence(connection, "migrated", 2);
+      Sql.update(
+          connection, "alter table holdfast_fences alter column used_at set data type timestamp");
+      Sql.update(
+          connection, "update holdfast_fences set used_at = timestamp '2020-01-01 00:00:00'");
+      Sql.update(
+          connection,
+          """
+          alter table holdfast_fences alter column used_at set data type timestamp with time zone using current_timestamp;
+          """);
+      connection.commit();
+      assertThat(
+              Sql.number(
+                  connection,
+                  "select count(*) from holdfast_fences"
+                      + " where used_at < current_timestamp - interval '1' hour"))
+          .isZero();
+      assertThatThrownBy(() -> guard.fence(connection, "migrated", 1))
+          .isInstanceOf(StaleTokenException.class);
+    }
+  }
+
   @Test
   void aConnectionThatCommitsByItselfIsRefused() throws SQLException {
     try (Connection connection = database.connect()) {

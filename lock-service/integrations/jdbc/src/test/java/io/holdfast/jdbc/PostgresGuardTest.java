@@ -1,5 +1,7 @@
 package io.holdfast.jdbc;
 
+import org.junit.jupiter.api.Test;
+
 class PostgresGuardTest extends GuardContract {
   PostgresGuardTest() throws Exception {
     super(start());
@@ -8,5 +10,10 @@ class PostgresGuardTest extends GuardContract {
   private static TestDatabase start() throws Exception {
     PostgresServer.assumeInstalled();
     return new PostgresDatabase();
+  }
+
+  @Test
+  void theMigrationKeepsTokensAndMakesRowsFresh() throws Exception {
+    assertThatTheMigrationKeepsTokensAndMakesRowsFresh();
   }
 }
