@@ -71,9 +71,13 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
   private void revoke(Stake stake, Random choices) {
     if (choices.nextInt(4) == 0) {
       administrator.insist(new Request.CloseSession(stake.session.id()), reply -> {});
-      return;
+    } else {
+      forceRelease(stake.lock.value(), choices);
     }
-    Request force = new Request.ForceRelease(stake.lock.value(), RequestId.of("force-" + ++lastId));
+  }
+
+  private void forceRelease(String lock, Random choices) {
+    Request force = new Request.ForceRelease(lock, RequestId.of("force-" + ++lastId));
     long againNanos = choices.nextLong(ttlNanos);
     administrator.insist(
         force,
@@ -92,7 +96,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
 
   /** Waits for a grant or a wait, and keeps the news of the grant from its client. */
   void hideGrant(Random choices) {
-    if (choices.nextInt(4) == 0) {
+    if (choices.nextInt(3) == 0) {
       waitAmbush = choices;
     } else {
       grantAmbush = choices;
@@ -109,9 +113,16 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
     if (stake.isHold()) {
       grantAmbush = null;
       cluster.later(0, () -> cutOff(claim.host, stake, choices));
-    } else if (stake.asked.holdMillis() > 0) {
-      waitAmbush = null;
-      cluster.later(50 * MILLI, () -> stallPeerOf(claim, choices));
+    } else if (stake.asked.holdMillis() > 0 && stake.asked.waitMillis() > 0) {
+      cluster
+          .clientNetwork()
+          .peerOf(claim.host.number())
+          .filter(peer -> !peer.isReadyLeader())
+          .ifPresent(
+              follower -> {
+                waitAmbush = null;
+                cluster.later(10 * MILLI, () -> grantBehind(follower, claim, stake, choices));
+              });
     }
   }
 
@@ -126,24 +137,17 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   /**
-   * The waiter's follower passes on keep-alives and applies nothing, for longer than the hold can
-   * last. The waiter learns of its grant when that ends, or from another peer.
+   * The waiter's follower applies nothing while an administrator frees the lock. The waiter learns
+   * of its grant more than a TTL late, when the disk is back or from another peer.
    */
-  private void stallPeerOf(Claim waiter, Random choices) {
-    long stallNanos = waiter.terms.holdMillis() * MILLI + ttlNanos + choices.nextLong(ttlNanos);
-    int client = waiter.host.number();
-    cluster
-        .clientNetwork()
-        .peerOf(client)
-        .filter(peer -> !peer.isReadyLeader())
-        .ifPresent(
-            peer -> {
-              world.coverage().mark("client: waits at a follower whose disk hangs");
-              peer.health().stallUntil(world.now() + stallNanos);
-              if (choices.nextBoolean()) {
-                cluster.later(stallNanos - MILLI, () -> cluster.clientNetwork().reset(client));
-              }
-            });
+  private void grantBehind(ServicePeer follower, Claim waiter, Stake wait, Random choices) {
+    world.coverage().mark("client: waits at a follower whose disk hangs");
+    long stallNanos = ttlNanos + choices.nextLong(waiter.terms.holdMillis() * MILLI * 3 / 2);
+    follower.health().stallUntil(world.now() + stallNanos);
+    forceRelease(wait.lock.value(), choices);
+    if (choices.nextBoolean()) {
+      cluster.later(stallNanos - MILLI, () -> cluster.clientNetwork().reset(waiter.host.number()));
+    }
   }
 
   /** Lets the retries of the next acquires and releases overtake their first attempts. */

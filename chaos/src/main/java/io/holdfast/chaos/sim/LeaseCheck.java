@@ -126,6 +126,11 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     if (claim.terms.holdMillis() > 0) {
       checkEndsWithin(claim, lease, claim.terms.holdMillis());
+      if (clocks.areExact()) {
+        long ageMillis = (world.now() - hold.beganNanos) / MILLI;
+        long serviceMillis = claim.terms.holdMillis() + hold.session.ttlMillis();
+        checkEndsWithin(claim, lease, Math.max(0, serviceMillis - ageMillis));
+      }
     }
     Entry end = hold.end;
     if (end == null) {

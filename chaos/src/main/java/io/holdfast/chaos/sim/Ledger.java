@@ -98,6 +98,7 @@ final class Ledger {
     /** How long the lock stays taken after its release; 0 before that. */
     long keepMillis;
 
+    long beganNanos;
     @Nullable Entry end;
     long endedNanos;
 
@@ -246,6 +247,7 @@ final class Ledger {
       return;
     }
     Stake stake = new Stake(lock, asked.orElseThrow(), mode, session, entry.index(), token);
+    stake.beganNanos = world.now();
     open.add(stake);
     if (stake.isHold()) {
       holds.put(new HoldId(lock.value(), token), stake);

@@ -25,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  * other requests within the window of request ids, which requests without an id do not use up.
  */
 final class RetryProbe implements Ledger.Listener {
-  static final List<String> LOCKS = List.of("http-0", "http-permits");
+  static final List<String> LOCKS = List.of("http-0", "http-permits", "http-timed");
 
   private static final long TTL_MILLIS = 3_000;
   private static final int PERMITS = 3;
   private static final int BURST = 16;
+  private static final long KEEP_MILLIS = 500;
+  private static final int LAST_NANOS = 1_500_000;
 
   /** The part of the runs with the production window that send more requests than it holds. */
   private static final double LONG_FLOODS = 0.25;
@@ -80,6 +82,8 @@ final class RetryProbe implements Ledger.Listener {
             open();
           } else if (random.nextInt(4) == 0) {
             acquireWithoutId();
+          } else if (random.nextInt(3) == 0) {
+            acquireTimed();
           } else {
             acquire();
           }
@@ -130,6 +134,27 @@ final class RetryProbe implements Ledger.Listener {
             repeat(acquire, first, this::next);
           }
         });
+  }
+
+  /** The hold is left to the service, until {@link #keepAtTheLastMoment}. */
+  private void acquireTimed() {
+    String name = newName();
+    long holdMillis = SeededRandom.between(random, 1, 500);
+    AcquireMode mode = AcquireMode.semaphore(PERMITS, 1);
+    calls.once(
+        new Request.Acquire(
+            session, 0, RequestId.of(name), 0, LOCKS.get(2), name, mode, 0, holdMillis, null, null),
+        reply -> next());
+  }
+
+  /** A release with {@code keepMillis} that is in flight when the leader ends the hold. */
+  private void keepAtTheLastMoment(Stake hold) {
+    long endNanos = (hold.asked.holdMillis() + hold.session.ttlMillis()) * 1_000_000;
+    RequestId id = RequestId.of(newName());
+    Request release =
+        new Request.Release(
+            hold.session.id(), id, 0, LOCKS.get(2), hold.asked.name(), hold.token, KEEP_MILLIS);
+    cluster.later(endNanos - random.nextInt(LAST_NANOS), () -> calls.once(release, reply -> {}));
   }
 
   /** It cannot be repeated, so after an unknown outcome the session is given up. */
@@ -244,6 +269,9 @@ final class RetryProbe implements Ledger.Listener {
   public void began(Stake stake, Entry entry) {
     if (LOCKS.contains(stake.lock.value()) && !granted.add(stake.asked.name())) {
       world.violate("retry", "a request takes effect again: " + stake);
+    }
+    if (stake.lock.value().equals(LOCKS.get(2))) {
+      keepAtTheLastMoment(stake);
     }
   }
 }
