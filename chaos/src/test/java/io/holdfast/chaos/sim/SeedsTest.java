@@ -91,6 +91,7 @@ class SeedsTest {
             "pause: peer noticed that it stood still",
             "probe: session with an unheard grant not renewed",
             "read: several peers believe that they lead",
+            "retry: after more than 256 other requests",
             "retry: answered request repeated",
             "retry: granted without a request id",
             "share: holdersPerLock refused",
