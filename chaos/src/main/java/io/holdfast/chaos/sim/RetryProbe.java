@@ -255,7 +255,7 @@ final class RetryProbe implements Ledger.Listener {
     for (int i = 0; i < BURST; i++) {
       @Nullable RequestId id = withIds ? RequestId.of(newName()) : null;
       calls.insist(
-          new Request.Release(session, id, "http-none", "nobody", WRONG_TOKEN),
+          new Request.Release(session, id, "http-none", "http-other", WRONG_TOKEN),
           reply -> {
             if (--open[0] == 0) {
               burst(left - BURST, withIds, then);

@@ -192,7 +192,7 @@ final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  /** A kept lock is left out: it counts for nobody on a peer that restored a snapshot. */
+  /** A kept lock is left out: it counts for no account on a peer that restored a snapshot. */
   private void checkShares(Stake added, Usage usage, Entry entry) {
     long ofLock = usage.count(it -> it.lock.equals(added.lock));
     if (ofLock == 1) {
