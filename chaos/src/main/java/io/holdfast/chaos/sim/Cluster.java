@@ -63,7 +63,11 @@ final class Cluster {
   private int lastIdentity;
   private boolean flipped;
 
-  Cluster(SimWorld world, Plan plan, ScheduleFilter filter, boolean ownClients) {
+  /**
+   * @param limits draws the limits, which a restored cluster has in common with the old one
+   */
+  Cluster(
+      SimWorld world, Plan plan, ScheduleFilter filter, boolean ownClients, SeededRandom limits) {
     this.world = world;
     this.plan = plan;
     lastIdentity = plan.peers();
@@ -72,9 +76,13 @@ final class Cluster {
         new RaftInvariants(
             world, new TimingRules(world, plan.node().timing().electionTimeoutMaxNanos()));
     network = new PeerNetwork(world, plan.identities(), plan.conditions(), invariants);
-    forgetful = SeededRandom.chance(world.random().of("few-locks", 0), 0.25);
+    boolean large = plan.node().snapshots().equals(Plan.LARGE_SNAPSHOTS);
+    if (large) {
+      truth.expectLargeState();
+    }
+    forgetful = !large && SeededRandom.chance(limits.of("few-locks", 0), 0.25);
     tenancy =
-        ownClients ? Tenancy.draw(world.random().of("tenancy", 0), forgetful) : Tenancy.UNLIMITED;
+        ownClients && !large ? Tenancy.draw(limits.of("tenancy", 0), forgetful) : Tenancy.UNLIMITED;
     boolean far = SeededRandom.chance(world.random().of("client-link", 0), 0.12);
     clientNetwork =
         new ClientNetwork(
@@ -148,6 +156,22 @@ final class Cluster {
   void install(ServicePeer peer, int featureLevel) {
     Configuration listed = peer.initialConfiguration();
     peer.configure(settings(peer.member(), listed).withFeatureLevel(featureLevel));
+  }
+
+  /** The peer has {@code --found} from its next start on, until it is configured again. */
+  void orderToFound(ServicePeer peer) {
+    peer.configure(
+        settings(peer.member(), peer.initialConfiguration()).foundingWithoutSilentOnes());
+  }
+
+  /** Empties the directory of a peer on which a backup was restored beside this cluster. */
+  void discardForeignBackup(ServicePeer peer) {
+    if (invariants.isForeign(peer.image())) {
+      crash(peer);
+      peer.loseStore();
+      configure(peer, Configuration.ofVoters(configuration().members().values()));
+      restart(peer);
+    }
   }
 
   private SimStorage.Health health(RandomGenerator random) {
@@ -422,7 +446,7 @@ final class Cluster {
     Set<Configuration> inForce = invariants.configurations().inForce(peers);
     order.removeIf(peer -> peer.hasDamagedDisk() || !isMember(peer, inForce));
     // A change that is still under way could take away the votes of the remaining peers.
-    boolean all = choices.nextBoolean() || !operator.isAtRest();
+    boolean all = choices.nextBoolean() || !operator.isAtRest() || !invariants.hasBegun();
     Set<ServicePeer> core = all ? new LinkedHashSet<>(order) : Majorities.first(order, inForce);
     network.setConditions(network.conditions().healed());
     network.healAll();
@@ -458,6 +482,7 @@ final class Cluster {
     peer.health().stallUntil(0);
     peer.health().refuseSnapshots(0);
     peer.health().fail(false);
+    discardForeignBackup(peer);
     if (peer.needsRestart()) {
       crash(peer);
     }

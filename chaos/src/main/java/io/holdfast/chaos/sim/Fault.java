@@ -75,7 +75,27 @@ public enum Fault {
   /** One disk is full until the faults end, while a client waits for a lock at its peer. */
   FULL_DISK,
   /** One peer is down, cut off, without its disk or without entries for most of a long run. */
-  LONG_OUTAGE;
+  LONG_OUTAGE,
+  /** More than 1,000 sessions hold locks, and a snapshot has several chunks of production size. */
+  LARGE_STATE,
+  /** A backup is taken, and a new cluster is restored from it after the run. */
+  RESTORE,
+  /** A founder is struck at one step of the bootstrap. */
+  BOOTSTRAP,
+  /** The cluster is begun with {@code --found}, and one founder starts late or never. */
+  FOUND,
+  /** A peer is struck while it writes, sends or installs a snapshot. */
+  AT_SNAPSHOT,
+  /** A peer loses its store just after it voted or acknowledged entries. */
+  LOST_PROMISE,
+  /** A leader is cut off, and comes back at the moment when its successor takes over. */
+  DEPOSED_LEADER;
+
+  /** Faults that happen once in a run. */
+  static final Set<Fault> ONCE = EnumSet.of(LARGE_STATE, RESTORE, BOOTSTRAP, FOUND);
+
+  /** Faults that wait for an event of Raft. They come beside the others, at their own rate. */
+  static final Set<Fault> AT_EVENTS = EnumSet.of(AT_SNAPSHOT, LOST_PROMISE, DEPOSED_LEADER);
 
   /** Faults that cost much time. They are drawn separately, each with its own share. */
   static final Set<Fault> COSTLY = EnumSet.of(DAMAGED_FILE, FULL_DISK, LONG_OUTAGE);

@@ -8,6 +8,8 @@ import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.LockView;
 import io.holdfast.raft.EntryId;
+import io.holdfast.raft.SnapshotDescriptor;
+import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,6 +56,8 @@ final class LockTruth {
   private final List<Consumer<List<Long>>> expiryListeners = new ArrayList<>();
   private long appliedIndex;
   private int level;
+  private long tokenMax;
+  private long sparseness = 1;
 
   LockTruth(SimWorld world) {
     this.world = world;
@@ -100,6 +104,16 @@ final class LockTruth {
     expiryListeners.add(listener);
   }
 
+  /** Checks and compares whole states less often, because that takes time linear in their size. */
+  void expectLargeState() {
+    sparseness = 16;
+  }
+
+  /** The highest token that a followed lock was granted with. */
+  long tokenMax() {
+    return tokenMax;
+  }
+
   long appliedIndex() {
     return appliedIndex;
   }
@@ -124,11 +138,11 @@ final class LockTruth {
       if (result instanceof CommandResult.SessionsExpired expired) {
         expiryListeners.forEach(listener -> listener.accept(expired.sessions()));
       }
-      if (index % CHECK_EVERY == 0) {
+      if (index % (CHECK_EVERY * sparseness) == 0) {
         checkMachine(peer);
       }
     }
-    if (index % DIGEST_EVERY == 0) {
+    if (index % (DIGEST_EVERY * sparseness) == 0) {
       compareDigest(peer, index);
     }
   }
@@ -142,7 +156,14 @@ final class LockTruth {
   }
 
   void restored(ServicePeer peer, EntryId last) {
+    if (peer.image().newestSnapshot().filter(LockTruth::hasSeveralChunks).isPresent()) {
+      world.coverage().mark("snapshot: several production chunks loaded");
+    }
     compareDigest(peer, last.index());
+  }
+
+  private static boolean hasSeveralChunks(SnapshotDescriptor snapshot) {
+    return snapshot.id().sizeBytes() > 2L * SnapshotPolicy.DEFAULT.chunkBytes();
   }
 
   private void compareDigest(ServicePeer peer, long index) {
@@ -193,6 +214,7 @@ final class LockTruth {
   }
 
   private void checkToken(LockName name, Holder holder) {
+    tokenMax = Math.max(tokenMax, holder.token().value());
     Long last = lastTokens.put(name, holder.token().value());
     if (last != null && last >= holder.token().value()) {
       world.violate("I16", name + " was granted with token " + holder.token() + " after " + last);

@@ -8,9 +8,11 @@ import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Draws the schedule of faults before the run begins, so that it can be minimised by leaving some
@@ -39,6 +41,8 @@ final class Nemesis {
   private final Plan plan;
   private final OperatorMistakes mistakes;
   private final LongFaults longFaults;
+  private final AimedFaults aimed;
+  private @Nullable Backup backup;
 
   Nemesis(SimWorld world, Cluster cluster, Plan plan) {
     this.world = world;
@@ -46,6 +50,7 @@ final class Nemesis {
     this.plan = plan;
     this.mistakes = new OperatorMistakes(world, cluster);
     this.longFaults = new LongFaults(world, cluster);
+    this.aimed = new AimedFaults(world, cluster, plan, mistakes);
   }
 
   /** The faults of a plan that come and go; the others are part of the network or the clocks. */
@@ -63,6 +68,8 @@ final class Nemesis {
     kinds.remove(Fault.MEMBERSHIP);
     kinds.removeAll(LongFaults.KINDS);
     kinds.removeAll(Fault.OF_HOLDS);
+    kinds.removeAll(Fault.ONCE);
+    kinds.removeAll(Fault.AT_EVENTS);
     Collections.sort(kinds);
     List<Action> actions = new ArrayList<>();
     addLongFaults(draws.of("long-faults", 0), plan, actions);
@@ -82,7 +89,41 @@ final class Nemesis {
         addAimed(draws.of(fault.title(), 0), fault, plan, actions);
       }
     }
+    for (Fault fault : Fault.AT_EVENTS) {
+      if (plan.faults().contains(fault)) {
+        addAimed(draws.of(fault.title(), 0), fault, plan, actions);
+      }
+    }
+    addOnce(draws.of("once", 0), plan, actions);
     return actions;
+  }
+
+  /** The backup is taken in the last third of the faults; the others begin with the run. */
+  private static void addOnce(RandomGenerator random, Plan plan, List<Action> actions) {
+    for (Fault fault : Fault.ONCE) {
+      long late = SeededRandom.between(random, plan.faultMillis() * 2 / 3, plan.faultMillis());
+      long lasts = SeededRandom.between(random, 50, 2_000);
+      if (plan.faults().contains(Fault.LARGE_STATE)) {
+        late = plan.faultMillis() - 1; // the state grows until then
+      }
+      long at = fault == Fault.RESTORE ? late : 0;
+      if (plan.faults().contains(fault)) {
+        actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
+      }
+    }
+  }
+
+  /** The backup that the fault {@code restore} took. */
+  Optional<Backup> backup() {
+    return Optional.ofNullable(backup);
+  }
+
+  private void takeBackup() {
+    cluster
+        .leader()
+        .ifPresentOrElse(
+            leader -> backup = new Backup(world, leader),
+            () -> world.afterMillis(50, this::takeBackup));
   }
 
   private static void addLongFaults(RandomGenerator random, Plan plan, List<Action> actions) {
@@ -163,6 +204,13 @@ final class Nemesis {
       case TWO_PROCESSES -> target(choices).startSecondProcess();
       case RESTORED_BACKUP -> mistakes.restoreBackup(target(choices), choices, lastsNanos);
       case FORMER_VERSION -> mistakes.changeVersion(target(choices), choices, lastsNanos);
+      case LARGE_STATE -> new Ballast(world, cluster, choices).start();
+      case RESTORE -> takeBackup();
+      case BOOTSTRAP -> aimed.bootstrap(choices, lastsNanos);
+      case FOUND -> aimed.found(choices, lastsNanos);
+      case AT_SNAPSHOT -> aimed.atSnapshot(choices, lastsNanos);
+      case LOST_PROMISE -> aimed.losePromise(choices, lastsNanos);
+      case DEPOSED_LEADER -> aimed.depose(choices, lastsNanos);
       case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK ->
           throw new IllegalStateException(action + " is no event");
     }

@@ -12,6 +12,7 @@ import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -84,6 +85,7 @@ final class OperatorMistakes {
       return true;
     }
     return last.isUp()
+        && !cluster.invariants().isForeign(last.image())
         && last.core().commitIndex() >= incompleteUpTo
         && cluster
             .invariants()
@@ -183,20 +185,27 @@ final class OperatorMistakes {
     replaceRefused(victim, choices, lastsNanos);
   }
 
-  /** A cluster that goes on without the peer must not become the backup's. */
+  /**
+   * A cluster that goes on without the peer must not become the backup's. The peer stays out until
+   * the operator empties its directory.
+   */
   void restoreBackup(ServicePeer victim, Random choices, long lastsNanos) {
-    if (!canBeMissed(victim)) {
+    Optional<ServicePeer> leader = cluster.leader();
+    if (leader.isEmpty() || !canBeMissed(victim)) {
       return;
     }
+    Backup backup = new Backup(world, leader.get());
     cluster.crash(victim);
+    victim.loseStore();
     correctPeers(victim);
-    if (victim.restoreBackup()) {
+    if (backup.restoreTo(victim, choices.nextLong(1, Long.MAX_VALUE)).isPresent()) {
       world.coverage().mark("operator: restored backup");
       cluster.operator().rest(NOTICED_NANOS);
       incomplete = victim;
       incompleteUpTo = cluster.invariants().committed();
     }
     cluster.later(choices.nextInt(200 * MILLI), () -> cluster.restart(victim));
+    cluster.later(NOTICED_NANOS + lastsNanos, () -> cluster.discardForeignBackup(victim));
   }
 
   /** One peer is upgraded, or taken back as long as that is promised to work. */

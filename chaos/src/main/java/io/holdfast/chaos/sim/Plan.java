@@ -42,6 +42,17 @@ record Plan(
   /** Peers that may come besides the founders: an identity is never used again. */
   private static final int NEWCOMERS_MAX = 6;
 
+  /** Production chunks, and a few snapshots in a run, behind which no entries stay. */
+  static final SnapshotPolicy LARGE_SNAPSHOTS =
+      new SnapshotPolicy(
+          600,
+          SnapshotPolicy.DEFAULT.bytesBetween(),
+          0,
+          SnapshotPolicy.DEFAULT.chunkBytes(),
+          SnapshotPolicy.DEFAULT.windowChunks());
+
+  private static final long RESTORED_FAULT_MILLIS = 3_000;
+
   /** The highest identity that a peer can have. */
   int identities() {
     return faults.contains(Fault.MEMBERSHIP) || faults.contains(Fault.MISSING_JOIN)
@@ -73,6 +84,8 @@ record Plan(
           && !Fault.OF_OPERATORS.contains(fault)
           && !Fault.COSTLY.contains(fault)
           && !Fault.OF_HOLDS.contains(fault)
+          && !Fault.ONCE.contains(fault)
+          && !Fault.AT_EVENTS.contains(fault)
           && SeededRandom.chance(random, share)) {
         faults.add(fault);
       }
@@ -93,6 +106,7 @@ record Plan(
         faults.add(fault);
       }
     }
+    addAimed(draws.of("aimed", 0), faults);
     if (options.faults() != null) {
       faults = EnumSet.noneOf(Fault.class);
       faults.addAll(options.faults());
@@ -105,7 +119,11 @@ record Plan(
           default -> Timing.DEFAULT;
         };
     long gap = SeededRandom.oneOf(random, 300L, 800L, 2_000L);
-    Node node = new Node(timing, snapshots(random), replication(random), limits(random));
+    SnapshotPolicy snapshots = snapshots(random);
+    if (faults.contains(Fault.LARGE_STATE)) {
+      snapshots = LARGE_SNAPSHOTS;
+    }
+    Node node = new Node(timing, snapshots, replication(random), limits(random));
     Clients client =
         new Clients(
             SeededRandom.oneOf(random, 1_000L, 2_000L, 3_000L),
@@ -126,6 +144,43 @@ record Plan(
         slowDisk ? 20_000_000 : 900_000,
         SeededRandom.oneOf(random, 100L, 2_000L, 50_000L),
         SeededRandom.chance(random, 0.12) || !Collections.disjoint(faults, Fault.OF_VOLUMES));
+  }
+
+  /** The plan of a cluster that is restored from this one's backup: shorter, with fewer faults. */
+  Plan afterRestore() {
+    Set<Fault> kept = EnumSet.of(Fault.KILL, Fault.PARTITION, Fault.PAUSE, Fault.TRANSFER);
+    kept.retainAll(faults);
+    kept.add(Fault.BOOTSTRAP);
+    return new Plan(
+        peers,
+        clients,
+        RESTORED_FAULT_MILLIS,
+        Collections.unmodifiableSet(kept),
+        gapMillisMean,
+        node,
+        client,
+        conditions,
+        syncNanosMin,
+        syncNanosMax,
+        clockMillionths,
+        volume);
+  }
+
+  private static void addAimed(RandomGenerator random, Set<Fault> faults) {
+    if (SeededRandom.chance(random, 0.025)) {
+      faults.addAll(EnumSet.of(Fault.LARGE_STATE, Fault.RESTORE, Fault.AT_SNAPSHOT));
+    }
+    for (Fault fault : EnumSet.of(Fault.RESTORE, Fault.FOUND)) {
+      if (SeededRandom.chance(random, 0.06)) {
+        faults.add(fault);
+      }
+    }
+    for (Fault fault :
+        EnumSet.of(Fault.BOOTSTRAP, Fault.AT_SNAPSHOT, Fault.LOST_PROMISE, Fault.DEPOSED_LEADER)) {
+      if (SeededRandom.chance(random, 0.12)) {
+        faults.add(fault);
+      }
+    }
   }
 
   private static void addCostly(RandomGenerator random, Set<Fault> faults) {

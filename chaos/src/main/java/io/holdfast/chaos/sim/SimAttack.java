@@ -43,6 +43,8 @@ public enum SimAttack {
     Set<Fault> faults = EnumSet.allOf(Fault.class);
     faults.removeAll(NOT_FOR_APPLICATIONS);
     faults.removeAll(Fault.OF_HOLDS);
+    faults.removeAll(Fault.ONCE);
+    faults.removeAll(Fault.AT_EVENTS);
     SimOptions options =
         given
             .withPeers(Objects.requireNonNullElse(given.peers(), APPLICATION_PEERS))

@@ -1,6 +1,8 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.api.Limits;
 import io.holdfast.checker.history.History;
+import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.sim.MessageText;
@@ -10,11 +12,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +53,7 @@ public final class SimRun {
   private final SimWorld world;
   private final Plan plan;
   private final Cluster cluster;
+  private final Nemesis nemesis;
   private final List<Nemesis.Action> schedule;
   private final SimOptions options;
   private final long seed;
@@ -62,7 +67,20 @@ public final class SimRun {
     world = new SimWorld(seed, options.tracing());
     plan = Plan.draw(world.random(), options);
     schedule = Nemesis.schedule(world.random(), plan);
-    cluster = new Cluster(world, plan, options.kept(), external == null);
+    cluster = new Cluster(world, plan, options.kept(), external == null, world.random());
+    nemesis = new Nemesis(world, cluster, plan);
+  }
+
+  /** The run of a cluster that is restored from a backup of another run, in a world of its own. */
+  private SimRun(SimRun old) {
+    seed = old.world.random().of("restored", 0).nextLong();
+    external = null;
+    options = old.options;
+    world = new SimWorld(seed, options.tracing());
+    plan = old.plan.afterRestore();
+    schedule = Nemesis.schedule(world.random(), plan);
+    cluster = new Cluster(world, plan, options.kept(), true, old.world.random());
+    nemesis = new Nemesis(world, cluster, plan);
   }
 
   /**
@@ -85,7 +103,11 @@ public final class SimRun {
 
   private SimOutcome run() {
     try {
+      cluster.start(external);
       phases();
+      if (world.violation().isEmpty() && external == null) {
+        nemesis.backup().ifPresent(this::restore);
+      }
     } catch (RuntimeException uncaught) {
       world.violate("I17", "uncaught " + uncaught);
     }
@@ -95,7 +117,7 @@ public final class SimRun {
     }
     Map<String, History> histories = cluster.history().histories();
     if (ended) {
-      undecided = !new Judge(world).judge(histories);
+      undecided |= !new Judge(world).judge(histories);
     }
     List<String> lines = new ArrayList<>();
     lines.add(plan.toString());
@@ -131,9 +153,42 @@ public final class SimRun {
     return numbers;
   }
 
+  private void restore(Backup backup) {
+    SimRun next = new SimRun(this);
+    next.runRestored(backup, cluster);
+    next.world.trace().forEach(line -> world.note("restored", () -> line));
+    world.mix(next.world.hash());
+    world.coverage().add(next.world.coverage());
+    undecided = next.undecided;
+    next.world
+        .violation()
+        .ifPresent(it -> world.violate(it.check(), "in the restored cluster: " + it.message()));
+  }
+
+  private void runRestored(Backup backup, Cluster old) {
+    RandomGenerator random = world.random().of("restore", 0);
+    ServicePeer founder = cluster.peers().get(random.nextInt(plan.peers()));
+    Optional<EntryId> last = backup.restoreTo(founder, random.nextLong(1, Long.MAX_VALUE));
+    if (last.isEmpty()) {
+      return;
+    }
+    cluster.invariants().restoredAt(last.get());
+    RestoreCheck check = new RestoreCheck(world, cluster, backup, old);
+    cluster.start(null);
+    check.loaded(founder.machine());
+    phases();
+    if (world.violation().isEmpty()) {
+      check.probe();
+    }
+    if (await("restore", SETTLE_MILLIS_MAX, check::isAnswered, () -> "no answer")) {
+      world.coverage().mark("restore: restored cluster served");
+      cluster.history().close();
+      undecided = !new Judge(world).judge(cluster.history().histories());
+    }
+  }
+
   private void phases() {
-    cluster.start(external);
-    new Nemesis(world, cluster, plan).carryOut(schedule, options.kept());
+    nemesis.carryOut(schedule, options.kept());
     if (!world.runUntil(plan.faultMillis() * MILLI)) {
       return;
     }
@@ -162,6 +217,7 @@ public final class SimRun {
             () -> cluster.clientSide().abandoned().isEmpty(),
             () -> "no client knows of " + cluster.clientSide().abandoned())
         || !settles(core)
+        || !reachesLevel(core)
         || !await(
             "watch",
             WATCH_MILLIS_MAX + (plan.identities() - plan.peers()) * WATCH_MILLIS_PER_NEWCOMER,
@@ -206,6 +262,21 @@ public final class SimRun {
         SETTLE_MILLIS_MAX,
         () -> agree(core),
         () -> "peers differ, or members are changing: " + describe(core));
+  }
+
+  /** If every member that ever ran is healthy and current, the cluster uses all features. */
+  private boolean reachesLevel(Set<ServicePeer> core) {
+    Set<PeerId> members = cluster.configuration().members().keySet();
+    boolean due =
+        cluster.peers().stream()
+            .filter(peer -> members.contains(peer.id()))
+            .allMatch(peer -> core.contains(peer) && peer.featureLevel() == Limits.FEATURE_LEVEL);
+    return !due
+        || await(
+            "versions",
+            SETTLE_MILLIS_MAX,
+            () -> cluster.truth().level() == Limits.FEATURE_LEVEL,
+            () -> "current peers stay at feature level " + cluster.truth().level());
   }
 
   private long leastApplied(Set<ServicePeer> core) {

@@ -288,10 +288,11 @@ final class VolumeDisk implements DiskBackend {
     DiskImage imageCopy = new DiskImage(image);
     SimulatedDisk volumeCopy = volume.afterKill();
     boolean flippedThen = flipped;
+    List<LogStorage.Batch> undecidedThen = undecided;
     return () -> {
       image = new DiskImage(imageCopy);
       volume = volumeCopy.afterKill();
-      undecided = List.of();
+      undecided = undecidedThen;
       flipped = flippedThen;
     };
   }

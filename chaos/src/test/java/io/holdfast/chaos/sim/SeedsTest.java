@@ -56,6 +56,12 @@ class SeedsTest {
     }
     assertThat(coverage.marks())
         .containsKeys(
+            "aimed: bootstrap",
+            "aimed: deposed leader returns",
+            "aimed: snapshot installed",
+            "aimed: snapshot sent",
+            "aimed: snapshot written",
+            "aimed: store lost after a vote",
             "client: acquire of unknown outcome",
             "client: attempt arrives after its retry was refused",
             "client: cut off at its grant",
@@ -91,6 +97,9 @@ class SeedsTest {
             "pause: peer noticed that it stood still",
             "probe: session with an unheard grant not renewed",
             "read: several peers believe that they lead",
+            "restore: grant to a client",
+            "restore: kept lock freed",
+            "restore: more than 1,000 sessions ended",
             "retry: after more than 256 other requests",
             "retry: answered request repeated",
             "retry: granted without a request id",
@@ -100,6 +109,7 @@ class SeedsTest {
             "share: waitersPerLock refused",
             "snapshot: installed from the leader",
             "snapshot: sender crashed in a transfer",
+            "snapshot: several production chunks loaded",
             "timed end: after several elections",
             "timed end: bounded wait",
             "timed end: kept lock",

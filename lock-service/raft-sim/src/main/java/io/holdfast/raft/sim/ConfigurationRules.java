@@ -70,7 +70,7 @@ public final class ConfigurationRules {
     for (SimPeer peer : peers) {
       if (peer.isUp()) {
         Placed newest = peer.core().configurationAt(peer.core().lastEntry().index());
-        if (newest.entry().index() > committed.lastKey()) {
+        if (newest.entry().index() > committed.lastKey() && !isRestored(newest)) {
           inForce.add(newest.configuration());
         }
       }
@@ -196,13 +196,11 @@ public final class ConfigurationRules {
   private void checkChain(SimPeer peer, Placed newest) {
     Placed later = newest;
     int undecided = 0;
-    while (later.entry().index() > committedIndex) {
+    while (later.entry().index() > committedIndex && !isRestored(later)) {
       undecided++;
       Placed earlier = peer.core().configurationAt(later.entry().index() - 1);
       // A new peer, and one with a restored backup, begin with their own settings.
-      boolean own =
-          earlier.entry().index() == 0
-              || earlier.configuration().founding() == Configuration.RESTORED;
+      boolean own = earlier.entry().index() == 0 || isRestored(earlier);
       checkOverlap(
           peer.id().toString(),
           own ? committed.floorEntry(earlier.entry().index()).getValue() : earlier.configuration(),
@@ -213,6 +211,11 @@ public final class ConfigurationRules {
       world.violate(
           "I13", peer.id() + " has " + undecided + " configurations that are not committed");
     }
+  }
+
+  /** A restored backup carries its peer's settings, which no log has decided. */
+  private static boolean isRestored(Placed placed) {
+    return placed.configuration().founding() == Configuration.RESTORED;
   }
 
   private void noteLeader(SimPeer peer, Seen known, Configuration inForce) {

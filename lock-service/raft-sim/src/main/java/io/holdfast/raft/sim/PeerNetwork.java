@@ -6,7 +6,9 @@ import io.holdfast.raft.message.FrameCodec;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Sender;
 import io.holdfast.raft.spi.Transport;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,7 +55,7 @@ public final class PeerNetwork {
   private final Map<PeerId, Port> ports = new TreeMap<>();
   private Conditions conditions;
   private BiPredicate<PeerId, Message> dropped = (to, message) -> false;
-  private @Nullable Trigger trigger;
+  private final List<Trigger> triggers = new ArrayList<>();
 
   /** An action to take when a message of some kind leaves, if that happens in time. */
   private record Trigger(Predicate<Message> awaited, long untilNanos, Consumer<PeerId> then) {}
@@ -94,19 +96,21 @@ public final class PeerNetwork {
   }
 
   /**
-   * Does something when the next message of some kind leaves. A later call replaces an earlier one.
+   * Does something when the next message of some kind leaves. Several actions may wait at once.
    *
    * @param then gets the sender, just after the message left
    */
   public void onNext(Predicate<Message> awaited, long untilNanos, Consumer<PeerId> then) {
-    trigger = new Trigger(awaited, untilNanos, then);
+    triggers.add(new Trigger(awaited, untilNanos, then));
   }
 
   private void trigger(PeerId from, Message message) {
-    Trigger waiting = trigger;
-    if (waiting != null && waiting.awaited().test(message)) {
-      trigger = null;
-      if (world.now() <= waiting.untilNanos()) {
+    for (Iterator<Trigger> all = triggers.iterator(); all.hasNext(); ) {
+      Trigger waiting = all.next();
+      if (world.now() > waiting.untilNanos()) {
+        all.remove();
+      } else if (waiting.awaited().test(message)) {
+        all.remove();
         world.after(0, () -> waiting.then().accept(from));
       }
     }

@@ -51,6 +51,9 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
 
   private long committed;
 
+  /** The index after which the log begins: 0, or that of a restored backup. */
+  private long base;
+
   /**
    * A vote binds the store that gave it. Candidates ignore votes of stores that the configuration
    * does not name.
@@ -78,6 +81,27 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
     configurations.founded(founding);
   }
 
+  /** The cluster begins with a restored backup that ends at this entry. */
+  public void restoredAt(EntryId last) {
+    base = last.index();
+    committed = base;
+    committedTerms[0] = last.term();
+  }
+
+  private int slot(long index) {
+    return Math.toIntExact(index - base);
+  }
+
+  /** Whether the cluster has committed an entry of its own. */
+  public boolean hasBegun() {
+    return committed > base;
+  }
+
+  /** Whether a disk has a backup that was restored beside this cluster, at a far higher index. */
+  public boolean isForeign(DiskImage image) {
+    return image.snapshotIndex() - base > Integer.MAX_VALUE;
+  }
+
   public ConfigurationRules configurations() {
     return configurations;
   }
@@ -92,7 +116,7 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
 
   /** Whether this very entry is known to be committed. */
   public boolean isCommitted(EntryId id) {
-    return id.index() <= committed && committedTerms[(int) id.index()] == id.term();
+    return id.index() <= committed && committedTerms[slot(id.index())] == id.term();
   }
 
   /** The leader of a term, if it had one. */
@@ -103,12 +127,14 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
   @Override
   public void storeLost(SimPeer peer, DiskImage image) {
     world.coverage().mark("disk: store lost");
-    lost.computeIfAbsent(peer.id(), none -> new ArrayList<>()).add(image);
+    if (!isForeign(image)) {
+      lost.computeIfAbsent(peer.id(), none -> new ArrayList<>()).add(image);
+    }
   }
 
   /** Whether an entry is durable at a peer, or was until the peer lost its store. */
   private boolean holds(SimPeer peer, EntryId id) {
-    return peer.image().holds(id)
+    return (peer.image().holds(id) && !isForeign(peer.image()))
         || (!lost.isEmpty()
             && lost.getOrDefault(peer.id(), List.of()).stream().anyMatch(it -> it.holds(id)));
   }
@@ -223,13 +249,13 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
     for (long index = core.firstEntryPosition().index() + 1; index <= committed; index++) {
       // A peer may win a campaign of an earlier term late, after a later term has committed
       // entries.
-      if (knownInTerms[(int) index] < core.currentTerm()
-          && core.termAt(index) != committedTerms[(int) index]) {
+      if (knownInTerms[slot(index)] < core.currentTerm()
+          && core.termAt(index) != committedTerms[slot(index)]) {
         violate(
             peer,
             "I6",
             "leads term %d without the committed entry %d/%d"
-                .formatted(core.currentTerm(), committedTerms[(int) index], index));
+                .formatted(core.currentTerm(), committedTerms[slot(index)], index));
         return;
       }
     }
@@ -258,17 +284,17 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
   }
 
   private void noteCommitted(SimPeer peer, long index, long term) {
-    if (index >= committedTerms.length) {
+    if (slot(index) >= committedTerms.length) {
       committedTerms = Arrays.copyOf(committedTerms, 2 * committedTerms.length);
       knownInTerms = Arrays.copyOf(knownInTerms, committedTerms.length);
     }
-    long known = committedTerms[(int) index];
+    long known = committedTerms[slot(index)];
     long inTerm = peer.core().currentTerm();
-    if (known == 0 || inTerm < knownInTerms[(int) index]) {
-      knownInTerms[(int) index] = inTerm;
+    if (known == 0 || inTerm < knownInTerms[slot(index)]) {
+      knownInTerms[slot(index)] = inTerm;
     }
     if (known == 0) {
-      committedTerms[(int) index] = term;
+      committedTerms[slot(index)] = term;
       committed = Math.max(committed, index);
       configurations.committed(new EntryId(term, index));
     } else if (known != term) {

@@ -6,6 +6,7 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.driver.EventLoop;
@@ -324,22 +325,10 @@ public abstract class SimPeer {
     return life == null && parts.disk().copyFrom(other.parts.disk());
   }
 
-  /**
-   * Restores a stopped peer from a backup: its own newest snapshot. As {@code holdfast snapshot
-   * restore} does, but in the cluster that the backup is of, and without raising anything.
-   *
-   * @return whether it had a snapshot to restore
-   */
-  public final boolean restoreBackup() {
-    Optional<StoredBackup> backup = StoredBackup.of(image());
-    if (backup.isEmpty()) {
-      return false;
-    }
-    loseStore();
-    backup
-        .get()
-        .restoreTo(parts.disk(), initialConfiguration(), random.nextLong(1, Long.MAX_VALUE));
-    return true;
+  /** Writes what a restore has made of a backup to the empty disk of a stopped peer. */
+  public final void restoreBackup(
+      SnapshotDescriptor snapshot, byte[] state, LogStorage.Batch first) {
+    parts.disk().prepare(snapshot, state, first);
   }
 
   /**

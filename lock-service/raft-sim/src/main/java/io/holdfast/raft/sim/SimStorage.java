@@ -30,6 +30,7 @@ public final class SimStorage implements LogStorage {
     private long syncNanosMax;
     private long stalledUntilNanos;
     private boolean failing;
+    private Runnable atSnapshot = () -> {};
     private double snapshotsWithoutRoom;
 
     public Health(long syncNanosMin, long syncNanosMax) {
@@ -50,6 +51,11 @@ public final class SimStorage implements LogStorage {
     /** From now on there is no room for this share of the snapshots, 0 to 1. */
     public void refuseSnapshots(double share) {
       snapshotsWithoutRoom = share;
+    }
+
+    /** Runs an action once, when this disk next begins to write a snapshot. */
+    public void onNextSnapshot(Runnable action) {
+      atSnapshot = action;
     }
 
     /** Every write from now on fails. */
@@ -210,6 +216,8 @@ public final class SimStorage implements LogStorage {
 
   @Override
   public SnapshotWriter writeSnapshot(SnapshotDescriptor.Draft draft) {
+    health.atSnapshot.run();
+    health.atSnapshot = () -> {};
     Writer writer = new Writer(draft);
     writing = writer;
     return writer;
