@@ -3,11 +3,12 @@ package io.holdfast.locks;
 import io.holdfast.api.Limits;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
+import java.util.Arrays;
 
 /**
  * The latest keys whose answers were dropped, as 64-bit hashes, so that their retries are refused
- * instead of run again. A ring that is searched linearly: an index would take several times its
- * memory.
+ * instead of run again. A ring keeps their order and a sorted copy finds them, whichever keys a
+ * client chooses.
  */
 final class ForgottenKeys {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
@@ -15,6 +16,7 @@ final class ForgottenKeys {
   private static final long[] NONE = {};
 
   private long[] hashes = NONE;
+  private long[] sorted = NONE;
   private int oldest;
   private int size;
 
@@ -23,18 +25,11 @@ final class ForgottenKeys {
   }
 
   boolean contains(String key) {
-    long hash = hash(key);
-    int end = Math.min(oldest + size, hashes.length);
-    return contains(hash, oldest, end) || contains(hash, 0, oldest + size - end);
+    return search(hash(key)) >= 0;
   }
 
-  private boolean contains(long hash, int from, int to) {
-    for (int at = from; at < to; at++) {
-      if (hashes[at] == hash) {
-        return true;
-      }
-    }
-    return false;
+  private int search(long hash) {
+    return Arrays.binarySearch(sorted, 0, size, hash);
   }
 
   void add(String key) {
@@ -45,20 +40,26 @@ final class ForgottenKeys {
     trim(Limits.FORGOTTEN_KEYS_MAX - 1);
     if (size == hashes.length) {
       long[] longer = new long[Math.max(4, 2 * size)];
-      for (int at = 0; at < size; at++) {
-        longer[at] = get(at);
-      }
+      System.arraycopy(hashes, oldest, longer, 0, size - oldest);
+      System.arraycopy(hashes, 0, longer, size - oldest, oldest);
       hashes = longer;
+      sorted = Arrays.copyOf(sorted, longer.length);
       oldest = 0;
     }
+    int found = search(hash);
+    int at = found >= 0 ? found : -found - 1;
+    System.arraycopy(sorted, at, sorted, at + 1, size - at);
+    sorted[at] = hash;
     hashes[(oldest + size++) % hashes.length] = hash;
   }
 
   /** Drops the oldest above this number. */
   void trim(int max) {
-    if (size > max) {
-      oldest = (oldest + size - max) % hashes.length;
-      size = max;
+    while (size > max) {
+      int at = search(hashes[oldest]);
+      System.arraycopy(sorted, at + 1, sorted, at, size - at - 1);
+      oldest = (oldest + 1) % hashes.length;
+      size--;
     }
   }
 

@@ -23,8 +23,10 @@ final class RetainedAnswers {
 
   private final Map<RequestId, Answer> grants = new TreeMap<>(RequestId::compare);
 
-  /** Every hold that {@link #grants} names; never iterated. */
-  private final Map<HoldRef, RequestId> requestOf = new LinkedHashMap<>();
+  /**
+   * Every hold that {@link #grants} names. A tree, because clients can choose names that collide.
+   */
+  private final Map<HoldRef, RequestId> requestOf = new TreeMap<>();
 
   /** Oldest first. */
   private final Map<RequestId, Answer> generated = new LinkedHashMap<>();
@@ -67,18 +69,23 @@ final class RetainedAnswers {
   /** Takes an answer that has left its window. */
   void take(RequestId id, Answer answer, Predicate<HoldRef> isHeld) {
     List<HoldRef> holds = holdsOf(answer);
-    // At feature level 0 two requests could get the same hold. The first one is retained.
-    if (holds.stream().anyMatch(isHeld) && holds.stream().noneMatch(requestOf::containsKey)) {
-      putGrant(id, answer);
-    } else {
+    if (holds.stream().noneMatch(isHeld) || !putGrant(id, answer)) {
       forget(id);
     }
   }
 
-  private void putGrant(RequestId id, Answer answer) {
+  /** False if an earlier request got one of these holds, as it could at feature level 0. */
+  private boolean putGrant(RequestId id, Answer answer) {
+    List<HoldRef> holds = holdsOf(answer);
+    for (int at = 0; at < holds.size(); at++) {
+      if (requestOf.putIfAbsent(holds.get(at), id) != null) {
+        holds.subList(0, at).forEach(requestOf::remove);
+        return false;
+      }
+    }
     grants.put(id, answer);
-    holdsOf(answer).forEach(hold -> requestOf.put(hold, id));
     answerBytes += Weight.of(answer.result());
+    return true;
   }
 
   /** A sequence needs no entry: it is below the session's mark. */

@@ -37,9 +37,9 @@ final class Weight {
     return bytes;
   }
 
-  /** Their ring may be half empty. */
+  /** They are in two arrays, which may be half empty. */
   static long ofForgottenKeys(int count) {
-    return 2L * Long.BYTES * count;
+    return 4L * Long.BYTES * count;
   }
 
   static long ofSession(String metadata, SessionRecord.NonceKey nonce) {

@@ -93,7 +93,8 @@ class PeerTest {
     Client again = new Client(peers.get(1));
     assertThat(again.persist(acquire(session.session(), 1)))
         .as("the retry finds the first answer")
-        .isEqualTo(new Reply.Granted("orders/42", 1, session.session(), granted.index(), true));
+        .isEqualTo(
+            new Reply.Granted("orders/42", 1, session.session(), granted.index(), true, true));
     Reply.LockState state =
         (Reply.LockState) again.persist(new Request.GetLock("orders/42", false));
     assertThat(state.holders()).hasSize(1);
