@@ -8,6 +8,14 @@ class ApplicationProbeTest {
   /** In this seed it fetches the log one small batch after the other. */
   private static final long SLOW_LEARNER = 2013;
 
+  /** In this seed a leader cannot commit while its clients retry. */
+  private static final long REFUSED_PROPOSALS = 41;
+
+  @Test
+  void refusedProposalsTakeNoMemoryAndNothingOfAShare() {
+    assertThat(new ApplicationProbe().apply(REFUSED_PROPOSALS)).isNull();
+  }
+
   @Test
   void aNewMemberMayTakeLongToFetchTheLogOverASlowDisk() {
     assertThat(new ApplicationProbe().apply(SLOW_LEARNER)).isNull();

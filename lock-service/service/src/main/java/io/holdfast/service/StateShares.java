@@ -88,8 +88,10 @@ final class StateShares {
       doubtful.add(new Doubtful(wish, lastIndex()));
       return false;
     }
+    long lastBefore = lastIndex();
     wish.then().run();
-    if (lastIndex() > context.node().core().appliedIndex()) {
+    // A proposal that the log refuses takes nothing, however often it is retried.
+    if (lastIndex() > Math.max(lastBefore, context.node().core().appliedIndex())) {
       taken.add(new Taken(wish.client(), wish.size(), lastIndex()));
       takenBy.merge(wish.client(), wish.size(), Integer::sum);
     }
