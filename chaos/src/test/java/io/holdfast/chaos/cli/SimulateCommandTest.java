@@ -44,11 +44,12 @@ class SimulateCommandTest {
   @Test
   void aPlantedBugMeetsEveryAttackAndTheReportNamesTheOneThatFoundIt(@TempDir Path reports) {
     String[] args = {
-      "--bug", "C10", "--seeds", "1..20", "--no-minimise", "--reports", "" + reports
+      "--bug", "C10", "--seeds", "1..10", "--keep-going", "--no-minimise", "--reports", "" + reports
     };
 
     assertThat(simulate(args)).isZero();
     assertThat(out.toString())
+        .contains("found by attack: simulation")
         .contains("found by attack: applications", "--attacks applications --bug C10");
   }
 
