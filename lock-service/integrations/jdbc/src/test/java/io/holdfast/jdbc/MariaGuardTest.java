@@ -1,6 +1,5 @@
 package io.holdfast.jdbc;
 
-
 class MariaGuardTest extends GuardContract {
   MariaGuardTest() throws Exception {
     super(start());
