@@ -38,7 +38,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>../style</directory>
+        <directory>../lock-service/style</directory>
         <targetPath>io/holdfast/checker/report</targetPath>
       </resource>
     </resources>

@@ -48,7 +48,7 @@
     <finalName>holdfast-cli</finalName>
     <resources>
       <resource>
-        <directory>../../style</directory>
+        <directory>../style</directory>
         <targetPath>io/holdfast/cli/bench</targetPath>
       </resource>
     </resources>

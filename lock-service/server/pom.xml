@@ -140,7 +140,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../style</directory>
+        <directory>../style</directory>
         <targetPath>io/holdfast/server/console</targetPath>
       </resource>
     </resources>

@@ -58,7 +58,7 @@ class PublishedTest {
     for (String pom : published()) {
       published.addAll(names(OWN_NAME, pom));
     }
-    assertThat(names(MANAGED, Page.named("bom/pom.xml").text())).isEqualTo(published);
+    assertThat(names(MANAGED, Page.named("lock-service/bom/pom.xml").text())).isEqualTo(published);
   }
 
   @Test

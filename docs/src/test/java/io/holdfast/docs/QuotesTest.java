@@ -63,7 +63,7 @@ class QuotesTest {
   void everyDependencyNamesTheVersionOfThisCode() throws IOException {
     String version = ownVersions(Files.readString(Page.ROOT.resolve("pom.xml"))).get(0);
     List<Path> files = new ArrayList<>(Page.all().stream().map(Page::file).toList());
-    for (String folder : List.of("bom", "checker/example", "docs/examples")) {
+    for (String folder : List.of("lock-service/bom", "checker/example", "docs/examples")) {
       try (Stream<Path> poms = files(folder, Pattern.compile("pom\\.xml"))) {
         poms.forEach(files::add);
       }
