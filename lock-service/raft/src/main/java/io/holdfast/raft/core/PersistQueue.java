@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * something is durable until it is.
  */
 final class PersistQueue {
+  /**
+   * With this many batches in flight, a new term or vote alone starts no further one. Elections
+   * that need a peer whose disk hangs raise the term without end, and only the last one matters.
+   */
+  static final int HARD_STATE_BATCHES_MAX = 16;
+
   private record Held(long batchNumber, long term, PeerId to, Message message) {}
 
   private final RaftLog log;
@@ -94,13 +100,16 @@ final class PersistQueue {
 
   /**
    * Holds a message until everything that changed so far is durable. Peers ask again and again
-   * while a disk hangs, so each batch keeps one message of each kind for each receiver.
+   * while a disk hangs, so each batch keeps one message of each kind for each receiver. Messages of
+   * earlier terms would never leave, and are dropped.
    */
   void hold(long term, PeerId to, Message message) {
+    while (!held.isEmpty() && held.peekFirst().term() < term) {
+      held.removeFirst();
+    }
     Held next = new Held(coveringBatch(), term, to, message);
     Held former = removeAlike(next);
-    boolean isOutdated =
-        former != null && former.term() == term && attested(former.message()) > attested(message);
+    boolean isOutdated = former != null && attested(former.message()) > attested(message);
     held.addLast(isOutdated ? former : next);
   }
 
@@ -130,15 +139,17 @@ final class PersistQueue {
   }
 
   private boolean isDirty() {
-    return hardState != null
-        || head != null
-        || truncateFrom != 0
-        || log.lastIndex() >= firstUnsaved;
+    return hardState != null || isLogDirty();
   }
 
-  /** The next batch, or null when nothing changed. */
+  private boolean isLogDirty() {
+    return head != null || truncateFrom != 0 || log.lastIndex() >= firstUnsaved;
+  }
+
+  /** The next batch, or null when none is due. */
   LogStorage.@Nullable Batch takeBatch(long nowNanos) {
-    if (!isDirty()) {
+    boolean isBacklogged = lastEmitted - lastDurable >= HARD_STATE_BATCHES_MAX;
+    if (isBacklogged ? !isLogDirty() : !isDirty()) {
       return null;
     }
     long last = log.lastIndex();

@@ -1,6 +1,7 @@
 package io.holdfast.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.COLLECTION;
 
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
@@ -10,6 +11,7 @@ import io.holdfast.raft.message.MatchResult.Matched;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.Message.AppendEntriesReply;
 import io.holdfast.raft.message.Message.VoteReply;
+import io.holdfast.raft.spi.LogStorage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +69,26 @@ class PersistQueueTest {
     queue.hold(TERM, LEADER, matched(TERM, 8, 1));
 
     assertThat(queue.durable(first, TERM)).containsExactly(to(LEADER, matched(TERM, 7, 1)));
+  }
+
+  /** Elections fail again and again if they need the vote of a peer whose disk hangs. */
+  @Test
+  void aHundredThousandTermsLeaveFewBatchesAndOnlyTheLastVote() {
+    long lastTerm = 100_000;
+    long batches = 0;
+    for (long term = 1; term <= lastTerm; term++) {
+      queue.hardState(new HardState(term, OTHER));
+      queue.hold(term, OTHER, new VoteReply(term, true));
+      batches += queue.takeBatch(0) == null ? 0 : 1;
+    }
+
+    assertThat(batches).isEqualTo(PersistQueue.HARD_STATE_BATCHES_MAX);
+    assertThat(queue).extracting("held", COLLECTION).hasSize(1);
+    assertThat(queue.durable(batches, lastTerm)).as("the last vote is not written yet").isEmpty();
+    LogStorage.Batch last = queue.takeBatch(0);
+    assertThat(last.hardState()).isEqualTo(new HardState(lastTerm, OTHER));
+    assertThat(queue.durable(last.number(), lastTerm))
+        .containsExactly(to(OTHER, new VoteReply(lastTerm, true)));
   }
 
   private long write() {
