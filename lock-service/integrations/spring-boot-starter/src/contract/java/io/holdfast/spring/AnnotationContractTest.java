@@ -211,7 +211,10 @@ class AnnotationContractTest {
             .join()
             .ifPresent(
                 lease -> {
-                  unprotected.add(name + " during " + when);
+                  // A commit on another thread may overlap the forced release.
+                  if (!lost) {
+                    unprotected.add(name + " during " + when);
+                  }
                   lease.release();
                 });
       }
