@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.locks.Command;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.message.Message.TimeoutNow;
@@ -118,9 +119,16 @@ final class Nemesis {
     return Optional.ofNullable(backup);
   }
 
+  /**
+   * Below level 4 a restore leaves kept locks taken, which the new cluster's checks do not expect.
+   */
   private void takeBackup() {
     cluster
         .leader()
+        .filter(
+            leader ->
+                leader.machine().level() >= Command.TIMERS_LEVEL
+                    || leader.machine().timedHolds().isEmpty())
         .ifPresentOrElse(
             leader -> backup = new Backup(world, leader),
             () -> world.afterMillis(50, this::takeBackup));

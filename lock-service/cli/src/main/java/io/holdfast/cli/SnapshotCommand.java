@@ -209,6 +209,12 @@ final class SnapshotCommand {
           outcome.sessionsEnded(),
           Files.getOwner(config.get(ConfigKeys.DATA_DIR)).getName(),
           outcome.leaseMillisMax());
+      if (outcome.locksKept() > 0) {
+        out.printf(
+            "%d lock(s) that were released with keepFor stay taken for that time, because the backup"
+                + " is from%nan earlier version. 'holdfast force-release' frees them.%n",
+            outcome.locksKept());
+      }
       return ExitCodes.OK;
     }
 

@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Every session ends, and with it every hold and wait. The backup cannot know which of them
  *       ended later and who holds their locks since; a client that renews its session but has long
  *       forgotten a lock would keep that lock for ever. Locks that were kept after their release
- *       are freed too.
+ *       are freed too. Only a state below {@link Command#TIMERS_LEVEL} keeps them, as it does when
+ *       its own version restores it.
  * </ul>
  */
 public final class BackupRestore {
@@ -64,6 +65,7 @@ public final class BackupRestore {
   private final long leaseMillisMax;
   private EntryId last;
   private int sessionsEnded;
+  private int locksKept;
   private long tokenFloor;
 
   private BackupRestore(BackupReader.Backup backup, EntryId begin) {
@@ -78,11 +80,13 @@ public final class BackupRestore {
    * @param last the new cluster's log begins after this entry
    * @param tokenFloor every token granted from now on is higher
    * @param leaseMillisMax see {@link BackupReader.Backup#leaseMillisMax}
+   * @param locksKept locks that stay taken until their {@code keepFor} has passed again
    */
-  public record Outcome(EntryId last, int sessionsEnded, long tokenFloor, long leaseMillisMax) {
+  public record Outcome(
+      EntryId last, int sessionsEnded, long tokenFloor, long leaseMillisMax, int locksKept) {
     /** For a backup whose limits are unknown. */
     public Outcome(EntryId last, int sessionsEnded, long tokenFloor) {
-      this(last, sessionsEnded, tokenFloor, Limits.TTL_MILLIS_MAX);
+      this(last, sessionsEnded, tokenFloor, Limits.TTL_MILLIS_MAX, 0);
     }
   }
 
@@ -152,7 +156,7 @@ public final class BackupRestore {
    *
    * @param backup its machine is changed
    * @param now the time of this restore
-   * @throws BackupException if the result is not a sound state in which every lock is free
+   * @throws BackupException if the result is not a sound state without sessions and their holds
    */
   public static BackupRestore prepare(BackupReader.Backup backup, Instant now)
       throws BackupException {
@@ -166,7 +170,7 @@ public final class BackupRestore {
     restore.endSessions();
     restore.endKeptHolds();
     restore.raiseTokens(byClock);
-    requireFree(restore.machine);
+    restore.requireFree();
     return restore;
   }
 
@@ -194,6 +198,10 @@ public final class BackupRestore {
   /** After the sessions, so that no waiter is left to be granted these locks. */
   private void endKeptHolds() {
     List<HoldRef> kept = machine.timedHolds().stream().map(TimedHold::hold).toList();
+    if (machine.level() < Command.TIMERS_LEVEL) {
+      locksKept = kept.size();
+      return;
+    }
     for (int from = 0; from < kept.size(); from += Command.EndHolds.HOLDS_MAX) {
       int to = Math.min(kept.size(), from + Command.EndHolds.HOLDS_MAX);
       apply(new Command.EndHolds(last.term(), kept.subList(from, to)));
@@ -216,21 +224,21 @@ public final class BackupRestore {
     tokenFloor = raised.tokenFloor();
   }
 
-  private static void requireFree(LockStateMachine restored) throws BackupException {
+  private void requireFree() throws BackupException {
     try {
-      restored.checkInvariants();
+      machine.checkInvariants();
     } catch (IllegalStateException broken) {
       throw new BackupException("the backup cannot be restored: " + broken.getMessage(), broken);
     }
-    MachineCounts counts = restored.counts();
-    if (counts.sessions() > 0 || counts.holds() > 0) {
+    MachineCounts counts = machine.counts();
+    if (counts.sessions() > 0 || counts.holds() > locksKept) {
       throw new BackupException("the backup cannot be restored: locks stay taken, " + counts);
     }
   }
 
   /** What the restore did. */
   public Outcome outcome() {
-    return new Outcome(last, sessionsEnded, tokenFloor, leaseMillisMax);
+    return new Outcome(last, sessionsEnded, tokenFloor, leaseMillisMax, locksKept);
   }
 
   /** The first thing to store: the snapshot, whose bytes come from {@link #beginSnapshot}. */
@@ -281,7 +289,7 @@ public final class BackupRestore {
           "the backup cannot be restored: a peer would refuse it: " + refused.getMessage(),
           refused);
     }
-    requireFree(restore.machine);
+    restore.requireFree();
     if (!restore.machine.counts().equals(written)) {
       throw new BackupException(
           "the backup cannot be restored: " + written + " loads as " + restore.machine.counts());

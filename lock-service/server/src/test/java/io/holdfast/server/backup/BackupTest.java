@@ -38,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupTest {
@@ -152,10 +153,12 @@ class BackupTest {
     assertThat(folder.resolve("y")).doesNotExist();
   }
 
-  @Test
-  void thousandsOfSessionsWaitersAndKeptLocksLeaveEveryLockFree() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"4, 0", "3, 625"})
+  void ofThousandsOfSessionsAndWaitersOnlyKeptLocksOfEarlierLevelsRemain(int level, int kept)
+      throws Exception {
     long index = 100;
-    machine.apply(new EntryId(3, index++), new Command.Activate(1));
+    machine.apply(new EntryId(3, index++), new Command.Activate(level));
     for (int i = 0; i < 2_500; i++) {
       long session = index++;
       open(session, "session-" + i);
@@ -181,10 +184,11 @@ class BackupTest {
 
     assertThat(backup.machine().locks("", "", 10_000).locks())
         .hasSize(2_502)
-        .allMatch(lock -> lock.holderCount() == 0);
+        .filteredOn(lock -> lock.holderCount() > 0)
+        .hasSize(kept);
     assertThat(BackupRestore.restore(file, target("one", 1), MEMBERS, Instant.now()))
-        .extracting(BackupRestore.Outcome::sessionsEnded)
-        .isEqualTo(2_502);
+        .extracting(BackupRestore.Outcome::sessionsEnded, BackupRestore.Outcome::locksKept)
+        .containsExactly(2_502, kept);
   }
 
   @Test
