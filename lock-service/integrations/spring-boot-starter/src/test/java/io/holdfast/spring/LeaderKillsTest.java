@@ -128,14 +128,7 @@ class LeaderKillsTest {
         try {
           awaitDeposits();
           do {
-            String leader =
-                one.getBean(HoldfastClient.class)
-                    .reads()
-                    .cluster()
-                    .leader()
-                    .flatMap(ClusterInfo.Peer::address)
-                    .orElseThrow();
-            int id = peers.indexOf(leader) + 1;
+            int id = peers.indexOf(leader(one.getBean(HoldfastClient.class))) + 1;
             cluster.peer(id).orElseThrow().kill();
             kills++;
             awaitDeposits();
@@ -153,6 +146,17 @@ class LeaderKillsTest {
           "%d leader kills, deposits %s, %d refused, balance %d%n",
           kills, deposits, refused.get(), balance);
       assertThat(balance).isEqualTo(made);
+    }
+  }
+
+  /** An election may be in progress; deposits go on once it is over. */
+  private String leader(HoldfastClient client) throws InterruptedException {
+    while (true) {
+      var address = client.reads().cluster().leader().flatMap(ClusterInfo.Peer::address);
+      if (address.isPresent()) {
+        return address.get();
+      }
+      awaitDeposits();
     }
   }
 
