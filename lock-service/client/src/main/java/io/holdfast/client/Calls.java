@@ -149,6 +149,27 @@ final class Calls {
     isDoneWithin(brieflyNanos, future);
   }
 
+  /** As {@link #awaitBriefly}, but runs a callback instead of waiting. */
+  void afterBriefly(CompletableFuture<?> future, Runnable callback) {
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    CompletableFuture<Void> unused = over.thenRun(() -> callbacks.complete(callback));
+    inside(
+        () -> {
+          if (future.isDone()) {
+            over.complete(true);
+            return;
+          }
+          ClientRuntime.Cancellable timer =
+              runtime.schedule(brieflyNanos, () -> over.complete(true));
+          CompletableFuture<?> unusedEnd =
+              future.whenComplete(
+                  (value, failure) -> {
+                    timer.cancel();
+                    over.complete(true);
+                  });
+        });
+  }
+
   /**
    * Waits for a future that the core completes. An interrupt does not end the wait.
    *

@@ -117,6 +117,12 @@ final class Competition<L> {
    */
   <R> CompletableFuture<R> start(Function<Optional<L>, ? extends R> result) {
     CompletableFuture<R> future = new CompletableFuture<>();
+    start(result, future);
+    return future;
+  }
+
+  /** The same for a future that has its dependents already, so that they all run as callbacks. */
+  <R> void start(Function<Optional<L>, ? extends R> result, CompletableFuture<R> future) {
     AtomicReference<@Nullable Acquisition> acquisition = new AtomicReference<>();
     Observed observed = Observed.begin(context.observer(), wish);
     Completion<List<LeaseCore>> completion =
@@ -139,7 +145,6 @@ final class Competition<L> {
         .start(observed.before(completion), it -> acquisition.set(begin(observed, null, it)));
     CompletableFuture<R> unused =
         future.whenComplete((ignored, failure) -> withdraw(acquisition, observed));
-    return future;
   }
 
   /** Does nothing if the acquisition has ended, so it may always be called. */

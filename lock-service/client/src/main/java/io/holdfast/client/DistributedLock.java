@@ -9,8 +9,10 @@ import io.holdfast.client.internal.HoldTerms;
 import io.holdfast.client.internal.SessionCore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -114,8 +116,7 @@ public final class DistributedLock {
 
   /**
    * The same lock with a name for the thread that waits: the search for deadlocks joins all holds
-   * and waits with the same name. Not needed by blocking acquires, which name their thread, unless
-   * another thread will release the lease.
+   * and waits with the same name. Use it for futures; blocking acquires name their thread.
    *
    * @param waiterName at most 64 bytes
    */
@@ -125,6 +126,15 @@ public final class DistributedLock {
       throw new IllegalArgumentException("waiter " + problem + "; it is '" + waiterName + "'");
     }
     return with(terms.waitedForBy(waiterName));
+  }
+
+  /**
+   * The same lock for a lease that another thread will release: a worker that gets it from a
+   * dispatcher, or a coroutine that changes threads. Its acquires and holds take no part in
+   * deadlock detection, even with a {@link #waiter}, so give them a time limit.
+   */
+  public DistributedLock forAnotherThread() {
+    return with(terms.releasedBy(HoldTerms.Releaser.OTHER_THREAD));
   }
 
   /**
@@ -146,6 +156,52 @@ public final class DistributedLock {
    */
   public DistributedLock maxHold(Duration time) {
     return with(terms.forAtMost(Durations.millis("maxHold", time, 1, Limits.HOLD_MILLIS_MAX)));
+  }
+
+  /**
+   * Acquires the lock, runs the work on this thread, and releases the lock however the work ends.
+   * During the work the lease is also the {@link CurrentLease}.
+   *
+   * <p>Work whose lease is lost is not interrupted; it can ask {@link Lease#isValid()} or listen
+   * with {@link Lease#onLost}. The release waits as {@link Lease#close()} does.
+   *
+   * @param wait how long to wait for the lock; not negative
+   * @throws E as the work threw it, with a loss of the lease as a suppressed exception
+   * @throws AcquireTimeoutException if the lock was not granted in time; the work has not run
+   * @throws InterruptedException if interrupted while waiting; the work has not run
+   * @throws LeaseLostException if the lease was lost: the work may have overlapped with that of
+   *     another holder
+   */
+  public <E extends Exception> void run(Duration wait, LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    call(wait, LockedWork.function(work));
+  }
+
+  /**
+   * As {@link #run}, with a result. If that is a {@code Future} or {@code CompletionStage}, this
+   * method keeps the lock and waits until it is complete; {@link #callAsync} does not block.
+   */
+  public <T extends @Nullable Object, E extends Exception> T call(
+      Duration wait, LockedFunction<? super Lease, T, E> work) throws E, InterruptedException {
+    Objects.requireNonNull(work, "work");
+    Lease lease = with(terms.onOneThread()).acquire(wait);
+    return LockedWork.call(lease, List.of(lease), work);
+  }
+
+  /**
+   * As {@link #call}, without blocking. The lock is held until the work's future is complete. The
+   * returned future completes after the release, and fails as {@code call} throws.
+   *
+   * <p>Cancelling the returned future, or completing it in any other way, withdraws the wait. Work
+   * that has begun is not cancelled, and keeps the lock until it ends.
+   *
+   * @param work starts the work and returns its future; runs as a callback of the client
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      Duration wait, Function<? super Lease, ? extends CompletionStage<T>> work) {
+    Competition<Lease> competition = competition(waitMillis(wait));
+    return LockedWork.<Lease, T>callAsync(
+        granted -> competition.start(this::required, granted), List::of, work);
   }
 
   /**

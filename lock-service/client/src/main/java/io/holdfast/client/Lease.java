@@ -285,7 +285,11 @@ public final class Lease implements AutoCloseable {
     return gone ? lost() : Failures.exception(failure);
   }
 
-  private LeaseLostException lost() {
+  Calls calls() {
+    return calls;
+  }
+
+  LeaseLostException lost() {
     LeaseCore.Loss loss = core.loss();
     return new LeaseLostException(
         core.lock(), core.token(), loss == null ? "it is not held" : describe(LossReason.of(loss)));

@@ -9,9 +9,13 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several exclusive locks that are acquired together, all or nothing. While the request waits it
@@ -59,9 +63,40 @@ public final class LockSet {
     return new LockSet(context, names, terms.forAtMost(millis));
   }
 
+  /** The same locks for another thread to release; see {@link DistributedLock#forAnotherThread}. */
+  public LockSet forAnotherThread() {
+    return new LockSet(context, names, terms.releasedBy(HoldTerms.Releaser.OTHER_THREAD));
+  }
+
   /** The locks' names. */
   public List<String> names() {
     return names;
+  }
+
+  /**
+   * Acquires all locks, runs the work, and releases them; see {@link DistributedLock#run}.
+   *
+   * @throws LeaseLostException if one of the leases was lost
+   */
+  public <E extends Exception> void run(Duration wait, LockedAction<? super LeaseGroup, E> work)
+      throws E, InterruptedException {
+    call(wait, LockedWork.function(work));
+  }
+
+  /** As {@link #run}, with a result; see {@link DistributedLock#call}. */
+  public <T extends @Nullable Object, E extends Exception> T call(
+      Duration wait, LockedFunction<? super LeaseGroup, T, E> work) throws E, InterruptedException {
+    Objects.requireNonNull(work, "work");
+    LeaseGroup group = acquire(wait);
+    return LockedWork.call(group, group.leases(), work);
+  }
+
+  /** As {@link #call}, without blocking; see {@link DistributedLock#callAsync}. */
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      Duration wait, Function<? super LeaseGroup, ? extends CompletionStage<T>> work) {
+    Competition<LeaseGroup> competition = competition(DistributedLock.waitMillis(wait));
+    return LockedWork.<LeaseGroup, T>callAsync(
+        granted -> competition.start(this::required, granted), LeaseGroup::leases, work);
   }
 
   /**

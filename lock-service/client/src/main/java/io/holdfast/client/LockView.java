@@ -32,6 +32,10 @@ final class LockView implements ThreadLock {
 
   private record Halves(ThreadLock readLock, ThreadLock writeLock) implements ReadWrite {}
 
+  String name() {
+    return lock.name();
+  }
+
   /**
    * Locks without asking the service, if this thread already holds enough.
    *

@@ -1,8 +1,10 @@
 package io.holdfast.client;
 
+import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A distributed lock that behaves like {@code java.util.concurrent.locks.ReentrantLock}: bound to
@@ -22,6 +24,18 @@ public interface ThreadLock extends Lock {
    * @throws IllegalMonitorStateException if the calling thread does not hold the lock
    */
   Lease lease();
+
+  /** As {@link DistributedLock#run}, but reentrant: the work may lock it again. */
+  default <E extends Exception> void run(Duration wait, LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    call(wait, LockedWork.function(work));
+  }
+
+  /** As {@link #run}, with a result; see {@link DistributedLock#call}. */
+  default <T extends @Nullable Object, E extends Exception> T call(
+      Duration wait, LockedFunction<? super Lease, T, E> work) throws E, InterruptedException {
+    return LockedWork.call(this, wait, work);
+  }
 
   /**
    * Not supported: a condition would need its own replicated queue.

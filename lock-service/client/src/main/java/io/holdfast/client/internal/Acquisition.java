@@ -65,7 +65,7 @@ public final class Acquisition {
   private final CoreSettings settings;
   private final Supplier<SessionCore> sessions;
   private final Wish wish;
-  private final @Nullable String waiter;
+  private @Nullable String waiter;
   private final Completion<List<LeaseCore>> completion;
   private final long startedNanos;
   private SessionCore session;
@@ -133,6 +133,9 @@ public final class Acquisition {
     public void succeeded(SessionCore opened) {
       if (!done) {
         owner = session.leases().names().take(wish.locks(), wish.terms().owner(), waiter);
+        if (!takesPartInDeadlockDetection()) {
+          waiter = null;
+        }
         send();
       }
     }
@@ -141,6 +144,18 @@ public final class Acquisition {
     public void failed(CallFailure failure) {
       finish(failure);
     }
+  }
+
+  /**
+   * The service assumes that a waiter releases nothing while it waits. That is wrong for a hold
+   * that is handed to another thread, as permits commonly are.
+   */
+  private boolean takesPartInDeadlockDetection() {
+    HoldTerms terms = wish.terms();
+    return waiter != null
+        && terms.releaser() != HoldTerms.Releaser.OTHER_THREAD
+        && (terms.mode().limit() == 0
+            || !session.leases().mayHaveHandedOn(waiter, wish.locks().get(0)));
   }
 
   private void send() {

@@ -10,39 +10,61 @@ import org.jspecify.annotations.Nullable;
  * @param waiter the name of the thread that waits, or null if unknown
  * @param ttlMillis TTL of the session that will hold it, or 0 for that of the client
  * @param holdMillis the longest hold, or 0 without end
+ * @param releaser the thread that will release it
  */
 public record HoldTerms(
     AcquireMode mode,
     @Nullable String owner,
     @Nullable String waiter,
     long ttlMillis,
-    long holdMillis) {
+    long holdMillis,
+    Releaser releaser) {
+  /** The thread that will release the hold, which matters to deadlock detection. */
+  public enum Releaser {
+    /** The application has not said. */
+    UNKNOWN,
+    /** The one that waits for the grant. */
+    SAME_THREAD,
+    /** Not the one that waits for the grant. */
+    OTHER_THREAD
+  }
+
   /** Exclusive, without further conditions. */
   public static final HoldTerms EXCLUSIVE =
-      new HoldTerms(AcquireMode.exclusive(), null, null, 0, 0);
+      new HoldTerms(AcquireMode.exclusive(), null, null, 0, 0, Releaser.UNKNOWN);
 
   /** The same in another mode. */
   public HoldTerms in(AcquireMode other) {
-    return new HoldTerms(other, owner, waiter, ttlMillis, holdMillis);
+    return new HoldTerms(other, owner, waiter, ttlMillis, holdMillis, releaser);
   }
 
   /** The same for a named owner. */
   public HoldTerms by(String newOwner) {
-    return new HoldTerms(mode, newOwner, waiter, ttlMillis, holdMillis);
+    return new HoldTerms(mode, newOwner, waiter, ttlMillis, holdMillis, releaser);
   }
 
   /** The same with this waiter. */
   public HoldTerms waitedForBy(String newWaiter) {
-    return new HoldTerms(mode, owner, newWaiter, ttlMillis, holdMillis);
+    return new HoldTerms(mode, owner, newWaiter, ttlMillis, holdMillis, releaser);
+  }
+
+  /** The same for a hold that this thread will release, unless the application says otherwise. */
+  public HoldTerms onOneThread() {
+    return releaser == Releaser.UNKNOWN ? releasedBy(Releaser.SAME_THREAD) : this;
+  }
+
+  /** The same with this releaser. */
+  public HoldTerms releasedBy(Releaser other) {
+    return new HoldTerms(mode, owner, waiter, ttlMillis, holdMillis, other);
   }
 
   /** The same in a session with this TTL. */
   public HoldTerms inSessionOf(long millis) {
-    return new HoldTerms(mode, owner, waiter, millis, holdMillis);
+    return new HoldTerms(mode, owner, waiter, millis, holdMillis, releaser);
   }
 
   /** The same with this longest hold. */
   public HoldTerms forAtMost(long millis) {
-    return new HoldTerms(mode, owner, waiter, ttlMillis, millis);
+    return new HoldTerms(mode, owner, waiter, ttlMillis, millis, releaser);
   }
 }

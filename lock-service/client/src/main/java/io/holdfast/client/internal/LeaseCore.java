@@ -147,6 +147,10 @@ public final class LeaseCore {
     return waiter;
   }
 
+  HoldTerms.Releaser releaser() {
+    return terms.releaser();
+  }
+
   public LockMode mode() {
     return terms.mode().lockMode();
   }

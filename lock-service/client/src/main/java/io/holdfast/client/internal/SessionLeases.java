@@ -50,6 +50,13 @@ final class SessionLeases {
         .anyMatch(it -> it.owner().equals(owner) || (waiter != null && waiter.equals(it.waiter())));
   }
 
+  /** Whether this waiter has acquired a hold of the lock that another thread may release. */
+  boolean mayHaveHandedOn(String waiter, String lock) {
+    return leases.stream()
+        .filter(it -> it.isHeld() && it.lock().equals(lock) && waiter.equals(it.waiter()))
+        .anyMatch(it -> it.releaser() != HoldTerms.Releaser.SAME_THREAD);
+  }
+
   boolean areAllAmong(List<Grant> holds) {
     Set<Grant> held = Set.copyOf(holds);
     return leases.stream().allMatch(it -> held.contains(it.grant()));

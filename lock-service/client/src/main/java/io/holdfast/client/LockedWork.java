@@ -1,0 +1,196 @@
+package io.holdfast.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the application's work under leases and releases them after it: on every path, and on none
+ * before the work has ended.
+ */
+final class LockedWork {
+  private LockedWork() {}
+
+  /** The same work as a function, whose result means nothing. */
+  static <L, E extends Exception> LockedFunction<L, Boolean, E> function(LockedAction<L, E> work) {
+    Objects.requireNonNull(work, "work");
+    return held -> {
+      work.run(held);
+      return true;
+    };
+  }
+
+  /**
+   * Runs the work on this thread.
+   *
+   * @param held the leases as the work receives them
+   */
+  static <L, T extends @Nullable Object, E extends Exception> T call(
+      L held, List<Lease> leases, LockedFunction<? super L, T, E> work) throws E {
+    return call(held, leases, work, () -> {});
+  }
+
+  private static <L, T extends @Nullable Object, E extends Exception> T call(
+      L held, List<Lease> leases, LockedFunction<? super L, T, E> work, Runnable beforeRelease)
+      throws E {
+    T result;
+    try {
+      try {
+        result = begin(held, leases, work);
+        awaitEnd(result);
+      } finally {
+        beforeRelease.run();
+      }
+    } catch (Throwable thrown) {
+      LeaseLostException lost = new FinalRelease(leases).await();
+      if (lost != null) {
+        thrown.addSuppressed(lost);
+      }
+      throw thrown;
+    }
+    LeaseLostException lost = new FinalRelease(leases).await();
+    if (lost != null) {
+      throw Failures.here(lost);
+    }
+    return result;
+  }
+
+  /** The work gets a share of the thread's lease, which outlasts the unlock and reports a loss. */
+  static <T extends @Nullable Object, E extends Exception> T call(
+      ThreadLock lock, Duration wait, LockedFunction<? super Lease, T, E> work)
+      throws E, InterruptedException {
+    Objects.requireNonNull(work, "work");
+    long millis = DistributedLock.waitMillis(wait);
+    if (!lock.tryLock(millis < 0 ? Long.MAX_VALUE : millis, TimeUnit.MILLISECONDS)) {
+      throw Failures.timeout(lock instanceof LockView view ? view.name() : lock.toString());
+    }
+    Lease share;
+    try {
+      share = lock.lease().share();
+    } catch (RuntimeException lost) {
+      unlock(lock);
+      throw lost;
+    }
+    return call(share, List.of(share), work, () -> unlock(lock));
+  }
+
+  private static void unlock(ThreadLock lock) {
+    try {
+      lock.unlock();
+    } catch (HoldfastException ignored) {
+      // The release of the share reports a loss, and an unanswered release is retried.
+    }
+  }
+
+  /** Calls the work, unless a lease was lost since the grant. */
+  private static <L, T extends @Nullable Object, E extends Exception> T begin(
+      L held, List<Lease> leases, LockedFunction<? super L, T, E> work) throws E {
+    leases.forEach(Lease::requireValid);
+    List<CurrentLease.Scope> scopes = leases.stream().map(CurrentLease::enter).toList();
+    try {
+      return work.call(held);
+    } finally {
+      scopes.forEach(CurrentLease.Scope::close);
+    }
+  }
+
+  /** A future as the result stands for work that goes on. Its outcome is for the caller to read. */
+  private static void awaitEnd(@Nullable Object result) {
+    if (result instanceof CompletionStage<?> stage) {
+      CompletableFuture<Boolean> ended = new CompletableFuture<>();
+      CompletionStage<?> unused = stage.whenComplete((value, failure) -> ended.complete(true));
+      ended.join();
+    } else if (result instanceof Future<?> future) {
+      boolean interrupted = false;
+      while (!future.isDone()) {
+        try {
+          future.get();
+        } catch (InterruptedException later) {
+          interrupted = true;
+        } catch (ExecutionException | CancellationException ended) {
+          break;
+        }
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
+   * Starts the work as a callback of the grant.
+   *
+   * @param acquire starts an acquire that completes the given future and is withdrawn with it
+   */
+  static <L, T extends @Nullable Object> CompletableFuture<T> callAsync(
+      Consumer<CompletableFuture<L>> acquire,
+      Function<L, List<Lease>> leases,
+      Function<? super L, ? extends CompletionStage<T>> work) {
+    Objects.requireNonNull(work, "work");
+    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<L> granted = new CompletableFuture<>();
+    CompletableFuture<L> unused =
+        granted.whenComplete(
+            (held, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              } else if (result.isDone()) {
+                leases.apply(held).forEach(Lease::releaseUnheard);
+              } else {
+                start(held, leases.apply(held), work, result);
+              }
+            });
+    // A cancellation is not passed on to the work: that would complete its future, not stop it.
+    CompletableFuture<T> unusedWithdrawal =
+        result.whenComplete((value, failure) -> granted.cancel(false));
+    acquire.accept(granted);
+    return result;
+  }
+
+  private static <L, T extends @Nullable Object> void start(
+      L held,
+      List<Lease> leases,
+      Function<? super L, ? extends CompletionStage<T>> work,
+      CompletableFuture<T> result) {
+    CompletionStage<T> stage;
+    try {
+      stage = begin(held, leases, work::apply);
+      Objects.requireNonNull(stage, "the work of callAsync returned null instead of a future");
+    } catch (Throwable thrown) {
+      stage = CompletableFuture.failedFuture(thrown);
+    }
+    CompletionStage<T> unused =
+        stage.whenComplete(
+            (value, failure) ->
+                new FinalRelease(leases).then(lost -> complete(result, value, failure, lost)));
+  }
+
+  private static <T extends @Nullable Object> void complete(
+      CompletableFuture<T> result,
+      T value,
+      @Nullable Throwable failure,
+      @Nullable LeaseLostException lost) {
+    if (failure != null) {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+      Throwable own = cause == null ? failure : cause;
+      if (lost != null) {
+        own.addSuppressed(lost);
+      }
+      result.completeExceptionally(own);
+    } else if (lost != null) {
+      result.completeExceptionally(lost);
+    } else {
+      result.complete(value);
+    }
+  }
+}
