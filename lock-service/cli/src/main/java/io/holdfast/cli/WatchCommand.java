@@ -64,9 +64,12 @@ final class WatchCommand implements Callable<Integer> {
       try (BufferedReader reader =
           new BufferedReader(
               new InputStreamReader(http.events(path, lastEventId), StandardCharsets.UTF_8))) {
+        Optional<String> id = lastEventId;
         for (String line = reader.readLine(); line != null; line = reader.readLine()) {
           if (line.startsWith(ID)) {
-            lastEventId = Optional.of(line.substring(ID.length()).strip());
+            id = Optional.of(line.substring(ID.length()).strip());
+          } else if (line.isEmpty()) {
+            lastEventId = id; // An event that breaks off after its id has not been seen.
           } else if (line.startsWith(DATA)) {
             out.println(line.substring(DATA.length()).strip());
             printed++;

@@ -2,6 +2,7 @@ package io.holdfast.server.gateway;
 
 import io.holdfast.api.Op;
 import io.vertx.core.http.HttpMethod;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,11 @@ enum Endpoint {
 
   HttpMethod method() {
     return method;
+  }
+
+  /** Its method, and HEAD beside GET. */
+  List<HttpMethod> methods() {
+    return method.equals(HttpMethod.GET) ? List.of(method, HttpMethod.HEAD) : List.of(method);
   }
 
   /** The path with its variable part in braces, as OpenAPI writes it. */

@@ -10,9 +10,11 @@ import io.vertx.core.http.HttpServerResponse;
 /**
  * A watch as server-sent events. An event's id is its log index; the second and later event of one
  * index have "-1", "-2" and so on behind it, so that a client which comes back with the last id it
- * saw misses nothing and sees nothing twice.
+ * saw misses nothing and sees nothing twice. The opening event has the id of the position from
+ * which the stream begins.
  */
 final class EventStream implements HttpCall.Responder {
+  private static final String CONTENT_TYPE = "text/event-stream";
   private static final int WRITE_BYTES_TARGET = 256 * 1024;
 
   private final Position resume;
@@ -31,7 +33,17 @@ final class EventStream implements HttpCall.Responder {
    * @param seen number of events of that index it saw
    */
   record Position(long index, int seen) {
-    static final Position NONE = new Position(0, 0);
+    /** More events than an index can have. A number, so that peers of all releases read it. */
+    private static final int ALL = 1_000_000_000;
+
+    /** After all events before this index. */
+    static Position before(long index) {
+      return new Position(Math.max(0, index - 1), ALL);
+    }
+
+    String id() {
+      return seen == 1 ? Long.toString(index) : index + "-" + (seen - 1);
+    }
 
     /**
      * Reads a Last-Event-ID header.
@@ -43,7 +55,7 @@ final class EventStream implements HttpCall.Responder {
       try {
         long index = Long.parseLong(hyphen < 0 ? text : text.substring(0, hyphen));
         int before = hyphen < 0 ? 0 : Integer.parseInt(text.substring(hyphen + 1));
-        if (index >= 1 && before >= 0 && before < Integer.MAX_VALUE) {
+        if ((index >= 1 || before == ALL - 1) && before >= 0 && before < Integer.MAX_VALUE) {
           return new Position(index, before + 1);
         }
       } catch (NumberFormatException e) {
@@ -60,16 +72,27 @@ final class EventStream implements HttpCall.Responder {
       call.end(reply);
       return;
     }
+    if (call.isHead()) {
+      call.endHead(CONTENT_TYPE);
+      return;
+    }
     call.last();
     call.parts().metrics().add(GatewayCounter.EVENT_STREAMS);
     HttpServerResponse response = call.response();
     response.setChunked(true);
-    response.putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream");
+    response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE);
     response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
     // Tells a proxy not to hold events back.
     response.putHeader("x-accel-buffering", "no");
     leaving.appendString("event: watching\ndata: ");
-    leaving.appendBytes(ProtocolCodec.encodeBody(watching)).appendString("\n\n");
+    leaving.appendBuffer(
+        Parameters.hasPlusInName(call.request())
+            ? JsonBody.extended(watching, "hint", Parameters.PLUS_HINT)
+            : Buffer.buffer(ProtocolCodec.encodeBody(watching)));
+    // A peer that replays events, or lags behind the client, reports an index before its position.
+    Position start =
+        watching.index() < resume.index() ? resume : Position.before(watching.index() + 1);
+    leaving.appendString("\nid: ").appendString(start.id()).appendString("\n\n");
   }
 
   @Override
@@ -94,10 +117,7 @@ final class EventStream implements HttpCall.Responder {
     if (lastIndex == resume.index() && eventsOfLastIndex <= resume.seen()) {
       return;
     }
-    leaving.appendString("id: ").appendString(Long.toString(lastIndex));
-    if (eventsOfLastIndex > 1) {
-      leaving.appendString("-").appendString(Integer.toString(eventsOfLastIndex - 1));
-    }
+    leaving.appendString("id: ").appendString(new Position(lastIndex, eventsOfLastIndex).id());
     leaving.appendString("\n");
     append(change.change().wireName(), change);
   }

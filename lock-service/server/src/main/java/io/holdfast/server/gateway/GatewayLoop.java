@@ -96,6 +96,7 @@ final class GatewayLoop extends VerticleBase {
       // The connection was closed while this request was under way.
       return;
     }
+    DateHeader.addTo(request.response());
     connection.work(() -> http.handle(new HttpCall(parts, outbox, request, connection), stopping));
   }
 
@@ -106,6 +107,7 @@ final class GatewayLoop extends VerticleBase {
     Throwable cause = request.decoderResult().cause();
     parts.clientLog().malformed(String.valueOf(request.remoteAddress()), ClientLog.Fault.HTTP);
     HttpProblem problem = MalformedRequest.problem(cause, parts.settings().bounds());
+    DateHeader.addTo(request.response());
     request
         .response()
         .setStatusCode(problem.status())

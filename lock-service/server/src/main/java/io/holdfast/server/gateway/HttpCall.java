@@ -10,6 +10,7 @@ import io.holdfast.api.ServerMessage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -117,6 +118,10 @@ final class HttpCall extends LoopClient {
 
   long beganNanos() {
     return beganNanos;
+  }
+
+  boolean isHead() {
+    return request.method().equals(HttpMethod.HEAD);
   }
 
   boolean isReading() {
@@ -293,9 +298,7 @@ final class HttpCall extends LoopClient {
 
   /** Answers with a reply that is no failure, and one more field that only HTTP has. */
   void end(Reply reply, String field, long value) {
-    byte[] object = ProtocolCodec.encodeBody(reply);
-    Buffer open = Buffer.buffer().appendBytes(object, 0, object.length - 1);
-    end(reply, open.appendString(",\"" + field + "\":" + value + "}"));
+    end(reply, JsonBody.extended(reply, field, Long.toString(value)));
   }
 
   private void end(Reply reply, Buffer body) {
@@ -316,8 +319,13 @@ final class HttpCall extends LoopClient {
     end(status, PROBLEM, Buffer.buffer(body));
   }
 
+  /** Answers a HEAD request for a body that would be streamed, and so has no known length. */
+  void endHead(CharSequence contentType) {
+    end(200, contentType, null);
+  }
+
   /** Answers, and forgets the call. Does nothing the second time. */
-  void end(int status, CharSequence contentType, Buffer body) {
+  void end(int status, CharSequence contentType, @Nullable Buffer body) {
     if (state == State.ENDED) {
       return;
     }
@@ -334,8 +342,12 @@ final class HttpCall extends LoopClient {
     if (close && request.version() != HttpVersion.HTTP_2) {
       response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
     }
-    Future<Void> written = response.end(body);
-    unread().track(body.length(), written);
+    if (body != null && isHead()) {
+      response.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length()));
+    }
+    Buffer sent = body == null || isHead() ? Buffer.buffer(0) : body;
+    Future<Void> written = response.end(sent);
+    unread().track(sent.length(), written);
     written.onComplete(
         unused -> {
           // Otherwise the server would read the unused body to its end.

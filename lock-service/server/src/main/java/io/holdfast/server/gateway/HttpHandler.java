@@ -67,8 +67,12 @@ final class HttpHandler {
       }
       case SNAPSHOT -> {
         administratorOnly(call, principal);
-        AuditLog.did(call.actor(), "snapshot", "begun");
-        SnapshotDownload.begin(call, vertx.getOrCreateContext());
+        if (call.isHead()) {
+          call.endHead(SnapshotDownload.CONTENT_TYPE);
+        } else {
+          AuditLog.did(call.actor(), "snapshot", "begun");
+          SnapshotDownload.begin(call, vertx.getOrCreateContext());
+        }
       }
       case END_SESSIONS -> {
         administratorOnly(call, principal);
@@ -109,10 +113,10 @@ final class HttpHandler {
     if (path != null) {
       for (Endpoint endpoint : Endpoint.values()) {
         if (endpoint.matches(path)) {
-          if (endpoint.method().equals(request.method())) {
+          if (endpoint.methods().contains(request.method())) {
             return endpoint;
           }
-          allowed.add(endpoint.method());
+          allowed.addAll(endpoint.methods());
         }
       }
     }
@@ -228,7 +232,18 @@ final class HttpHandler {
       case ACQUIRE, ACQUIRE_ALL ->
           LongPoll.acquire(call, vertx, traced(request, call.header(Parameters.TRACEPARENT)));
       case WATCH -> watch(call, (Request.Watch) request);
+      case LIST_LOCKS -> call.ask(request, HttpHandler::listed);
       default -> call.ask(request, HttpCall.ANSWER_ENDS);
+    }
+  }
+
+  private static void listed(HttpCall call, Reply reply) {
+    if (reply instanceof Reply.LockPage page
+        && page.locks().isEmpty()
+        && Parameters.hasPlusInName(call.request())) {
+      call.end(200, StatusPages.JSON, JsonBody.extended(page, "hint", Parameters.PLUS_HINT));
+    } else {
+      call.end(reply);
     }
   }
 
@@ -242,13 +257,13 @@ final class HttpHandler {
   private static void watch(HttpCall call, Request.Watch watch) {
     String last = call.header(Parameters.LAST_EVENT_ID);
     if (last == null || last.isEmpty()) {
-      call.ask(watch, new EventStream(EventStream.Position.NONE));
+      call.ask(watch, new EventStream(EventStream.Position.before(watch.from())));
       return;
     }
     // A client that reconnects repeats its first URL. The last event that it saw counts more.
     EventStream.Position position = EventStream.Position.parse(last);
     call.ask(
-        new Request.Watch(watch.lock(), watch.prefix(), position.index()),
+        new Request.Watch(watch.lock(), watch.prefix(), Math.max(1, position.index())),
         new EventStream(position));
   }
 }

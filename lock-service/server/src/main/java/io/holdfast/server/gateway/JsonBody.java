@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.holdfast.api.Event;
 import io.holdfast.api.Permission;
+import io.holdfast.api.ProtocolCodec;
+import io.holdfast.api.Reply;
 import io.holdfast.server.security.Principal;
 import io.holdfast.service.Minute;
 import io.holdfast.service.PastEvent;
@@ -37,6 +39,13 @@ final class JsonBody {
       throw new UncheckedIOException(e);
     }
     return Buffer.buffer(body.toByteArray());
+  }
+
+  /** A reply with one more field that only HTTP has. */
+  static Buffer extended(Reply reply, String field, String json) {
+    byte[] object = ProtocolCodec.encodeBody(reply);
+    Buffer open = Buffer.buffer().appendBytes(object, 0, object.length - 1);
+    return open.appendString(",\"" + field + "\":" + json + "}");
   }
 
   /**

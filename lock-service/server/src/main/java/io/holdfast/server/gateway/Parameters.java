@@ -6,6 +6,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of a request that stand outside its body: in the path, the query and headers. */
@@ -20,7 +21,19 @@ final class Parameters {
   /** The trace that the request belongs to, by W3C Trace Context. */
   static final String TRACEPARENT = "traceparent";
 
+  /** The value of the field {@code hint}, as JSON. */
+  static final String PLUS_HINT =
+      "\"a + in the query is a plus sign, not a space; write a space as %20 and a plus sign as %2B\"";
+
+  private static final Pattern NAME_WITH_PLUS = Pattern.compile("(?:^|&)(?:prefix|lock)=[^&+]*\\+");
+
   private Parameters() {}
+
+  /** Whether a name in the query has an unescaped plus, which form encoding writes for a space. */
+  static boolean hasPlusInName(HttpServerRequest request) {
+    String query = request.query();
+    return query != null && NAME_WITH_PLUS.matcher(query).find();
+  }
 
   /** Reads path and query, strictly. */
   static Map<String, String> of(Endpoint endpoint, HttpServerRequest request) {

@@ -13,16 +13,25 @@ final class PercentEncoding {
   private PercentEncoding() {}
 
   /**
-   * Decodes a part of a path or query.
+   * Decodes a part of a path or query. Unescaped bytes above 127 are UTF-8, as curl sends them; if
+   * they are not valid UTF-8, they are Latin-1.
    *
+   * @param text one character for each byte of the request
    * @throws IllegalArgumentException if the text is not percent-encoded UTF-8
    */
   static String decode(String text) {
-    if (text.indexOf('%') < 0) {
+    if (text.chars().noneMatch(c -> c == '%' || c > 127)) {
       return text;
     }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
-    byte[] raw = text.getBytes(StandardCharsets.UTF_8);
+    try {
+      return decode(text.getBytes(StandardCharsets.ISO_8859_1));
+    } catch (IllegalArgumentException notUtf8) {
+      return decode(text.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static String decode(byte[] raw) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length);
     for (int i = 0; i < raw.length; i++) {
       if (raw[i] != '%') {
         bytes.write(raw[i]);

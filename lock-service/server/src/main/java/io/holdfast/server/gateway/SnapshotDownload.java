@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * completed, the connection is cut, and the file itself shows that its end is missing.
  */
 final class SnapshotDownload implements BackupSink, HttpCall.Responder {
+  static final String CONTENT_TYPE = "application/octet-stream";
+
   /** The backup pauses when the client has this many bytes still to read. */
   private static final long UNTAKEN_BYTES_MAX = 1 << 20;
 
@@ -61,7 +63,7 @@ final class SnapshotDownload implements BackupSink, HttpCall.Responder {
     begun = true;
     HttpServerResponse response = call.response();
     response.setChunked(true);
-    response.putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream");
+    response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE);
     response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
     response.putHeader("holdfast-index", Long.toString(header.last().index()));
   }

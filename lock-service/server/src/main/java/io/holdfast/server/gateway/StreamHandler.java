@@ -43,7 +43,8 @@ final class StreamHandler {
   void open(HttpCall call) {
     HttpServerRequest request = call.request();
     String wanted = call.header(HttpHeaders.UPGRADE);
-    boolean upgradable = request.version() == HttpVersion.HTTP_1_1 && wanted != null;
+    boolean upgradable =
+        request.version() == HttpVersion.HTTP_1_1 && wanted != null && !call.isHead();
     if (upgradable && wanted.equalsIgnoreCase(WEB_SOCKET)) {
       BrowserOrigin.refuseForeign(call);
       openWebSocket(call);

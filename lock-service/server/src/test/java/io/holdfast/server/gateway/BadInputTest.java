@@ -185,7 +185,7 @@ class BadInputTest {
         harness.send(
             harness.request("/v1/sessions").PUT(HttpRequest.BodyPublishers.ofString("{}")).build());
     assertRefused(method, 405, "invalid-request", "method");
-    assertThat(method.headers().firstValue("allow")).contains("POST, GET, DELETE");
+    assertThat(method.headers().firstValue("allow")).contains("POST, GET, HEAD, DELETE");
     assertThat(harness.delete("/v1/cluster").statusCode()).isEqualTo(405);
     for (String type :
         List.of("text/plain", "application/xml", "application/json; charset=utf-16")) {

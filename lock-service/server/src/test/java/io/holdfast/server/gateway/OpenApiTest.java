@@ -234,6 +234,7 @@ class OpenApiTest {
     JsonNode schema = schema(schemaName);
     Set<String> documented = new TreeSet<>(names(schema.path("properties")));
     documented.remove("renewedMillis"); // Only after a wait: see WaitingTest.
+    documented.remove("hint"); // Only on an empty page: see HttpConventionsTest.
     assertThat(names(value)).as(schemaName).isEqualTo(documented);
     schema.path("required").forEach(name -> assertThat(documented).contains(name.asText()));
     for (String name : documented) {

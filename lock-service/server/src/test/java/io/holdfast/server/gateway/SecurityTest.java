@@ -190,6 +190,15 @@ class SecurityTest {
         HttpResponse<String> answer = client.send(secure(harness), strings());
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.version()).isEqualTo(version);
+        HttpRequest head =
+            HttpRequest.newBuilder(answer.uri())
+                .method("HEAD", HttpRequest.BodyPublishers.noBody())
+                .build();
+        HttpResponse<String> headers = client.send(head, strings());
+        assertThat(headers.body()).isEmpty();
+        assertThat(headers.headers().map()).containsKey("date");
+        assertThat(headers.headers().firstValueAsLong("content-length"))
+            .hasValue(answer.body().length());
       }
       assertThatThrownBy(() -> harness.get("/v1/cluster")).isInstanceOf(IOException.class);
       try (SSLSocket socket =

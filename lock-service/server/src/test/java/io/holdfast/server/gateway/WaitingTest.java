@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Requests whose answer takes its time: long polls and event streams. */
@@ -198,6 +199,53 @@ class WaitingTest {
           harness.send(harness.request("/v1/watch?prefix=").header("Last-Event-ID", "5-x").build());
       assertThat(wrong.statusCode()).isEqualTo(400);
       assertThat(wrong.body()).contains("Last-Event-ID");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // query, Last-Event-ID, index of the peer's answer, first index asked for, id
+    "'', '', 42, 0, 42-999999999",
+    "'', '', 0, 0, 0-999999999",
+    "&from=3, '', 2, 3, 2-999999999",
+    "&from=50, '', 42, 50, 49-999999999",
+    "&from=3, '', 42, 3, 42-999999999",
+    "'', 43-1, 42, 43, 43-1",
+    "'', 43, 42, 43, 43",
+    "'', 43, 70, 43, 70-999999999",
+    "'', 42-999999999, 41, 42, 42-999999999",
+    "'', 0-999999999, 0, 1, 0-999999999"
+  })
+  void theOpeningEventHasTheIdFromWhichTheStreamBegins(
+      String query, String last, long index, long from, String id) throws Exception {
+    try (GatewayHarness harness = new GatewayHarness(settings.build());
+        Socket socket = harness.socket()) {
+      harness.peer.answer(request -> new Reply.Watching(1, index, false));
+      BufferedReader lines =
+          watch(socket, "/v1/watch?lock=a" + query, "Last-Event-ID: " + last + "\r\n");
+      assertThat(harness.peer.takeAsked().request()).isEqualTo(new Request.Watch("a", null, from));
+      assertThat(nextEvent(lines).split("\\|", -1)).contains("id: " + id);
+    }
+  }
+
+  @Test
+  void aWatchThatResumesFromTheOpeningEventSeesOnlyWhatCameLater() throws Exception {
+    try (GatewayHarness harness = new GatewayHarness(settings.build());
+        Socket socket = harness.socket()) {
+      BufferedReader lines = watch(socket, "/v1/watch?lock=a", "Last-Event-ID: 42-999999999\r\n");
+      assertThat(nextEvent(lines)).startsWith("event: watching").doesNotContain("hint");
+      harness.peer.push(
+          harness.peer.takeAsked().channel(), changed(42, "a"), changed(42, "a"), changed(43, "a"));
+      assertThat(nextEvent(lines)).startsWith("id: 43|");
+    }
+  }
+
+  @Test
+  void aWatchOfANameWithAPlusSaysThatItIsNoSpace() throws Exception {
+    try (GatewayHarness harness = new GatewayHarness(settings.build());
+        Socket socket = harness.socket()) {
+      assertThat(nextEvent(watch(socket, "/v1/watch?lock=new+york", "")))
+          .contains("\"hint\":\"a + in the query is a plus sign");
     }
   }
 
