@@ -26,19 +26,13 @@ class HoldTest {
   private final Script script = new Script();
   private final HoldfastClient client = script.client("a:1");
 
-  private Lease held(DistributedLock lock, long token) {
-    CompletableFuture<Lease> acquiring = lock.acquireAsync();
-    script.line().answer(Request.Acquire.class, granted(lock.name(), token));
-    return acquiring.join();
-  }
-
   private <T extends Request> T last(Class<T> kind) {
     return kind.cast(script.line().last(kind).request());
   }
 
   @Test
   void longestHoldIsEndedByTheClientsOwnClock() {
-    Lease lease = held(client.lock("x").maxHold(Duration.ofSeconds(30)), 4);
+    Lease lease = script.held(client.lock("x").maxHold(Duration.ofSeconds(30)), 4);
     List<String> told = new ArrayList<>();
     lease.onLost(why -> told.add(why + " at " + script.nowMillis()));
     assertThat(last(Request.Acquire.class).holdMillis()).isEqualTo(30_000);
@@ -65,7 +59,7 @@ class HoldTest {
 
   @Test
   void holdThatTheServiceEndsIsLost() {
-    Lease lease = held(client.lock("x").maxHold(HOUR), 4);
+    Lease lease = script.held(client.lock("x").maxHold(HOUR), 4);
     List<LossReason> told = new ArrayList<>();
     lease.onLost(told::add);
     script
@@ -78,7 +72,7 @@ class HoldTest {
 
   @Test
   void holdCountsOnWhileTheMachineSleeps() {
-    Lease lease = held(client.lock("x").maxHold(HOUR), 4);
+    Lease lease = script.held(client.lock("x").maxHold(HOUR), 4);
     script.runtime.sleep(HOUR);
     script.advanceMillis(4_000);
     assertThat(lease.session()).isEqualTo(Script.SESSION);
@@ -87,7 +81,7 @@ class HoldTest {
 
   @Test
   void lockIsKeptBehindItsHolder() {
-    Lease lease = held(client.lock("x"), 4);
+    Lease lease = script.held(client.lock("x"), 4);
     CompletableFuture<Void> releasing = lease.releaseAsync(Duration.ofMinutes(5));
     assertThat(last(Request.Release.class).keepMillis()).isEqualTo(300_000);
     script.line().answer(Request.Release.class, new Reply.Released("x"));
@@ -96,7 +90,7 @@ class HoldTest {
 
   @Test
   void leaseIsStillHeldWhenAnOlderPeerCannotKeepTheLock() {
-    Lease lease = held(client.lock("x"), 4);
+    Lease lease = script.held(client.lock("x"), 4);
     CompletableFuture<Void> releasing = lease.releaseAsync(Duration.ofMinutes(5));
     script
         .line()
@@ -117,7 +111,7 @@ class HoldTest {
   /** A peer of the former version refuses a release under the name that the client gave. */
   @Test
   void holdThatAPresentLeaderRenamedIsReleasedUnderThatName() {
-    Lease lease = held(client.lock("x").owner("import"), 4);
+    Lease lease = script.held(client.lock("x").owner("import"), 4);
     CompletableFuture<Void> releasing = lease.releaseAsync();
     refuseRelease();
     script.line().answer(Request.GetLock.class, heldBy("import #9", 4));
@@ -129,7 +123,7 @@ class HoldTest {
 
   @Test
   void refusedReleaseOfALockThatAnotherHoldsIsReported() {
-    Lease lease = held(client.lock("x").owner("import"), 4);
+    Lease lease = script.held(client.lock("x").owner("import"), 4);
     CompletableFuture<Void> releasing = lease.releaseAsync();
     refuseRelease();
     script.line().answer(Request.GetLock.class, heldBy("import #9", 5));
@@ -155,7 +149,7 @@ class HoldTest {
 
   @Test
   void sharedHoldIsFreeWhenItsLastUserHasGone() {
-    Lease first = held(client.lock("x"), 4);
+    Lease first = script.held(client.lock("x"), 4);
     Lease second = first.share();
     assertThat(second.token()).isEqualTo(4);
     first.release();
@@ -171,10 +165,10 @@ class HoldTest {
 
   @Test
   void locksOfOneTtlShareASessionThatEndsWhenItIsIdle() {
-    Lease usual = held(client.lock("x"), 1);
-    Lease quick = held(client.lock("y").sessionTtl(Duration.ofSeconds(2)), 2);
+    Lease usual = script.held(client.lock("x"), 1);
+    Lease quick = script.held(client.lock("y").sessionTtl(Duration.ofSeconds(2)), 2);
     assertThat(last(Request.OpenSession.class).ttlMillis()).isEqualTo(2_000);
-    Lease quickToo = held(client.lock("z").sessionTtl(Duration.ofSeconds(2)), 3);
+    Lease quickToo = script.held(client.lock("z").sessionTtl(Duration.ofSeconds(2)), 3);
     assertThat(quick.session()).isNotEqualTo(usual.session()).isEqualTo(quickToo.session());
 
     for (Lease lease : List.of(quick, quickToo)) {
@@ -220,7 +214,7 @@ class HoldTest {
 
   @Test
   void renewedCredentialsAreShownOnANewConnectionThatTakesOver() {
-    Lease lease = held(client.lock("x"), 4);
+    Lease lease = script.held(client.lock("x"), 4);
     Script.Line old = script.line();
     client.renewBearerToken("fresh");
     assertThat(last(Request.Hello.class).token()).isEqualTo("fresh");

@@ -23,10 +23,8 @@ class KeepAliveTest {
   private final List<String> told = new ArrayList<>();
 
   private Lease held() {
-    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
-    script.line().answer(Request.Acquire.class, granted("x", 1));
-    Lease lease = acquiring.join();
-    return lease
+    return script
+        .held(client.lock("x"), 1)
         .onAtRisk(() -> told.add("at risk at " + script.nowMillis()))
         .onLost(why -> told.add("lost at " + script.nowMillis() + " " + why));
   }

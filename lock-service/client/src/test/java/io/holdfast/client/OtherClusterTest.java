@@ -18,29 +18,17 @@ class OtherClusterTest {
   private final Script script = new Script();
   private final HoldfastClient client = script.client("a:1");
 
-  private void reconnect() {
-    script.line().breakOff();
-    script.advanceMillis(200);
-  }
-
-  private Lease held(DistributedLock lock) {
-    CompletableFuture<Lease> acquiring = lock.acquireAsync();
-    script.line().answer(Request.Acquire.class, granted(lock.name(), 4));
-    assertThat(acquiring).isCompleted();
-    return acquiring.join();
-  }
-
   @Test
   void leasesAreLostAndNoForeignSessionIsNamed() {
     script.cluster = "blue";
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     List<LossReason> told = new ArrayList<>();
     lease.onLost(told::add);
-    CompletableFuture<Void> unused = held(client.lock("y")).releaseAsync();
+    CompletableFuture<Void> unused = script.held(client.lock("y")).releaseAsync();
     CompletableFuture<Lease> waiting = client.lock("z").acquireAsync();
     int linesBefore = script.lines.size();
     script.cluster = "green";
-    reconnect();
+    script.reconnect();
     script.advanceMillis(1_000);
 
     assertThat(told).containsExactly(LossReason.SESSION_ENDED);
@@ -55,19 +43,19 @@ class OtherClusterTest {
   @Test
   void closeOfASessionDoesNotFollowToAnotherCluster() {
     script.cluster = "blue";
-    Lease unused = held(client.lock("x"));
+    Lease unused = script.held(client.lock("x"));
     CompletableFuture<Void> closing = client.closeAsync();
     script.cluster = "green";
-    reconnect();
+    script.reconnect();
     assertThat(closing).isCompleted();
     assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
   }
 
   @Test
   void peerThatDoesNotKnowItsClusterIsNotUsed() {
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     script.line().tell(new Event.LeaderChanged(null, "blue"));
-    reconnect();
+    script.reconnect();
     assertThat(script.line().received).hasSize(1);
     script.cluster = "blue";
     script.advanceMillis(12_000);
@@ -77,10 +65,10 @@ class OtherClusterTest {
   @Test
   void olderPeerIsTakenForTheSameCluster() {
     script.cluster = "blue";
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     script.cluster = null;
     script.level = 3;
-    reconnect();
+    script.reconnect();
     script.advanceMillis(12_000);
     assertThat(lease.isValid()).isTrue();
   }
@@ -88,7 +76,7 @@ class OtherClusterTest {
   @Test
   void learnedAddressOfAStrangerCostsNoLease() {
     script.cluster = "blue";
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     Script.Line own = script.line();
     script.cluster = "green";
     own.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1")));
@@ -116,7 +104,7 @@ class OtherClusterTest {
             });
     script.line().answer(Request.Watch.class, new Reply.Watching(1, 5_000, false));
     script.cluster = "green";
-    reconnect();
+    script.reconnect();
     script.advanceMillis(1_000);
     assertThat(((Request.Watch) script.line().last(Request.Watch.class).request()).from()).isZero();
     script.line().answer(Request.Watch.class, new Reply.Watching(1, 7, false));

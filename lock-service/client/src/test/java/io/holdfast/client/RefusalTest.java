@@ -1,7 +1,6 @@
 package io.holdfast.client;
 
 import static io.holdfast.client.Script.SESSION;
-import static io.holdfast.client.Script.granted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.ErrorCode;
@@ -30,18 +29,6 @@ class RefusalTest {
   private final Script script = new Script();
   private final HoldfastClient client = script.client("a:1");
 
-  private void reconnect() {
-    script.line().breakOff();
-    script.advanceMillis(200);
-  }
-
-  private Lease held(DistributedLock lock) {
-    CompletableFuture<Lease> acquiring = lock.acquireAsync();
-    script.line().answer(Request.Acquire.class, granted(lock.name(), 4));
-    assertThat(acquiring).isCompleted();
-    return acquiring.join();
-  }
-
   private static void assertFails(CompletableFuture<?> future, Class<? extends Exception> with) {
     assertThat(future)
         .failsWithin(Duration.ZERO)
@@ -55,7 +42,7 @@ class RefusalTest {
 
   private CompletableFuture<Lease> refusedAtTheSecondAttempt() {
     CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
-    reconnect();
+    script.reconnect();
     script.line().answer(Request.Acquire.class, OVER_LIMIT);
     assertThat(acquiring).isNotDone();
     return acquiring;
@@ -98,7 +85,7 @@ class RefusalTest {
   void waitIsWithdrawnBeforeTheRefusalOfItsRepetitionCounts() {
     CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
     script.line().answer(Request.Acquire.class, new Reply.Queued("x", 1, SESSION));
-    reconnect();
+    script.reconnect();
     script.line().answer(Request.Acquire.class, OVER_LIMIT);
     script.line().answer(Request.Release.class, ID_USED);
     assertThat(acquiring).isNotDone();
@@ -122,9 +109,9 @@ class RefusalTest {
 
   @Test
   void keepThatAnEarlierAttemptMadeIsNotReportedAsRefused() {
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     CompletableFuture<Void> releasing = lease.releaseAsync(MINUTE);
-    reconnect();
+    script.reconnect();
     script.line().answer(Request.Release.class, OVER_LIMIT);
     script.line().answer(Request.Release.class, ID_USED);
     script
@@ -138,7 +125,7 @@ class RefusalTest {
 
   @Test
   void refusedKeepLeavesTheLeaseWithItsLongestHold() {
-    Lease lease = held(client.lock("x").maxHold(MINUTE));
+    Lease lease = script.held(client.lock("x").maxHold(MINUTE));
     List<LossReason> told = new ArrayList<>();
     lease.onLost(told::add);
     CompletableFuture<Void> releasing = lease.releaseAsync(MINUTE);
@@ -152,7 +139,7 @@ class RefusalTest {
 
   @Test
   void refusedKeepDoesNotBringBackARevokedLease() {
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     List<LossReason> told = new ArrayList<>();
     lease.onLost(told::add);
     CompletableFuture<Void> unused = lease.releaseAsync(MINUTE);
@@ -164,7 +151,7 @@ class RefusalTest {
 
   @Test
   void refusedKeepThatNoCallerHearsOfEndsInAReleaseAfterItsTime() {
-    Lease first = held(client.lock("x"));
+    Lease first = script.held(client.lock("x"));
     Lease last = first.share();
     first.release(MINUTE);
     CompletableFuture<Void> unused = last.releaseAsync();
@@ -177,7 +164,7 @@ class RefusalTest {
 
   @Test
   void withdrawnWaitOfTheSameWaiterIsNoDeadlock() {
-    Lease unused = held(client.lock("x").waiter("other"));
+    Lease unused = script.held(client.lock("x").waiter("other"));
     DistributedLock lock = client.lock("x").waiter("me");
     CompletableFuture<Lease> withdrawn = lock.acquireAsync();
     script.line().answer(Request.Acquire.class, new Reply.Queued("x", 1, SESSION));
@@ -187,8 +174,8 @@ class RefusalTest {
 
   @Test
   void releaseInFlightIsNoDeadlock() {
-    Lease unused = held(client.lock("kept").waiter("me"));
-    CompletableFuture<Void> releasing = held(client.lock("a").waiter("me")).releaseAsync();
+    Lease unused = script.held(client.lock("kept").waiter("me"));
+    CompletableFuture<Void> releasing = script.held(client.lock("a").waiter("me")).releaseAsync();
     CompletableFuture<Lease> acquiring = client.lock("x").waiter("me").acquireAsync();
     script.line().answer(Request.Release.class, new Reply.Released("a"));
     assertThat(releasing).isCompleted();

@@ -32,9 +32,7 @@ class RetryTest {
   private final HoldfastClient client = script.client("a:1", "b:1", "c:1");
 
   private Lease held(String lock, long token) {
-    CompletableFuture<Lease> acquiring = client.lock(lock).acquireAsync();
-    script.line().answer(Request.Acquire.class, granted(lock, token));
-    return acquiring.join();
+    return script.held(client.lock(lock), token);
   }
 
   private static void assertFails(

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.api.Event;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LeaderHint;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +83,24 @@ final class Script implements Connector {
 
   long nowMillis() {
     return runtime.nanoTime() / 1_000_000;
+  }
+
+  /** Breaks the connection, and lets the client make a new one. */
+  void reconnect() {
+    line().breakOff();
+    advanceMillis(200);
+  }
+
+  /** Acquires the lock, and grants it with token 4. */
+  Lease held(DistributedLock lock) {
+    return held(lock, 4);
+  }
+
+  Lease held(DistributedLock lock, long token) {
+    CompletableFuture<Lease> acquiring = lock.acquireAsync();
+    line().answer(Request.Acquire.class, granted(lock.name(), token));
+    assertThat(acquiring).isCompleted();
+    return acquiring.join();
   }
 
   /** The newest line. */

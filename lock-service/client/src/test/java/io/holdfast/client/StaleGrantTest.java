@@ -21,18 +21,6 @@ class StaleGrantTest {
   private final Script script = new Script();
   private final HoldfastClient client = script.client("a:1");
 
-  private void reconnect() {
-    script.line().breakOff();
-    script.advanceMillis(200);
-  }
-
-  private Lease held(DistributedLock lock) {
-    CompletableFuture<Lease> acquiring = lock.acquireAsync();
-    script.line().answer(Request.Acquire.class, granted(lock.name(), 4));
-    assertThat(acquiring).isCompleted();
-    return acquiring.join();
-  }
-
   private CompletableFuture<Lease> waiting(DistributedLock lock) {
     CompletableFuture<Lease> acquiring = lock.acquireAsync();
     script.line().answer(Request.Acquire.class, new Reply.Queued("x", 1, SESSION));
@@ -61,7 +49,7 @@ class StaleGrantTest {
   @Test
   void repeatedGrantThatHasEndedIsNoLease() {
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
-    reconnect();
+    script.reconnect();
     script
         .line()
         .answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true, false));
@@ -80,7 +68,7 @@ class StaleGrantTest {
     script.level = 0;
     script.checkAnswer = new Reply.Checked(false, 5, List.of());
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
-    reconnect();
+    script.reconnect();
     script.line().answer(Request.Acquire.class, granted("x", 4));
     assertAsksAgain(acquiring);
   }
@@ -89,7 +77,7 @@ class StaleGrantTest {
   void repeatedGrantOfAnOlderPeerIsALeaseIfItStands() {
     script.level = 3;
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
-    reconnect();
+    script.reconnect();
     script.line().answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true));
     assertThat(script.line().all(Request.Check.class)).hasSize(1);
     assertThat(acquiring).isCompletedWithValueMatching(Lease::isValid);
@@ -99,7 +87,7 @@ class StaleGrantTest {
   void repeatedGrantThatMayNotBeCheckedIsGivenBack() {
     script.checkAnswer = Reply.Failed.of(ErrorCode.FORBIDDEN, "may not read");
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
-    reconnect();
+    script.reconnect();
     script.line().answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true));
     script.advanceMillis(1);
     assertAsksAgain(acquiring);
@@ -182,7 +170,7 @@ class StaleGrantTest {
 
   @Test
   void holdsAreComparedWhenThePeerHasSkippedEntries() {
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     script.holds = List.of();
     script.line().tell(new Event.HoldsReset(SESSION));
     assertThat(lease.isValid()).isFalse();
@@ -190,9 +178,9 @@ class StaleGrantTest {
 
   @Test
   void holdsThatAreTooManyForAListAreCheckedOneByOne() {
-    Lease lease = held(client.lock("x"));
+    Lease lease = script.held(client.lock("x"));
     script.checkAnswer = new Reply.Checked(false, 5, List.of());
-    reconnect();
+    script.reconnect();
     assertThat(lease.isValid()).isFalse();
   }
 }
