@@ -34,7 +34,8 @@ final class Connection {
   private static final Pattern NOT_ONLY_A_TOKEN =
       Pattern.compile("[\\h\\p{Cf}]|^[\"'\\p{Pi}]|^[A-Z_]*TOKEN=");
 
-  private @Nullable String tokenOfFile;
+  /** Read once: a pipe cannot be read again, and a warning must not repeat. */
+  private @Nullable String bearerToken;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -133,16 +134,20 @@ final class Connection {
   }
 
   Optional<String> authToken() {
+    if (bearerToken == null) {
+      bearerToken = readToken();
+    }
+    return Optional.ofNullable(bearerToken);
+  }
+
+  private @Nullable String readToken() {
     if (authTokenFile == null) {
-      return Optional.ofNullable(System.getenv("HOLDFAST_BEARER_TOKEN"))
-          .map(token -> checked(token, "HOLDFAST_BEARER_TOKEN"));
+      String variable = System.getenv("HOLDFAST_BEARER_TOKEN");
+      return variable == null ? null : checked(variable, "HOLDFAST_BEARER_TOKEN");
     }
     String source = "--auth-token-file " + authTokenFile;
     try {
-      if (tokenOfFile == null) { // A pipe can be read only once.
-        tokenOfFile = checked(TextFile.read(authTokenFile, TOKEN_FILE_BYTES_MAX), source);
-      }
-      return Optional.of(tokenOfFile);
+      return checked(TextFile.read(authTokenFile, TOKEN_FILE_BYTES_MAX), source);
     } catch (IOException e) {
       throw usage(source + " cannot be read: " + e.getMessage());
     }

@@ -26,7 +26,7 @@ final class JobGuard {
   private static final Path UPTIME = Path.of("/proc/uptime");
 
   /** Exit codes above this tell of a signal. */
-  private static final int SIGNALLED = 128;
+  static final int SIGNALLED = 128;
 
   /**
    * Ends every process that has a mark, or was seen to descend from one that has: SIGTERM, then

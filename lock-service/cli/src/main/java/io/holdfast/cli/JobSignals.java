@@ -20,8 +20,6 @@ final class JobSignals implements AutoCloseable {
   /** The JVM suspends threads with USR2 unless the launcher names another signal here. */
   static final String SUSPEND_SIGNAL_VARIABLE = "_JAVA_SR_SIGNUM";
 
-  private static final int SIGNALLED = 128;
-
   private final List<Runnable> formerHandlers = new ArrayList<>();
 
   // Both guarded by this.
@@ -35,7 +33,7 @@ final class JobSignals implements AutoCloseable {
         IntConsumer handler =
             number -> {
               if (!leaveToJob(name)) {
-                System.exit(SIGNALLED + number);
+                System.exit(JobGuard.SIGNALLED + number);
               }
             };
         formerHandlers.add(Signals.unlessIgnored(name, handler));

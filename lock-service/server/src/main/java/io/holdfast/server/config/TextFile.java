@@ -1,5 +1,6 @@
 package io.holdfast.server.config;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /**
  * Reads a small file as editors and shells save it: UTF-8 with or without a byte order mark, or
@@ -19,6 +19,7 @@ import java.util.Arrays;
  */
 public final class TextFile {
   private static final String BYTE_ORDER_MARK = Character.toString(0xFEFF);
+  private static final int CHUNK_BYTES = 8_192;
 
   private TextFile() {}
 
@@ -51,19 +52,23 @@ public final class TextFile {
     if (Files.isDirectory(file)) {
       throw new IOException("it is a directory");
     }
-    byte[] buffer = new byte[bytesMax + 1];
-    int length;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    byte[] chunk = new byte[CHUNK_BYTES];
     try (InputStream in = Files.newInputStream(file)) {
-      length = in.readNBytes(buffer, 0, buffer.length);
+      // Plain reads, which also work where the file is a pipe and has no size or position.
+      int length;
+      while (bytes.size() <= bytesMax && (length = in.read(chunk)) >= 0) {
+        bytes.write(chunk, 0, length);
+      }
     } catch (NoSuchFileException e) {
       throw new IOException("no such file", e);
     } catch (AccessDeniedException e) {
       throw new IOException("permission denied", e);
     }
-    if (length > bytesMax) {
+    if (bytes.size() > bytesMax) {
       throw new IOException("it is longer than " + bytesMax + " bytes");
     }
-    return Arrays.copyOf(buffer, length);
+    return bytes.toByteArray();
   }
 
   /** The encoding that the byte order mark names; UTF-8 without one. */
