@@ -3,7 +3,7 @@ package io.holdfast.api;
 /**
  * How a request wants a lock, and how the lock is then held.
  *
- * @param limit permits of the semaphore in all, as its first user said; 0 in the other modes
+ * @param limit permits of the semaphore in all, unless it was resized; 0 in the other modes
  * @param permits permits asked for, 1 to {@code limit}; 0 in the other modes
  */
 public record AcquireMode(LockMode lockMode, int limit, int permits) {

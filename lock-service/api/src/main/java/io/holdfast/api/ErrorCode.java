@@ -23,7 +23,7 @@ public enum ErrorCode implements WireNamed {
   NOT_HOLDER(409, true, false),
   /** The lock is in use as another kind: lock or semaphore. */
   KIND_MISMATCH(409, true, false),
-  /** The semaphore has another limit. */
+  /** The semaphore has another limit, or was resized to fewer permits than are requested. */
   LIMIT_MISMATCH(409, true, false),
   /** The owner already holds the lock, or some of the locks, in another way. */
   HELD_OTHERWISE(409, true, false),

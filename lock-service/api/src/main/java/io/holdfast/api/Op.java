@@ -49,6 +49,8 @@ public enum Op {
   FORCE_RELEASE("forceRelease", Kind.COMMAND, Permission.ADMIN, false, false),
   /** Forgets an idle lock; an administrator's tool. */
   FORGET("forget", Kind.COMMAND, Permission.ADMIN, false, false),
+  /** Sets the limit of a semaphore; an administrator's tool. */
+  RESIZE("resize", Kind.COMMAND, Permission.ADMIN, false, false),
   /** Lists the members of the cluster; an administrator's tool, as those that follow. */
   MEMBERS("members", Kind.QUERY, Permission.ADMIN, false, false),
   /** Adds a peer, as a learner. */
@@ -134,6 +136,16 @@ public enum Op {
    */
   public boolean isGrowing() {
     return growing;
+  }
+
+  /** The refusal while a member of the cluster does not know this operation. */
+  public Reply.Failed notInForce() {
+    return Reply.Failed.of(
+        ErrorCode.INVALID_REQUEST,
+        "op",
+        wireName,
+        wireName
+            + " is not available yet: a peer of the cluster runs an older version; upgrade all peers");
   }
 
   static @Nullable Op byName(String wireName) {

@@ -475,6 +475,15 @@ public sealed interface Reply {
     }
   }
 
+  /** Answers {@link Request.Resize}; {@code previousLimit} is 0 if it created the semaphore. */
+  record Resized(String lock, int limit, int previousLimit, int cancelledWaits, boolean repeated)
+      implements Reply {
+    @Override
+    public ReplyKind kind() {
+      return ReplyKind.RESIZED;
+    }
+  }
+
   /**
    * The request was refused, or its outcome is unknown.
    *

@@ -82,6 +82,7 @@ final class ReplyJson {
         json.writeStringField("lock", force.lock());
         json.writeNumberField("released", force.released());
       }
+      case RESIZED -> ResizedJson.write(json, (Reply.Resized) reply);
       case FORGOTTEN -> {
         Reply.Forgotten forgotten = (Reply.Forgotten) reply;
         json.writeStringField("lock", forgotten.lock());
@@ -391,6 +392,7 @@ final class ReplyJson {
       case FORCE_RELEASED ->
           new Reply.ForceReleased(
               fields.requiredLock("lock"), count(fields, "released"), repeated(fields));
+      case RESIZED -> ResizedJson.read(fields, repeated(fields));
       case FORGOTTEN ->
           new Reply.Forgotten(
               fields.requiredLock("lock"), fields.requiredLong("tokenFloor", 0, Long.MAX_VALUE));

@@ -46,6 +46,8 @@ public enum ReplyKind {
   FORCE_RELEASED("forceReleased"),
   /** {@link Reply.Forgotten}. */
   FORGOTTEN("forgotten"),
+  /** {@link Reply.Resized}. */
+  RESIZED("resized"),
   /** {@link Reply.MemberList}. */
   MEMBERS("members"),
   /** {@link Reply.Transferred}. */

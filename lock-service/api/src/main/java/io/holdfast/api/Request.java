@@ -454,6 +454,23 @@ public sealed interface Request {
     }
   }
 
+  /**
+   * Sets the limit of a semaphore, which overrides the limit that acquires name.
+   *
+   * @param requestId makes a retry take effect once
+   */
+  record Resize(String lock, int limit, @Nullable RequestId requestId) implements Request {
+    @Override
+    public Op op() {
+      return Op.RESIZE;
+    }
+
+    @Override
+    public Request identified(RequestId id, long acknowledged) {
+      return new Resize(lock, limit, id);
+    }
+  }
+
   /** Asks for the members of the cluster. */
   record Members() implements Request {
     @Override

@@ -35,6 +35,7 @@ final class RequestJson {
         // Has no fields.
       }
       case FORCE_RELEASE -> forceRelease(json, (Request.ForceRelease) request);
+      case RESIZE -> resize(json, (Request.Resize) request);
       case FORGET -> json.writeStringField("lock", ((Request.Forget) request).lock());
       case MEMBERS -> {
         // Has no fields.
@@ -173,6 +174,12 @@ final class RequestJson {
     requestId(json, force.requestId());
   }
 
+  private static void resize(JsonGenerator json, Request.Resize resize) throws IOException {
+    json.writeStringField("lock", resize.lock());
+    json.writeNumberField("limit", resize.limit());
+    requestId(json, resize.requestId());
+  }
+
   private static void stale(JsonGenerator json, boolean stale) throws IOException {
     if (stale) {
       json.writeBooleanField("stale", true);
@@ -271,6 +278,11 @@ final class RequestJson {
       case CLUSTER -> new Request.Cluster();
       case FORCE_RELEASE ->
           new Request.ForceRelease(fields.requiredLock("lock"), requestId(fields));
+      case RESIZE ->
+          new Request.Resize(
+              fields.requiredLock("lock"),
+              fields.requiredInt("limit", 1, Limits.PERMITS_MAX),
+              requestId(fields));
       case FORGET -> new Request.Forget(fields.requiredLock("lock"));
       case MEMBERS -> new Request.Members();
       case ADD_MEMBER ->

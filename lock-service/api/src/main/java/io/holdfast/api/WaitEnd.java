@@ -2,7 +2,7 @@ package io.holdfast.api;
 
 /** Why a wait ended without a grant. */
 public enum WaitEnd implements WireNamed {
-  /** The client withdrew it. */
+  /** The client withdrew it, or a lowered limit of its semaphore made a grant impossible. */
   CANCELLED,
   /** It waited as long as the client allowed. */
   TIMEOUT,

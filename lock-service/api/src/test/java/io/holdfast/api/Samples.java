@@ -71,6 +71,8 @@ final class Samples {
           new Request.ForceRelease("orders/42", null),
           new Request.ForceRelease("orders/42", RequestId.of("f")),
           new Request.Forget("orders/42"),
+          new Request.Resize("pools/db", 8, null),
+          new Request.Resize("pools/db", 8, RequestId.of("r")),
           new Request.Members(),
           new Request.AddMember("peer-4", "host-4:7800", "host-4:7070"),
           new Request.PromoteMember("4"),
@@ -163,6 +165,8 @@ final class Samples {
               "disk failed"),
           new Reply.ForceReleased("orders/42", 2, false),
           new Reply.ForceReleased("orders/42", 2, true),
+          new Reply.Resized("pools/db", 8, 0, 0, false),
+          new Reply.Resized("pools/db", 2, 8, 1, true),
           new Reply.MemberList(
               List.of(
                   new MemberRow(

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Rarely needed: at limit.locks the service forgets the lock that was idle longest. A name"
-          + " that was a semaphore can be used as a lock afterwards, or with another limit. Tokens"
+          + " that was a semaphore can be used as a lock afterwards, or with another limit; a resize is undone. Tokens"
           + " go on above all that the lock ever granted.",
       "",
       "Exit codes: 0 forgotten or never known, 1 refused, 2 usage, 3 outcome unknown, 4"

@@ -41,6 +41,7 @@ import picocli.CommandLine.ParseResult;
       ForceReleaseCommand.class,
       EndSessionsCommand.class,
       ForgetCommand.class,
+      ResizeCommand.class,
       MemberCommand.class,
       SnapshotCommand.class,
       BenchCommand.class,

@@ -165,6 +165,25 @@ class InMemoryContractTest {
           }
         });
     calls.put("another limit", (mine, theirs) -> mine.lock("pool").semaphore(4).tryAcquire());
+    calls.put(
+        "a semaphore that is raised and lowered",
+        (mine, theirs) -> {
+          Lease first = mine.lock("resized").semaphore(2, 2).acquire();
+          CompletableFuture<Lease> second = theirs.lock("resized").semaphore(2).acquireAsync();
+          Queues.await(mine, "resized", 1);
+          int before = mine.resize("resized", 3);
+          try (first;
+              Lease granted = second.get()) {
+            return List.of(
+                before,
+                mine.resize("resized", 1),
+                first.isValid() && granted.isValid(),
+                theirs.lock("resized").semaphore(2).tryAcquire());
+          }
+        });
+    calls.put(
+        "more permits than a resized semaphore has",
+        (mine, theirs) -> mine.lock("resized").semaphore(2, 2).tryAcquire());
     calls.put("another kind", (mine, theirs) -> mine.lock("pool").tryAcquire());
     calls.put("a token that was never given", (mine, theirs) -> mine.check("tokens", 99));
     calls.put("a lock that is not known", (mine, theirs) -> mine.reads().lock("never"));

@@ -121,6 +121,31 @@ class ReachTest {
   }
 
   @Test
+  void aSemaphoreIsResizedWhileItIsInUse() throws Exception {
+    Lease first = client.lock("r/pool").semaphore(2, 2).acquire(PATIENCE);
+    var second = client.lock("r/pool").semaphore(2).acquireAsync();
+    Queues.await(client, "r/pool", 1);
+    StringWriter out = new StringWriter();
+    assertThat(run(out, "resize", "r/pool", "3")).isZero();
+    assertThat(out.toString()).contains("changed the limit of r/pool from 2 to 3");
+    Lease granted = second.get();
+
+    var oversized = client.lock("r/pool").semaphore(2, 2).tryAcquireAsync(Duration.ofDays(1));
+    Queues.await(client, "r/pool", 1);
+    assertThat(run(out, "resize", "r/pool", "1")).isZero();
+    assertThat(out.toString()).contains("cancelled 1 wait(s)");
+    assertThat(oversized.get()).isEmpty();
+    assertThat(client.reads().lock("r/pool").limit()).isEqualTo(1);
+    assertThat(client.reads().lock("r/pool").holders()).hasSize(2);
+    first.release();
+    assertThat(client.lock("r/pool").semaphore(2).tryAcquire()).isEmpty();
+    granted.release();
+
+    assertThat(client.resize("r/pool", 4)).isEqualTo(1);
+    assertThat(run(out, "resize", "r/pool", "0")).isEqualTo(ExitCodes.USAGE);
+  }
+
+  @Test
   void aLockThatWasForgottenGoesOnAboveAllItEverGranted() throws Exception {
     Lease held = client.lock("f/asked").acquire(PATIENCE);
     assertThat(run(new StringWriter(), "forget", "f/asked")).isEqualTo(ExitCodes.REFUSED);

@@ -58,6 +58,8 @@ async function tour() {
   assert.equal(all.grants.length, 2);
   const forced = await api.forceRelease({ lock: 'tour/a', forceReleaseRequest: {} });
   assert.equal(forced.released, 1);
+  const resized = await api.resize({ lock: 'pools/tour', resizeRequest: { limit: 8 } });
+  assert.equal(resized.limit, 8);
 
   await api.closeSession({ session });
   assert.equal((await refused(api.keepAlive({ session }))).status, 410);

@@ -84,7 +84,8 @@ public final class DistributedLock {
   /**
    * The name as a semaphore.
    *
-   * @param limit permits in all; the first user of the name fixes it
+   * @param limit permits in all; the first user of the name sets it. Ignored after {@link
+   *     HoldfastClient#resize}
    * @param permits permits to acquire, 1 to {@code limit}
    */
   public DistributedLock semaphore(int limit, int permits) {

@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.CallFailure;
@@ -202,6 +203,34 @@ public final class HoldfastClient implements AutoCloseable {
     DistributedLock.requireName(lock);
     Reply reply = calls.<Reply>await(completion -> calls.core().forceRelease(lock, completion));
     return ((Reply.ForceReleased) reply).released();
+  }
+
+  /**
+   * Sets the limit of a semaphore, also while it is in use; an unknown name becomes a semaphore. A
+   * higher limit grants waiters. A lower one revokes no lease, and ends waits that could never be
+   * granted as if they had timed out. From then on the limit given to {@link
+   * DistributedLock#semaphore(int)} is ignored, until {@link #forget}. Needs the admin permission.
+   *
+   * @param limit at least 1
+   * @return the previous limit; 0 if the semaphore was created
+   * @throws LockMismatchException if the name is in use as a lock
+   * @throws InvalidRequestException if a peer of the cluster is too old
+   */
+  public int resize(String semaphore, int limit) throws InterruptedException {
+    DistributedLock.requireName(semaphore);
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit must be at least 1; it is " + limit);
+    }
+    try {
+      Reply reply =
+          calls.<Reply>await(completion -> calls.core().resize(semaphore, limit, completion));
+      return ((Reply.Resized) reply).previousLimit();
+    } catch (InvalidRequestException refused) {
+      // An older peer only says that it does not know the operation.
+      throw refused.field().filter("op"::equals).isPresent()
+          ? new InvalidRequestException(Op.RESIZE.notInForce())
+          : refused;
+    }
   }
 
   /**

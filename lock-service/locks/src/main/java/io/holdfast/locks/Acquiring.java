@@ -78,7 +78,7 @@ final class Acquiring {
       if ((lock.semaphoreLimit > 0) != (limitAsked > 0)) {
         return new CommandResult.KindMismatch(lock.name, lock.kind());
       }
-      if (lock.semaphoreLimit != limitAsked) {
+      if (!lock.acceptsLimitOf(acquire.mode(at))) {
         return new CommandResult.LimitMismatch(lock.name, lock.semaphoreLimit, limitAsked);
       }
     }
@@ -137,7 +137,7 @@ final class Acquiring {
       refusal = refusalOfRoom(acquire, locks);
     }
     if (refusal == null) {
-      refusal = new DeadlockSearch(state().isFormer(), acquire, locks).refusal();
+      refusal = new DeadlockSearch(state().isFormer()).refusal(acquire, locks);
     }
     if (refusal != null) {
       return refusal;

@@ -35,7 +35,8 @@ public sealed interface Command {
     RAISE_TOKEN_FLOOR(12),
     END_HOLDS(13),
     ACTIVATE(14),
-    RECORD_TIME(15);
+    RECORD_TIME(15),
+    RESIZE(16);
 
     private final int number;
 
@@ -84,6 +85,9 @@ public sealed interface Command {
    * dropped answers, and the holds that sessions lost.
    */
   int RETENTION_LEVEL = 4;
+
+  /** The feature level of {@link Resize}. */
+  int RESIZE_LEVEL = 4;
 
   /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
@@ -437,6 +441,21 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.FORCE_RELEASE;
+    }
+  }
+
+  /** Sets the limit of a semaphore. The same nonce takes effect once. */
+  record Resize(String nonce, LockName lock, int limit) implements Command {
+    public Resize {
+      Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
+      if (limit < 1) {
+        throw new IllegalArgumentException("limit is " + limit + "; 1 or more is allowed");
+      }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.RESIZE;
     }
   }
 

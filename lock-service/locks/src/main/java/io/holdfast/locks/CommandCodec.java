@@ -42,6 +42,9 @@ public final class CommandCodec {
         || (command instanceof Command.EndHolds end && end.sparesKept())) {
       return Command.TIMERS_LEVEL;
     }
+    if (command instanceof Command.Resize) {
+      return Command.RESIZE_LEVEL;
+    }
     boolean isNew =
         switch (command.kind()) {
           case ACQUIRE -> {
@@ -57,7 +60,7 @@ public final class CommandCodec {
               ((Command.Configure) command)
                   .settings().stream()
                       .anyMatch(setting -> setting.limit().number() >= Limit.FORMER_COUNT);
-          case END_HOLDS, ACTIVATE, RECORD_TIME -> true;
+          case END_HOLDS, ACTIVATE, RECORD_TIME, RESIZE -> true;
           case OPEN_SESSION,
               CLOSE_SESSION,
               EXPIRE_SESSIONS,
@@ -112,6 +115,10 @@ public final class CommandCodec {
       case FORCE_RELEASE -> {
         Command.ForceRelease force = (Command.ForceRelease) command;
         out.text(force.nonce()).text(force.lock().value());
+      }
+      case RESIZE -> {
+        Command.Resize resize = (Command.Resize) command;
+        out.text(resize.nonce()).text(resize.lock().value()).number(resize.limit());
       }
       case FORGET -> out.text(((Command.Forget) command).lock().value());
       case CONFIGURE -> configure(out, (Command.Configure) command);
@@ -236,6 +243,11 @@ public final class CommandCodec {
               LockValue.of(in.bytes("value", (int) Limit.VALUE_BYTES.max())));
       case FORCE_RELEASE ->
           new Command.ForceRelease(in.text("nonce", Command.NONCE_BYTES_MAX), Fields.lock(in));
+      case RESIZE ->
+          new Command.Resize(
+              in.text("nonce", Command.NONCE_BYTES_MAX),
+              Fields.lock(in),
+              in.number("limit", Integer.MAX_VALUE));
       case FORGET -> new Command.Forget(Fields.lock(in));
       case CONFIGURE -> configure(in);
       case RAISE_TOKEN_FLOOR -> new Command.RaiseTokenFloor(in.number("by"));

@@ -44,6 +44,7 @@ public sealed interface CommandResult {
     /** Only {@link LockStateMachine#apply} returns it; it is in no snapshot. */
     REPEATED(17),
     TIME_RECORDED(18),
+    RESIZED(19),
     /** A {@link Refusal}, which has a number of its own. */
     REFUSED(0);
 
@@ -248,6 +249,20 @@ public sealed interface CommandResult {
     @Override
     public Kind kind() {
       return Kind.FORCE_RELEASED;
+    }
+  }
+
+  /**
+   * The semaphore has this limit.
+   *
+   * @param previousLimit 0 if the semaphore was created
+   * @param cancelledWaits waits that could never be granted under the new limit
+   */
+  record Resized(LockName lock, int limit, int previousLimit, int cancelledWaits)
+      implements CommandResult {
+    @Override
+    public Kind kind() {
+      return Kind.RESIZED;
     }
   }
 

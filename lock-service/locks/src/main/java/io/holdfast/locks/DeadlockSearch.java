@@ -88,8 +88,6 @@ final class DeadlockSearch {
   private record Edge(Need need, Node needed, int permits) {}
 
   private final boolean former;
-  private final AcquireRequest acquire;
-  private final @Nullable LockRecord[] locks;
 
   /** By actor, or by wait if it has none. */
   private final Map<Object, Node> nodes = new LinkedHashMap<>();
@@ -100,13 +98,11 @@ final class DeadlockSearch {
   /**
    * @param former whether peers of the first release may apply the same command
    */
-  DeadlockSearch(boolean former, AcquireRequest acquire, @Nullable LockRecord[] locks) {
+  DeadlockSearch(boolean former) {
     this.former = former;
-    this.acquire = acquire;
-    this.locks = locks;
   }
 
-  CommandResult.@Nullable Deadlock refusal() {
+  CommandResult.@Nullable Deadlock refusal(AcquireRequest acquire, @Nullable LockRecord[] locks) {
     Requester requester = acquire.requester();
     Actor actor = requester.session().actor(requester.actor());
     if (actor == null) {
@@ -120,6 +116,16 @@ final class DeadlockSearch {
         addNeeds(start, lock, lock.lastWaiter, acquire.mode(at));
       }
     }
+    return search(start);
+  }
+
+  /** Whether a request that waits already is part of a cycle, as after a lowered limit. */
+  static boolean isOnCycle(Wait wait) {
+    DeadlockSearch search = new DeadlockSearch(false);
+    return search.search(search.node(wait)) != null;
+  }
+
+  private CommandResult.@Nullable Deadlock search(Node start) {
     while (!toExpand.isEmpty()) {
       expand(toExpand.remove());
       if (steps > stepsMax()) {

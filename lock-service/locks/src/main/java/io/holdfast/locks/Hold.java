@@ -14,7 +14,9 @@ final class Hold {
   /** Name of the {@link Actor} that holds it, if there is one. */
   @Nullable String actor;
 
-  final AcquireMode mode;
+  /** As {@link LockRecord#inForce} gives it. */
+  AcquireMode mode;
+
   final long token;
   final long grantedAt;
 
@@ -41,7 +43,7 @@ final class Hold {
     this.session = requester.session();
     this.owner = requester.owner();
     this.actor = requester.actor();
-    this.mode = mode;
+    this.mode = lock.inForce(mode);
     this.token = token;
     this.grantedAt = grantedAt;
   }

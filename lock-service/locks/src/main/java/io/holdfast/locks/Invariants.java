@@ -100,8 +100,8 @@ final class Invariants {
         state.awaited.contains(lock) == lock.waiterCount > 0,
         "the locks with a queue are wrong about ",
         lock.name);
-    require(lock.inIdleList == lock.isIdle(), "the idle list is wrong about lock ", lock.name);
-    idle += lock.isIdle() ? 1 : 0;
+    require(lock.inIdleList == lock.isEvictable(), "the idle list is wrong about lock ", lock.name);
+    idle += lock.isEvictable() ? 1 : 0;
   }
 
   private void checkHolders(LockRecord lock) {
@@ -124,7 +124,12 @@ final class Invariants {
               || holders.add(new Place(hold.session.id, hold.owner)),
           "an owner holds twice the lock ",
           lock.name);
-      require(hold.mode.limit() == lock.semaphoreLimit, "a hold of another kind: ", lock.name);
+      require(
+          lock.resized
+              ? hold.mode.permits() > 0 && hold.mode.equals(lock.inForce(hold.mode))
+              : lock.acceptsLimitOf(hold.mode),
+          "a hold of another kind: ",
+          lock.name);
       require(hold.value == null || hold.mode.lockMode().isAlone(), "a shared value: ", lock.name);
       require(lock.holdOf(new FencingToken(hold.token)) == hold, "a token of lock ", lock.name);
       require(hold.endsAfterMillis > 0 == state.timed.contains(hold), "its end: ", lock.name);
@@ -141,7 +146,8 @@ final class Invariants {
     require(found == lock.holdCount, "holders are miscounted in lock ", lock.name);
     require(exclusive == 0 || lock.holdCount == 1, "an exclusive holder is not alone: ", lock.name);
     require(permits == lock.permitsOut, "permits are miscounted in lock ", lock.name);
-    require(permits <= lock.semaphoreLimit, "too many permits are out of ", lock.name);
+    require(
+        permits <= lock.semaphoreLimit || lock.resized, "too many permits are out of ", lock.name);
     require(token <= lock.lastToken, "the last token is not the greatest of lock ", lock.name);
     require(token <= state.tokenMax, "the greatest token is not that of lock ", lock.name);
     holds += lock.holdCount;
@@ -171,7 +177,7 @@ final class Invariants {
           !state.isFormer() || lock.holdOf(requester) == null,
           "a holder waits for lock ",
           lock.name);
-      require(entry.mode.limit() == lock.semaphoreLimit, "a wait of another kind: ", lock.name);
+      require(lock.acceptsLimitOf(entry.mode), "a wait of another kind: ", lock.name);
       queuedAt = entry.wait.queuedAt;
       previous = entry;
       found++;

@@ -9,16 +9,19 @@ import io.holdfast.locks.LockEvent.FreeCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of sessions on locks, each taking effect once. */
 final class LockCommands {
   private final ApplyStep step;
   private final Acquiring acquiring;
+  private final Resizing resizing;
 
   LockCommands(ApplyStep step) {
     this.step = step;
     this.acquiring = new Acquiring(step);
+    this.resizing = new Resizing(step);
   }
 
   CommandResult acquire(Command.Acquire acquire) {
@@ -145,15 +148,11 @@ final class LockCommands {
   }
 
   CommandResult forceRelease(Command.ForceRelease force) {
-    State state = step.state();
-    CommandResult before = state.adminAnswers.get(force.nonce());
-    if (before != null) {
-      return new CommandResult.Repeated(before);
-    }
-    if (state.adminAnswers.forgotten.contains(force.nonce())) {
-      return new CommandResult.RequestTooOld(RequestId.of(force.nonce()), 0);
-    }
-    LockRecord lock = state.locks.get(force.lock());
+    return once(force.nonce(), () -> takeFromHolders(force.lock()));
+  }
+
+  private CommandResult takeFromHolders(LockName name) {
+    LockRecord lock = step.state().locks.get(name);
     List<Hold> holds = new ArrayList<>();
     for (Hold hold = lock == null ? null : lock.firstHold; hold != null; hold = hold.nextOfLock) {
       holds.add(hold);
@@ -162,12 +161,11 @@ final class LockCommands {
     if (lock != null) {
       step.handOver(lock);
     }
-    CommandResult result = new CommandResult.ForceReleased(force.lock(), holds.size());
-    state.adminAnswers.add(
-        new AdminAnswers.AdminAnswer(force.nonce(), result),
-        state.limits.get(Limit.ADMIN_ANSWERS),
-        state.retains());
-    return result;
+    return new CommandResult.ForceReleased(name, holds.size());
+  }
+
+  CommandResult resize(Command.Resize resize) {
+    return once(resize.nonce(), () -> resizing.resize(resize.lock(), resize.limit()));
   }
 
   CommandResult endHolds(Command.EndHolds end, long entryTerm) {
@@ -238,6 +236,24 @@ final class LockCommands {
     if (!(result instanceof CommandResult.Queued)) {
       state.remember(session, request.id(), new Answer(result, fingerprint));
     }
+    return result;
+  }
+
+  /** Runs an administrative request unless one with this nonce ran before. */
+  private CommandResult once(String nonce, Supplier<CommandResult> run) {
+    State state = step.state();
+    CommandResult before = state.adminAnswers.get(nonce);
+    if (before != null) {
+      return new CommandResult.Repeated(before);
+    }
+    if (state.adminAnswers.forgotten.contains(nonce)) {
+      return new CommandResult.RequestTooOld(RequestId.of(nonce), 0);
+    }
+    CommandResult result = run.get();
+    state.adminAnswers.add(
+        new AdminAnswers.AdminAnswer(nonce, result),
+        state.limits.get(Limit.ADMIN_ANSWERS),
+        state.retains());
     return result;
   }
 

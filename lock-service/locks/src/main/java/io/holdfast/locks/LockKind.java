@@ -4,6 +4,6 @@ package io.holdfast.locks;
 public enum LockKind {
   /** One exclusive holder, or any number of shared ones. */
   READ_WRITE,
-  /** At most a fixed number of permits are taken. */
+  /** Permits are granted up to a limit. */
   SEMAPHORE
 }

@@ -19,7 +19,10 @@ final class LockRecord {
   final LockName name;
 
   /** 0 for a read-write lock. */
-  final int semaphoreLimit;
+  int semaphoreLimit;
+
+  /** Whether {@link Resizing} set the limit, rather than the first acquire. */
+  boolean resized;
 
   long lastToken;
   long changedAt;
@@ -61,6 +64,25 @@ final class LockRecord {
 
   boolean isIdle() {
     return holdCount == 0 && waiterCount == 0;
+  }
+
+  /** Whether it may be forgotten to make room. That would undo a resize. */
+  boolean isEvictable() {
+    return isIdle() && !resized;
+  }
+
+  /** Whether an acquire may name this limit. */
+  boolean acceptsLimitOf(AcquireMode mode) {
+    return resized
+        ? mode.limit() > 0 && mode.permits() <= semaphoreLimit
+        : mode.limit() == semaphoreLimit;
+  }
+
+  /** The mode with the limit in force, or with its own permits if it has more than that. */
+  AcquireMode inForce(AcquireMode mode) {
+    return resized
+        ? AcquireMode.semaphore(Math.max(semaphoreLimit, mode.permits()), mode.permits())
+        : mode;
   }
 
   /** Whether the holders leave room, regardless of the queue. */

@@ -85,6 +85,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
       case CANCEL_WAIT -> lockCommands.cancel((Command.CancelWait) command);
       case PUBLISH -> lockCommands.publish((Command.Publish) command);
       case FORCE_RELEASE -> lockCommands.forceRelease((Command.ForceRelease) command);
+      case RESIZE -> lockCommands.resize((Command.Resize) command);
       case FORGET -> lockCommands.forget(((Command.Forget) command).lock());
       case CONFIGURE -> adminCommands.configure((Command.Configure) command);
       case RAISE_TOKEN_FLOOR ->

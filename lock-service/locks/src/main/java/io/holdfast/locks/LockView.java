@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param waiters the first {@link #LISTED_MAX} in the order of the queue
  * @param waiterCount all of them
  * @param value what the exclusive holder published
- * @param changedAt index of the entry that last changed its holders or its queue
+ * @param changedAt index of the entry that last changed its holders, its queue or its limit
  */
 public record LockView(
     LockName name,

@@ -33,6 +33,7 @@ final class QueueEntry {
   }
 
   Waiter view() {
-    return new Waiter(wait.requester.session().id, wait.requester.owner(), mode, wait.queuedAt);
+    return new Waiter(
+        wait.requester.session().id, wait.requester.owner(), lock.inForce(mode), wait.queuedAt);
   }
 }

@@ -81,6 +81,11 @@ final class ResultCodec {
         CommandResult.ForceReleased forced = (CommandResult.ForceReleased) result;
         out.text(forced.lock().value()).number(forced.holders());
       }
+      case RESIZED -> {
+        CommandResult.Resized resized = (CommandResult.Resized) result;
+        out.text(resized.lock().value()).number(resized.limit());
+        out.number(resized.previousLimit()).number(resized.cancelledWaits());
+      }
       case FORGOTTEN -> {
         CommandResult.Forgotten forgotten = (CommandResult.Forgotten) result;
         out.text(forgotten.lock().value()).number(forgotten.tokenFloor());
@@ -114,6 +119,7 @@ final class ResultCodec {
       case SESSION_CLOSED -> new CommandResult.SessionClosed(in.number("session"));
       case SESSIONS_EXPIRED -> new CommandResult.SessionsExpired(sessions(in));
       case FORCE_RELEASED -> new CommandResult.ForceReleased(Fields.lock(in), count(in));
+      case RESIZED -> new CommandResult.Resized(Fields.lock(in), count(in), count(in), count(in));
       case FORGOTTEN -> new CommandResult.Forgotten(Fields.lock(in), in.number("tokenFloor"));
       case CONFIGURED -> new CommandResult.Configured(limits(in));
       case TOKEN_FLOOR_RAISED -> new CommandResult.TokenFloorRaised(in.number("tokenFloor"));

@@ -125,6 +125,9 @@ final class SnapshotFormat {
   byte[] lock(LockRecord lock) {
     WireWriter out = new WireWriter(96).text(lock.name.value());
     out.number(lock.semaphoreLimit).number(lock.lastToken).number(lock.changedAt);
+    if (level >= Command.RESIZE_LEVEL && lock.kind() == LockKind.SEMAPHORE) {
+      out.flag(lock.resized);
+    }
     out.number(lock.holdCount);
     for (Hold hold = lock.firstHold; hold != null; hold = hold.nextOfLock) {
       out.number(hold.session.id).text(hold.owner).number(hold.token).number(hold.grantedAt);

@@ -107,7 +107,7 @@ final class State {
       lock.changing = false;
       if (!lock.forgotten) {
         locks.unlinkIdle(lock);
-        if (lock.isIdle()) {
+        if (lock.isEvictable()) {
           locks.linkIdle(lock);
         }
       }

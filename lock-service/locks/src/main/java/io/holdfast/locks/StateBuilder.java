@@ -69,7 +69,7 @@ final class StateBuilder {
       idle.sort(
           Comparator.comparingLong((LockRecord lock) -> lock.changedAt)
               .thenComparing(lock -> lock.name));
-      idle.stream().filter(LockRecord::isIdle).forEach(state.locks::linkIdle);
+      idle.stream().filter(LockRecord::isEvictable).forEach(state.locks::linkIdle);
       new Invariants(state).check();
     } catch (IllegalStateException broken) {
       throw new WireException("the snapshot contradicts itself: " + broken.getMessage(), broken);
@@ -229,6 +229,9 @@ final class StateBuilder {
     LockRecord lock = state.addLock(name, in.number("limit", Integer.MAX_VALUE));
     lock.lastToken = in.number("lastToken");
     lock.changedAt = in.number("changedAt");
+    if (state.level >= Command.RESIZE_LEVEL && lock.kind() == LockKind.SEMAPHORE) {
+      lock.resized = in.flag("resized");
+    }
     int holds = in.number("holders", Integer.MAX_VALUE);
     for (int at = 0; at < holds; at++) {
       hold(in, lock);
@@ -243,7 +246,11 @@ final class StateBuilder {
     String owner = requireOwner(Fields.owner(in));
     long token = in.number("token");
     long grantedAt = in.number("grantedAt");
-    AcquireMode mode = Fields.modeOfHold(in, lock.semaphoreLimit);
+    AcquireMode mode =
+        Fields.modeOfHold(in, lock.resized ? Limits.PERMITS_MAX : lock.semaphoreLimit);
+    if (lock.resized && mode.permits() == 0) {
+      throw new WireException("semaphore " + lock.name + " has a hold without permits");
+    }
     LockValue value =
         in.flag("value") ? LockValue.of(in.bytes("value", (int) Limit.VALUE_BYTES.max())) : null;
     long endsAfterMillis = former ? 0 : in.number("endsAfterMillis");
@@ -267,7 +274,7 @@ final class StateBuilder {
       for (int at = 0; at < locks.length; at++) {
         LockRecord lock = state.locks.get(wait.acquire().lock(at));
         AcquireMode mode = wait.acquire().mode(at);
-        if (lock == null || lock.semaphoreLimit != mode.limit()) {
+        if (lock == null || !lock.acceptsLimitOf(mode)) {
           throw new WireException("request " + wait.request() + " waits for what is not there");
         }
         locks[at] = lock;

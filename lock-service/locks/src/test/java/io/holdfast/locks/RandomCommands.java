@@ -78,6 +78,10 @@ final class RandomCommands {
       long previous = machine.timeRecordedAt() + (random.nextInt(5) == 0 ? 1 : 0);
       return new Command.RecordTime(previous, random.nextInt(20), random.nextInt(5_000));
     }
+    if (isActive() && random.nextInt(30) == 0) {
+      LockName lock = random.nextInt(50) == 0 ? lock() : LockName.of("s1");
+      return new Command.Resize("r" + (count - random.nextInt(60)), lock, 1 + random.nextInt(6));
+    }
     int dice = random.nextInt(1000);
     if (dice < 400) {
       return remember("acquire", acquire());

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,8 @@ final class ReferenceModel {
 
   private static final class Lock {
     final LockName name;
-    final int limit;
+    int limit;
+    boolean resized;
     long lastToken;
     long changedAt;
 
@@ -171,7 +173,9 @@ final class ReferenceModel {
     } else if (command instanceof Command.CancelWait cancel) {
       return cancel(cancel);
     } else if (command instanceof Command.ForceRelease force) {
-      return force(force);
+      return once(force.nonce(), () -> force(force));
+    } else if (command instanceof Command.Resize resize) {
+      return once(resize.nonce(), () -> resize(resize.lock(), resize.limit()));
     } else if (command instanceof Command.Forget forget) {
       return forget(forget.lock());
     } else if (command instanceof Command.Configure configure) {
@@ -444,7 +448,7 @@ final class ReferenceModel {
     List<Held> present = holders(item.lock());
     if (item.mode().lockMode() == LockMode.SEMAPHORE) {
       int out = present.stream().mapToInt(held -> permits(held.holder.mode())).sum();
-      return out + item.mode().permits() <= item.mode().limit();
+      return out + item.mode().permits() <= limitOf(item);
     }
     return item.mode() == AcquireMode.shared()
         ? present.stream().allMatch(held -> held.holder.mode() == AcquireMode.shared())
@@ -453,6 +457,16 @@ final class ReferenceModel {
 
   private static int permits(AcquireMode mode) {
     return mode.permits();
+  }
+
+  private int limitOf(Item item) {
+    Lock lock = lock(item.lock());
+    return lock == null ? item.mode().limit() : lock.limit;
+  }
+
+  /** Holders and waiters of a semaphore show its limit, but never less than their permits. */
+  private static AcquireMode shown(Lock lock, AcquireMode mode) {
+    return AcquireMode.of(mode.lockMode(), Math.max(lock.limit, mode.permits()), mode.permits());
   }
 
   private static int limitOf(AcquireMode mode) {
@@ -561,7 +575,10 @@ final class ReferenceModel {
         return new CommandResult.KindMismatch(
             lock.name, lock.limit > 0 ? LockKind.SEMAPHORE : LockKind.READ_WRITE);
       }
-      if (lock != null && lock.limit != limitOf(item.mode())) {
+      if (lock != null
+          && (lock.resized
+              ? permits(item.mode()) > lock.limit
+              : lock.limit != limitOf(item.mode()))) {
         return new CommandResult.LimitMismatch(lock.name, lock.limit, limitOf(item.mode()));
       }
     }
@@ -641,7 +658,7 @@ final class ReferenceModel {
   private List<Lock> idle(List<Item> except) {
     return locks.stream()
         .filter(lock -> holders(lock.name).isEmpty() && queue(lock.name).isEmpty())
-        .filter(lock -> lock.changedAt < index)
+        .filter(lock -> lock.changedAt < index && !lock.resized)
         .filter(lock -> except.stream().noneMatch(item -> item.lock().equals(lock.name)))
         .sorted(
             Comparator.comparingLong((Lock lock) -> lock.changedAt)
@@ -677,7 +694,8 @@ final class ReferenceModel {
     greatest = Math.max(greatest, lock.lastToken);
     touch(lock.name);
     FencingToken token = new FencingToken(lock.lastToken);
-    Holder holder = new Holder(ref.session(), wait.owner(), token, item.mode(), index, false);
+    Holder holder =
+        new Holder(ref.session(), wait.owner(), token, shown(lock, item.mode()), index, false);
     Held held = new Held(lock.name, holder, wait.actor());
     held.endsAfterMillis = wait.holdMillis();
     held.timedAt = index;
@@ -891,21 +909,102 @@ final class ReferenceModel {
         .orElse(new CommandResult.NoSuchWait(cancel.waiting()));
   }
 
-  private CommandResult force(Command.ForceRelease force) {
-    CommandResult before = adminAnswers.get(force.nonce());
+  private CommandResult once(String nonce, Supplier<CommandResult> run) {
+    CommandResult before = adminAnswers.get(nonce);
     if (before != null) {
       return new CommandResult.Repeated(before);
     }
-    if (forgottenNonces.contains(force.nonce())) {
-      return new CommandResult.RequestTooOld(RequestId.of(force.nonce()), 0);
+    if (forgottenNonces.contains(nonce)) {
+      return new CommandResult.RequestTooOld(RequestId.of(nonce), 0);
     }
+    CommandResult result = run.get();
+    adminAnswers.put(nonce, result);
+    trimAdminAnswers();
+    return result;
+  }
+
+  private CommandResult force(Command.ForceRelease force) {
     List<Held> present = holders(force.lock());
     present.forEach(held -> free(held, FreeCause.FORCED));
     grantWhatCanBe();
-    CommandResult result = new CommandResult.ForceReleased(force.lock(), present.size());
-    adminAnswers.put(force.nonce(), result);
-    trimAdminAnswers();
-    return result;
+    return new CommandResult.ForceReleased(force.lock(), present.size());
+  }
+
+  private CommandResult resize(LockName name, int limit) {
+    Lock known = lock(name);
+    if (known != null && known.limit == 0) {
+      return new CommandResult.KindMismatch(name, LockKind.READ_WRITE);
+    }
+    List<Item> items = List.of(new Item(name, AcquireMode.semaphore(limit, 1)));
+    if (known == null && toForget(1) > idle(items).size()) {
+      return exceeded(Limit.LOCKS, locks.size() + 1);
+    }
+    int previous = known == null ? 0 : known.limit;
+    makeRoom(items);
+    Lock lock = java.util.Objects.requireNonNull(lock(name));
+    lock.limit = limit;
+    lock.resized = true;
+    touch(name);
+    for (Held held : holders(name)) {
+      Holder was = held.holder;
+      held.holder =
+          new Holder(
+              was.session(),
+              was.owner(),
+              was.token(),
+              shown(lock, was.mode()),
+              was.grantedAt(),
+              was.kept());
+    }
+    int waited = queue(name).size();
+    cancel(
+        name, wait -> wait.items().stream().anyMatch(item -> permits(item.mode()) > limitOf(item)));
+    cancel(name, wait -> hasOtherStakes(wait) && waitsForItself(wait.who()));
+    int cancelled = waited - queue(name).size();
+    grantWhatCanBe();
+    return new CommandResult.Resized(name, limit, previous, cancelled);
+  }
+
+  private void cancel(LockName name, Predicate<Waiting> hopeless) {
+    List<Waiting> queue = queue(name);
+    for (int at = queue.size() - 1; at >= 0; at--) {
+      if (hopeless.test(queue.get(at))) {
+        endWait(queue.get(at), WaitEnd.CANCELLED);
+      }
+    }
+  }
+
+  private boolean hasOtherStakes(Waiting wait) {
+    return wait.items().size() > 1
+        || holds.stream().anyMatch(held -> held.who().equals(wait.who()))
+        || waits.stream().anyMatch(other -> other != wait && other.who().equals(wait.who()));
+  }
+
+  private boolean waitsForItself(Who start) {
+    Set<Who> stuck = stuck(waits);
+    List<Who> reached = new ArrayList<>(blockers(start, stuck));
+    for (int at = 0; at < reached.size(); at++) {
+      blockers(reached.get(at), stuck).stream()
+          .filter(who -> !reached.contains(who))
+          .forEach(reached::add);
+    }
+    return reached.contains(start);
+  }
+
+  /** Those of the stuck that are before it in a queue, or hold what it needs. */
+  private Set<Who> blockers(Who who, Set<Who> stuck) {
+    Set<Who> found = new LinkedHashSet<>();
+    for (Waiting wait : waits.stream().filter(it -> it.who().equals(who)).toList()) {
+      for (Item item : wait.items()) {
+        List<Waiting> queue = queue(item.lock());
+        queue.subList(0, queue.indexOf(wait)).forEach(before -> found.add(before.who()));
+        if (!canEverFit(item, stuck)) {
+          holders(item.lock()).forEach(held -> found.add(held.who()));
+        }
+      }
+    }
+    found.retainAll(stuck);
+    return found;
   }
 
   private void trimAdminAnswers() {
@@ -948,6 +1047,10 @@ final class ReferenceModel {
   private boolean wouldWaitForEver(Waiting fresh) {
     List<Waiting> all = new ArrayList<>(waits);
     all.add(fresh);
+    return stuck(all).contains(fresh.who());
+  }
+
+  private Set<Who> stuck(List<Waiting> all) {
     Set<Who> stuck = new LinkedHashSet<>();
     all.forEach(wait -> stuck.add(wait.who()));
     boolean again = true;
@@ -959,7 +1062,7 @@ final class ReferenceModel {
                       .filter(wait -> wait.who().equals(who))
                       .allMatch(wait -> canEver(wait, all, stuck)));
     }
-    return stuck.contains(fresh.who());
+    return stuck;
   }
 
   private boolean canEver(Waiting wait, List<Waiting> all, Set<Who> stuck) {
@@ -971,24 +1074,28 @@ final class ReferenceModel {
           return false;
         }
       }
-      int kept = 0;
-      for (Held held : holders(item.lock())) {
-        if (!stuck.contains(held.who())) {
-          continue;
-        }
-        kept += permits(held.holder.mode());
-        boolean bothShared =
-            item.mode() == AcquireMode.shared() && held.holder.mode() == AcquireMode.shared();
-        if (item.mode().lockMode() != LockMode.SEMAPHORE && !bothShared) {
-          return false;
-        }
-      }
-      if (kept + permits(item.mode()) > Math.max(limitOf(item.mode()), kept == 0 ? 1 : 0)
-          && item.mode().lockMode() == LockMode.SEMAPHORE) {
+      if (!canEverFit(item, stuck)) {
         return false;
       }
     }
     return true;
+  }
+
+  private boolean canEverFit(Item item, Set<Who> stuck) {
+    int kept = 0;
+    for (Held held : holders(item.lock())) {
+      if (!stuck.contains(held.who())) {
+        continue;
+      }
+      kept += permits(held.holder.mode());
+      boolean bothShared =
+          item.mode() == AcquireMode.shared() && held.holder.mode() == AcquireMode.shared();
+      if (item.mode().lockMode() != LockMode.SEMAPHORE && !bothShared) {
+        return false;
+      }
+    }
+    return item.mode().lockMode() != LockMode.SEMAPHORE
+        || kept + permits(item.mode()) <= limitOf(item);
   }
 
   /** Whether every link stands before the one that waits for it. */
@@ -1027,6 +1134,7 @@ final class ReferenceModel {
     long idle =
         locks.stream()
             .filter(lock -> holders(lock.name).isEmpty() && queue(lock.name).isEmpty())
+            .filter(lock -> !lock.resized)
             .count();
     return new MachineCounts(
         sessions.size(), locks.size(), (int) idle, holds.size(), waits.size(), floor, bytes);
@@ -1050,7 +1158,7 @@ final class ReferenceModel {
               .map(Item::mode)
               .findFirst()
               .orElseThrow();
-      waiters.add(new Waiter(wait.session(), wait.owner(), mode, wait.place()));
+      waiters.add(new Waiter(wait.session(), wait.owner(), shown(lock, mode), wait.place()));
     }
     return new LockView(
         lock.name,

@@ -108,6 +108,9 @@ final class Commands {
     if (machine.level() == 0) {
       requireFormer(command);
     }
+    if (command instanceof Command.Resize && machine.level() < Command.RESIZE_LEVEL) {
+      throw new RefusedException(Op.RESIZE.notInForce());
+    }
     return command;
   }
 
@@ -190,6 +193,12 @@ final class Commands {
         String own = call.principal() + "/" + ask.lock() + "/" + nonce(ask.requestId());
         yield new Command.ForceRelease(digest("force/" + own), LockName.of(ask.lock()));
       }
+      case RESIZE -> {
+        Request.Resize ask = (Request.Resize) request;
+        String own = call.principal() + "/" + ask.lock() + "/" + nonce(ask.requestId());
+        String nonce = digest("resize/" + ask.limit() + "/" + own);
+        yield new Command.Resize(nonce, LockName.of(ask.lock()), ask.limit());
+      }
       case FORGET -> new Command.Forget(LockName.of(((Request.Forget) request).lock()));
       case HELLO,
           KEEP_ALIVE,
@@ -227,7 +236,7 @@ final class Commands {
     throw refused(
         "requestId",
         String.valueOf(id),
-        "a forced release needs a text as its requestId, unique among all clients");
+        "a forced release or a resize needs a text as its requestId, unique among all clients");
   }
 
   private static void requireTtl(long ttlMillis, LimitsInForce limits) {

@@ -267,6 +267,8 @@ final class Forwarder {
                 formerLeader = from;
                 call.setMayHaveEffect(false);
                 sink.notTaken(call, ErrorCode.NO_LEADER);
+              } else if (decoded instanceof Reply.Failed failed && "op".equals(failed.field())) {
+                sink.finish(call, call.request().op().notInForce(), answer.appliedIndex());
               } else {
                 sink.finish(call, decoded, answer.appliedIndex());
               }

@@ -59,6 +59,7 @@ final class Queries {
             CLUSTER,
             FORCE_RELEASE,
             FORGET,
+            RESIZE,
             MEMBERS,
             ADD_MEMBER,
             PROMOTE_MEMBER,

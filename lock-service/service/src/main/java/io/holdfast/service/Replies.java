@@ -85,6 +85,11 @@ final class Replies {
         CommandResult.ForceReleased forced = (CommandResult.ForceReleased) result;
         yield new Reply.ForceReleased(forced.lock().value(), forced.holders(), false);
       }
+      case RESIZED -> {
+        CommandResult.Resized done = (CommandResult.Resized) result;
+        yield new Reply.Resized(
+            done.lock().value(), done.limit(), done.previousLimit(), done.cancelledWaits(), false);
+      }
       case REPEATED ->
           repeated(request, of(request, session, ((CommandResult.Repeated) result).answer()));
       case SESSIONS_EXPIRED,
@@ -131,6 +136,11 @@ final class Replies {
       case FORCE_RELEASED -> {
         Reply.ForceReleased forced = (Reply.ForceReleased) reply;
         yield new Reply.ForceReleased(forced.lock(), forced.released(), true);
+      }
+      case RESIZED -> {
+        Reply.Resized done = (Reply.Resized) reply;
+        yield new Reply.Resized(
+            done.lock(), done.limit(), done.previousLimit(), done.cancelledWaits(), true);
       }
       case FAILED -> {
         Reply.Failed failed = (Reply.Failed) reply;
@@ -319,7 +329,7 @@ final class Replies {
         ErrorCode.LIMIT_MISMATCH,
         "limit",
         mismatch.limitAsked(),
-        "semaphore %s has the limit %d, not %d",
+        "semaphore %s has the limit %d, not %d; ask with that limit and at most that many permits, or have an administrator resize it",
         mismatch.lock(),
         mismatch.limitInForce(),
         mismatch.limitAsked());

@@ -155,6 +155,7 @@ final class StateShares {
           CANCEL_WAIT,
           FORCE_RELEASE,
           FORGET,
+          RESIZE,
           CONFIGURE,
           RAISE_TOKEN_FLOOR,
           END_HOLDS,

@@ -93,6 +93,20 @@ class HoldsOfClientsTest {
   }
 
   @Test
+  void aResizeIsRefusedWhileOneMemberIsOlder() {
+    AtomicInteger started = new AtomicInteger();
+    ServiceCluster cluster =
+        new ServiceCluster(
+            1,
+            settings -> started.getAndIncrement() == 0 ? settings.withFeatureLevel(3) : settings,
+            UnaryOperator.identity());
+    ServiceCluster.Client client = cluster.client(cluster.follower());
+    Reply.Failed refused = client.call(Reply.Failed.class, new Request.Resize("s", 2, null));
+    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+    assertThat(refused.message()).contains("resize", "older version");
+  }
+
+  @Test
   void aLockIsReleasedAlthoughTheLeaderHasNotAppliedItsGrant() {
     ServiceCluster cluster =
         new ServiceCluster(1, settings -> settings.withFeatureLevel(0), UnaryOperator.identity());

@@ -42,7 +42,8 @@ public final class Problem extends RuntimeException {
           case 504 -> Kind.OUTCOME_UNKNOWN;
           default -> Kind.REFUSED;
         };
-    return new Problem(kind, code, detail);
+    String cause = status == 405 ? "the peer runs an older version without this command: " : "";
+    return new Problem(kind, code, cause + detail);
   }
 
   /** The message without the error's code. */

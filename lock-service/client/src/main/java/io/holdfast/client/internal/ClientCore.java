@@ -109,7 +109,10 @@ public final class ClientCore implements Link.Owner {
 
   /** Sends a request without a session, repeatedly until it has an answer. */
   public void call(Request request, Completion<Reply> completion) {
-    boolean effect = request instanceof Request.ForceRelease || request instanceof Request.Forget;
+    boolean effect =
+        request instanceof Request.ForceRelease
+            || request instanceof Request.Forget
+            || request instanceof Request.Resize;
     link.submit(
         new Call(
             () -> request, effect, runtime.nanoTime(), settings.requestTimeoutNanos(), completion));
@@ -119,6 +122,12 @@ public final class ClientCore implements Link.Owner {
   public void forceRelease(String lock, Completion<Reply> completion) {
     String key = Long.toHexString(runtime.random().nextLong());
     call(new Request.ForceRelease(lock, RequestId.of("force-" + key)), completion);
+  }
+
+  /** Sets the limit of a semaphore. It takes effect once, even if it is sent several times. */
+  public void resize(String lock, int limit, Completion<Reply> completion) {
+    String key = Long.toHexString(runtime.random().nextLong());
+    call(new Request.Resize(lock, limit, RequestId.of("resize-" + key)), completion);
   }
 
   /**

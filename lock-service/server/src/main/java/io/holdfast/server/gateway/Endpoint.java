@@ -29,6 +29,7 @@ enum Endpoint {
   PUBLISH(HttpMethod.POST, "/v1/locks/{lock}/publish", Op.PUBLISH),
   CHECK(HttpMethod.POST, "/v1/locks/{lock}/check", Op.CHECK),
   FORCE_RELEASE(HttpMethod.POST, "/v1/locks/{lock}/force-release", Op.FORCE_RELEASE, "reason"),
+  RESIZE(HttpMethod.POST, "/v1/locks/{lock}/resize", Op.RESIZE, "reason"),
   ACQUIRE_ALL(HttpMethod.POST, "/v1/acquire-all", Op.ACQUIRE_ALL),
   WATCH(HttpMethod.GET, "/v1/watch", Op.WATCH, "lock", "prefix", "from"),
   CLUSTER(HttpMethod.GET, "/v1/cluster", Op.CLUSTER),

@@ -173,7 +173,8 @@ final class HttpHandler {
     if (key != null) {
       switch (endpoint) {
         case OPEN_SESSION -> given.put("nonce", key);
-        case ACQUIRE, ACQUIRE_ALL, RELEASE, PUBLISH, FORCE_RELEASE -> given.put("requestId", key);
+        case ACQUIRE, ACQUIRE_ALL, RELEASE, PUBLISH, FORCE_RELEASE, RESIZE ->
+            given.put("requestId", key);
         default -> {
           // Repeating any other request does no harm.
         }

@@ -285,6 +285,9 @@ final class FakePeer implements PeerPort, AutoCloseable {
               "storage failed");
       case FORCE_RELEASE ->
           new Reply.ForceReleased(((Request.ForceRelease) request).lock(), 1, true);
+      case RESIZE ->
+          new Reply.Resized(
+              ((Request.Resize) request).lock(), ((Request.Resize) request).limit(), 3, 1, true);
       case FORGET -> new Reply.Forgotten(((Request.Forget) request).lock(), 7);
       case MEMBERS, ADD_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, REMOVE_MEMBER ->
           new Reply.MemberList(

@@ -49,6 +49,8 @@ class HttpRoutesTest {
     assertAsked(new Request.Check("a", 3, true));
     harness.post("/v1/locks/a/force-release", "");
     assertAsked(new Request.ForceRelease("a", null));
+    harness.post("/v1/locks/a/resize", "{\"limit\":8}");
+    assertAsked(new Request.Resize("a", 8, null));
     harness.post("/v1/acquire-all", "{\"session\":7,\"locks\":[\"a\",\"b\"]}");
     assertAsked(new Request.AcquireAll(7, null, 0, List.of("a", "b"), "main", 0, 0, null, null));
     harness.get("/v1/locks/a?stale=true");

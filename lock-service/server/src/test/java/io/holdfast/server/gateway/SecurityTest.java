@@ -71,6 +71,8 @@ class SecurityTest {
         "worker | GET  | /v1/watch?prefix=                 | ''                          | 403",
         "worker | GET  | /v1/sessions                      | ''                          | 403",
         "worker | POST | /v1/locks/jobs/1/force-release    | {}                          | 403",
+        "worker | POST | /v1/locks/jobs/1/resize           | {\"limit\":3}               | 403",
+        "admin  | POST | /v1/locks/jobs/1/resize           | {\"limit\":3}               | 200",
         "reader | GET  | /v1/locks                         | ''                          | 200",
         "reader | POST | /v1/locks/jobs/1/check            | {\"token\":3}               | 200",
         "reader | POST | /v1/locks/jobs/1/acquire          | {\"session\":7}             | 403",
