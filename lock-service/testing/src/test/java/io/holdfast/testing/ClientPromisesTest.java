@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every point of the lists in {@code docs/client.md} is shown here to hold. */
+/** Every point of the lists in {@code docs/client.md} is shown to hold by a test that quotes it. */
 @Timeout(120)
 class ClientPromisesTest {
   /** Quotes what the page promises. */
@@ -65,7 +65,8 @@ class ClientPromisesTest {
             .map(text -> text.split("\n\n|\n##|\n```", -1)[0].replaceAll("\\s+", " "))
             .toList();
     List<String> quotes =
-        Arrays.stream(ClientPromisesTest.class.getDeclaredMethods())
+        Stream.of(ClientPromisesTest.class, LockedWorkTest.class)
+            .flatMap(test -> Arrays.stream(test.getDeclaredMethods()))
             .flatMap(method -> Stream.ofNullable(method.getAnnotation(Promise.class)))
             .flatMap(promise -> Arrays.stream(promise.value()))
             .toList();
@@ -314,7 +315,7 @@ class ClientPromisesTest {
   }
 
   @Test
-  @Promise("The request that would close the circle is refused with `DeadlockException`")
+  @Promise("The request that would close the cycle is refused with `DeadlockException`")
   void deadlocksAreFoundWithTheDefaults() throws Exception {
     try (InMemoryHoldfast real = InMemoryHoldfast.inRealTime();
         HoldfastClient one = real.newClient();

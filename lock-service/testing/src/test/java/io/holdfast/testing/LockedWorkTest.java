@@ -13,6 +13,7 @@ import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LockedFunction;
 import io.holdfast.client.ThreadLock;
+import io.holdfast.testing.ClientPromisesTest.Promise;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +103,7 @@ class LockedWorkTest {
 
   @ParameterizedTest
   @EnumSource
+  @Promise({"Code that it calls finds the lease in `CurrentLease`.", "It has `run` and `call` too"})
   void theLockIsHeldDuringTheWorkAndFreeAfterIt(Form form) throws Throwable {
     String result =
         call(
@@ -178,6 +180,7 @@ class LockedWorkTest {
 
   @ParameterizedTest
   @EnumSource
+  @Promise("The work may release early")
   void theWorkMayReleaseWithKeepFor(Form form) throws Throwable {
     LockedFunction<Lease, String, Exception> work =
         lease -> {
@@ -222,6 +225,7 @@ class LockedWorkTest {
   }
 
   @Test
+  @Promise("A nested `run` of the same exclusive lock fails with `DeadlockException`")
   void onlyTheLockOfAThreadIsReentrant() throws Exception {
     assertThatThrownBy(() -> lock.run(WAIT, outer -> lock.run(WAIT, begun::add)))
         .isInstanceOf(DeadlockException.class);
@@ -236,6 +240,7 @@ class LockedWorkTest {
   }
 
   @Test
+  @Promise("If the work of `call` returns a future, `call` keeps the lock and waits for it.")
   void callWaitsForAFutureThatTheWorkReturns() throws Exception {
     AtomicBoolean heldWhileAwaited = new AtomicBoolean();
     FutureTask<String> task =
@@ -304,6 +309,7 @@ class LockedWorkTest {
   }
 
   @Test
+  @Promise("The work of `callAsync` starts on a [callback thread]")
   void workDoesNotBeginUnderALeaseThatWasLostSinceTheGrant() throws Exception {
     List<Runnable> delayed = new ArrayList<>();
     HoldfastClient slow = holdfast.newClient(options -> options.callbackExecutor(delayed::add));
