@@ -16,6 +16,9 @@ config: {}
 # Options of the Java virtual machine. Without -Xmx a peer takes half of its memory limit, and 512 MB at most.
 javaOptions: ""
 
+# An upgrade that would take the majority away is refused. This revision of the release is exempt; the refusal names it.
+uncheckedRevision: 0
+
 resources:
   requests:
     cpu: 250m
@@ -57,6 +60,9 @@ networkPolicy:
 # Needs the Prometheus operator.
 monitoring:
   serviceMonitor: false
+  # The job of this cluster; it must begin with 'holdfast' and differ from that of every other release.
+  # Default: holdfast-NAMESPACE.RELEASE
+  job: ""
   rules: false
   # A config map that Grafana's sidecar finds by its label.
   dashboard: false

@@ -10,8 +10,6 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # The rules and the dashboard look for this job.
-  jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:
       {{- include "holdfast.selector" . | nindent 6 }}
@@ -21,6 +19,11 @@ spec:
     - port: client
       path: /metrics
       interval: 15s
+      # The rules and the dashboard take each job for one cluster.
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: {{ .Values.monitoring.job | default (printf "holdfast-%s.%s" .Release.Namespace .Release.Name) | quote }}
       {{- if .Values.tls.secretName }}
       scheme: https
       tlsConfig:

@@ -1,10 +1,15 @@
 {{- $name := include "holdfast.name" . }}
+{{- $pod := include "holdfast.pod" . }}
+{{- include "holdfast.checkUpgrade" (dict "chart" . "digest" (sha256sum $pod)) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
+  annotations:
+    # The next upgrade compares this to learn whether it replaces the pods.
+    holdfast.io/pod-template: {{ sha256sum $pod | quote }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
@@ -17,6 +22,23 @@ spec:
     matchLabels:
       {{- include "holdfast.selector" . | nindent 6 }}
   template:
+    {{- $pod }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+        labels:
+          {{- include "holdfast.selector" . | nindent 10 }}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ include "holdfast.text" .Values.storage.size }}
+
+{{- define "holdfast.pod" }}
+    {{- $name := include "holdfast.name" . }}
     metadata:
       labels:
         {{- include "holdfast.labels" . | nindent 8 }}
@@ -77,7 +99,7 @@ spec:
       {{- end }}
       containers:
         - name: peer
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: "{{ .Values.image.repository }}:{{ include "holdfast.text" (.Values.image.tag | default .Chart.AppVersion) }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - pod
@@ -105,7 +127,7 @@ spec:
             - --set=auth.principals-file=/etc/holdfast/auth/principals.json
             {{- end }}
             {{- range $key, $value := .Values.config }}
-            - {{ printf "--set=%s=%v" $key $value | quote }}
+            - {{ printf "--set=%s=%s" $key (include "holdfast.text" $value) | quote }}
             {{- end }}
           env:
             - name: POD_NAME
@@ -209,16 +231,4 @@ spec:
           secret:
             secretName: {{ .Values.auth.secretName }}
         {{- end }}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-        labels:
-          {{- include "holdfast.selector" . | nindent 10 }}
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+{{- end }}

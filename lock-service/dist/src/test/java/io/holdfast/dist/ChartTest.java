@@ -1,6 +1,7 @@
 package io.holdfast.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,7 +26,10 @@ import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.holdfast.cli.Main;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,15 +99,20 @@ class ChartTest {
     }
 
     Map<String, Object> objects() throws IOException {
-      String text =
-          values
-              .apply(
-                  new Helm(CHART)
-                      .template()
-                      .withName("locks")
-                      .withNamespace("shop")
-                      .withKubeVersion("1.31.0"))
-              .call();
+      return ChartTest.objects(values.apply(template(CHART, "shop", "locks")));
+    }
+
+    Container peer() throws IOException {
+      return ChartTest.peer(objects());
+    }
+  }
+
+  private static TemplateCommand template(Path chart, String namespace, String release) {
+    return new Helm(chart).template().withName(release).withNamespace(namespace).withKubeVersion("1.31.0");
+  }
+
+  private static Map<String, Object> objects(TemplateCommand template) throws IOException {
+      String text = template.call();
       Map<String, Object> objects = new HashMap<>();
       try (MappingIterator<JsonNode> documents =
           new YAMLMapper().readerFor(JsonNode.class).readValues(text)) {
@@ -122,10 +131,9 @@ class ChartTest {
       return objects;
     }
 
-    Container peer() throws IOException {
-      StatefulSet set = (StatefulSet) objects().get("StatefulSet locks-holdfast");
-      return set.getSpec().getTemplate().getSpec().getContainers().get(0);
-    }
+  private static Container peer(Map<String, Object> objects) {
+    StatefulSet set = (StatefulSet) objects.get("StatefulSet locks-holdfast");
+    return set.getSpec().getTemplate().getSpec().getContainers().get(0);
   }
 
   @Test
@@ -170,6 +178,84 @@ class ChartTest {
   @Test
   void aPeerListensBeforeItsNameLeadsToIt() throws IOException {
     assertThat(Use.PLAIN.peer().getArgs()).contains("--set=peer.bind-host=0.0.0.0");
+  }
+
+  @Test
+  void largeNumbersOfAValuesFileKeepTheirDigits(@TempDir Path folder) throws IOException {
+    Path values =
+        Files.writeString(
+            folder.resolve("values.yaml"),
+            """
+            image: {tag: 20261226}
+            config: {snapshot.log-bytes: 67108864, fraction: 0.25, metrics.enabled: false, log.level: debug}
+            """);
+
+    Container peer = peer(objects(template(CHART, "shop", "locks").withValuesFile(values)));
+
+    assertThat(peer.getImage()).endsWith(":20261226");
+    assertThat(peer.getArgs())
+        .contains(
+            "--set=snapshot.log-bytes=67108864",
+            "--set=fraction=0.25",
+            "--set=metrics.enabled=false",
+            "--set=log.level=debug");
+  }
+
+  @Test
+  void eachReleaseIsAPrometheusJobOfItsOwn() throws IOException {
+    assertThat(List.of(job("shop", "locks"), job("staging", "locks"), job("shop", "eu-locks"), job("shop-eu", "locks")))
+        .doesNotHaveDuplicates()
+        .allMatch(job -> job.startsWith("holdfast"));
+  }
+
+  private static String job(String namespace, String release) throws IOException {
+    TemplateCommand template = template(CHART, namespace, release).set("monitoring.serviceMonitor", "true");
+    ServiceMonitor monitor = (ServiceMonitor) objects(template).get("ServiceMonitor " + release + "-holdfast");
+    var relabeling = monitor.getSpec().getEndpoints().get(0).getRelabelings().get(0);
+    assertThat(relabeling.getTargetLabel()).isEqualTo("job");
+    return relabeling.getReplacement();
+  }
+
+  /** try-kubernetes checks that an upgrade finds the ready pods. */
+  @ParameterizedTest
+  @CsvSource({
+    "3, 3, 0 1 2,",
+    "3, 3, 1 2, pod-0",
+    "3, 3, 0 2, pod-1",
+    "3, 3, 0 1,", // as after an upgrade to a bad image
+    "3, 3, '',",
+    "3, 5, 1 2, pod-0",
+    "5, 5, 1 2 3 4,",
+    "5, 5, 2 3 4, 'pod-0, pod-1'",
+    "5, 3, 0 1 2 3 4,",
+    "5, 3, 1 2 3 4, pod-0",
+    "5, 3, 0 1 2, 'pod-3, pod-4'",
+    "4, 4, 1 2 3, pod-0",
+    "2, 2, 0 1,",
+    "1, 1, 0,",
+    "3, 0, 1 2,"
+  })
+  void anUpgradeIsRefusedIfItWouldTakeTheMajorityAway(
+      int running, int wanted, String ready, String missing, @TempDir Path chart) throws IOException {
+    Files.createDirectory(chart.resolve("templates"));
+    for (String file : List.of("Chart.yaml", "templates/_upgrade.tpl")) {
+      Files.copy(CHART.resolve(file), chart.resolve(file));
+    }
+    Files.writeString(
+        chart.resolve("templates/decision.yaml"),
+        """
+        {{- include "holdfast.keepMajority" (dict "name" "pod" "revision" 7 "running" %d "wanted" %d "ready" (list %s)) }}
+        kind: Allowed
+        """
+            .formatted(running, wanted, ready));
+    TemplateCommand upgrade = template(chart, "shop", "locks");
+
+    if (missing == null) {
+      assertThat(upgrade.call()).contains("kind: Allowed");
+    } else {
+      assertThatThrownBy(upgrade::call)
+          .hasMessageContainingAll("Not ready: " + missing + ".", "uncheckedRevision=7");
+    }
   }
 
   @Test
