@@ -4,6 +4,7 @@ import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.ConfigSources;
+import io.holdfast.server.config.OwnAddress;
 import io.holdfast.server.gateway.AuditLog;
 import io.holdfast.server.log.Logging;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -85,6 +87,7 @@ final class ServerCommand implements Callable<Integer> {
     Config config =
         Config.load(new ConfigSources(Optional.ofNullable(file), System.getenv(), flags));
     log(config, "peer-" + config.get(ConfigKeys.PEER_ID));
+    OwnAddress.check(config).ifPresent(LoggerFactory.getLogger("io.holdfast.server")::warn);
     HoldfastServer server = HoldfastServer.start(config);
     Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
     Signals.on("HUP", server::reload);

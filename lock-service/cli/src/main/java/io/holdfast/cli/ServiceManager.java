@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import io.holdfast.server.HoldfastServer;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells systemd that the peer serves, and from then on that its event loop still turns, so that a
@@ -18,11 +19,21 @@ final class ServiceManager {
     this.intervalMillis = intervalMillis;
   }
 
-  static void ready(HoldfastServer server) throws IOException, InterruptedException {
+  static void ready(HoldfastServer server) throws InterruptedException {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
     }
-    tell("READY=1");
+    try {
+      tell("READY=1");
+    } catch (IOException e) {
+      // The variable may be inherited, as in a container that a systemd unit started.
+      LoggerFactory.getLogger(ServiceManager.class)
+          .warn(
+              "NOTIFY_SOCKET is set, but the service manager cannot be notified: {}. If it waits"
+                  + " for that (Type=notify), install systemd-notify; otherwise unset the variable",
+              e.getMessage());
+      return;
+    }
     String watchdogMicros = System.getenv("WATCHDOG_USEC");
     if (watchdogMicros != null) {
       // Three signs of life in the time that systemd waits for one.

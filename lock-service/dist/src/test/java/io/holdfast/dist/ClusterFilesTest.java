@@ -52,6 +52,17 @@ class ClusterFilesTest {
   }
 
   @Test
+  void aPeerWithANameListensWhateverItsHostsFileSays() throws Exception {
+    make("orders", "lock-1.example", "127.0.0.1");
+
+    assertThat(properties("orders/peer-1/holdfast.properties"))
+        .containsEntry("peer.bind-host", "0.0.0.0")
+        .containsEntry("client.bind-host", "0.0.0.0");
+    assertThat(properties("orders/peer-2/holdfast.properties"))
+        .doesNotContainKeys("peer.bind-host", "client.bind-host");
+  }
+
+  @Test
   void theOperatorsVariablesWorkInAFolderOfAnyName() throws Exception {
     folder = Files.createDirectory(folder.resolve("Ann's $cluster"));
     make("orders", "127.0.0.1");
