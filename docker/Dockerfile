@@ -11,7 +11,8 @@ COPY lock-service/dist/runtime /
 RUN /runtime /opt/holdfast/runtime
 COPY lock-service/cli/target/lib/ /opt/holdfast/lib/
 COPY lock-service/cli/target/holdfast-cli.jar /opt/holdfast/
-RUN java -cp "/opt/holdfast/holdfast-cli.jar:/opt/holdfast/lib/*" io.holdfast.cli.LeanJars /opt/holdfast/lib
+COPY lock-service/dist/licenses/ /opt/holdfast/licenses/
+COPY LICENSE /opt/holdfast/
 
 FROM ${BASE}
 

@@ -10,7 +10,15 @@ image=holdfast/base
 for present in "$pinned" "$image"; do
   docker image inspect "$present" >/dev/null 2>&1 && echo "$present" && exit 0
 done
-timeout 60 docker pull -q "$pinned" >/dev/null 2>&1 && echo "$pinned" && exit 0
+limited=
+! command -v timeout >/dev/null || limited='timeout 60' # macOS has none
+why=$($limited docker pull -q "$pinned" 2>&1) && echo "$pinned" && exit 0
+
+if [ "$(id -u)" -ne 0 ] || ! { command -v debootstrap || command -v apt-get; } >/dev/null; then
+  echo "base-image: $pinned could not be pulled: ${why:-no answer in 60 s}" >&2
+  echo "base-image: to make a replacement instead, run $0 as root on a machine with debootstrap or apt-get" >&2
+  exit 1
+fi
 
 if ! command -v debootstrap >/dev/null; then
   apt-get update -qq >&2

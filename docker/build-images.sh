@@ -4,10 +4,10 @@
 #   holdfast/attacked the same and a library that moves its wall clock, for the chaos harness
 #   holdfast/nemesis  the tools of the chaos harness
 # Usage: docker/build-images.sh [peer|chaos|nemesis]   (default: all; chaos: the last two)
+# Runs in a checkout, and in an installation from the archive or the Debian package.
 set -eu
 
 root=$(CDPATH= cd -- "$(dirname -- "$0")/.." && pwd)
-jar=$root/lock-service/cli/target/holdfast-cli.jar
 which=${1:-all}
 case $which in
   all | peer | chaos | nemesis) ;;
@@ -15,7 +15,10 @@ case $which in
 esac
 
 digest() { # files and folders
-  find "$@" -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c1-32
+  sha256=sha256sum
+  command -v sha256sum >/dev/null || sha256='shasum -a 256'
+  # shellcheck disable=SC2086
+  find "$@" -type f -exec $sha256 {} + | LC_ALL=C sort | $sha256 | cut -c1-32
 }
 
 # The label tells what an image was made of; only then is it known to be current.
@@ -36,10 +39,24 @@ ensure() { # image, digest, options of docker build
   echo "build-images: $image built in $(($(date +%s) - started)) s" >&2
 }
 
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
+work=$(mktemp -d)
+log=$work/log
+trap 'rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM
 
 cd "$root"
+if [ -f jars ]; then
+  # An installation: its files are laid out as the Dockerfile finds them in a checkout.
+  service=$work/context/lock-service
+  mkdir -p "$service/cli/target/lib" "$service/dist/bin"
+  while read -r _ _ jar; do cp "$jar" "$service/cli/target/$jar"; done <jars
+  cp -R docker/runtime licenses "$service/dist/"
+  cp bin/holdfast "$service/dist/bin/"
+  cp -R docker LICENSE "$work/context/"
+  chmod -R go=u-w "$work/context"
+  cd "$work/context"
+fi
+jar=lock-service/cli/target/holdfast-cli.jar
 base=$("$root/docker/base-image.sh")
 case $which in
   all | chaos | nemesis) ensure holdfast/nemesis "$(digest docker/nemesis)" docker/nemesis ;;
@@ -51,7 +68,7 @@ esac
   exit 1
 }
 peer=$(digest lock-service/cli/target/holdfast-cli.jar lock-service/cli/target/lib docker/Dockerfile docker/healthcheck \
-  lock-service/dist/runtime lock-service/dist/bin/holdfast)
+  lock-service/dist/runtime lock-service/dist/bin/holdfast lock-service/dist/licenses)
 case $which in
   all | peer) ensure holdfast/peer "$peer" -f docker/Dockerfile . ;;
 esac

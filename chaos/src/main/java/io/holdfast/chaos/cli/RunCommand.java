@@ -13,6 +13,7 @@ import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import io.holdfast.chaos.workload.Workloads;
 import io.holdfast.cli.Durations;
+import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -350,7 +351,7 @@ final class RunCommand implements Callable<Integer> {
   }
 
   private String command(long drawn) {
-    StringBuilder command = new StringBuilder("./holdfast chaos run --on " + on);
+    StringBuilder command = new StringBuilder(RunningJava.launcher() + " chaos run --on " + on);
     command.append(" --peers ").append(peers);
     command.append(" --workload ").append(String.join(",", workloads));
     command.append(" --faults ").append(String.join(",", faults));

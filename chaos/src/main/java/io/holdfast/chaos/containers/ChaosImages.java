@@ -21,7 +21,7 @@ final class ChaosImages {
     Process build =
         new ProcessBuilder("sh", root.resolve(SCRIPT).toString(), "chaos")
             .directory(root.toFile())
-            .redirectOutput(ProcessBuilder.Redirect.to(Path.of("/dev/stderr").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {
@@ -33,7 +33,7 @@ final class ChaosImages {
     }
   }
 
-  /** The checkout this program was built in: the images are made of its files. */
+  /** The checkout or installation that this program runs from: the images are made of its files. */
   static Path checkout() throws IOException {
     @Nullable Path at = ownLocation();
     while (at != null && !Files.isRegularFile(at.resolve(SCRIPT))) {
@@ -47,7 +47,8 @@ final class ChaosImages {
     }
     if (at == null) {
       throw new IOException(
-          SCRIPT + " was not found above the program or the working directory; run in a checkout");
+          SCRIPT
+              + " was not found above the program or the working directory; run from a checkout or a complete installation");
     }
     return at;
   }

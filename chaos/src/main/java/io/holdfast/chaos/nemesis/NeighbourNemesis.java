@@ -18,7 +18,8 @@ record NeighbourNemesis(String name, String description) implements Nemesis {
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices) throws IOException {
     List<String> command = new ArrayList<>(List.of("nice", "-n", "19"));
     command.add(RunningJava.program());
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp"));
+    command.addAll(RunningJava.withCollector(List.of("-XX:TieredStopAtLevel=1", "-Xmx256m")));
+    command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.addAll(List.of(Neighbour.class.getName(), Long.toString(choices.nextLong())));
     command.addAll(cluster.clientAddresses());

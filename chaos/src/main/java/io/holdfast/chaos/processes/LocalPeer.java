@@ -104,8 +104,9 @@ final class LocalPeer {
 
   /** Sends a signal by its name, for example STOP. */
   void signal(String name) throws IOException, InterruptedException {
+    // The shell's own kill: a minimal system has no program of that name.
     Process kill =
-        new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();

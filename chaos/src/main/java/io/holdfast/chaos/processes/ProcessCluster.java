@@ -7,6 +7,7 @@ import io.holdfast.chaos.cluster.PeerProbe;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.cli.cluster.Folders;
+import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -30,19 +31,19 @@ public final class ProcessCluster implements ClusterUnderTest {
 
   /** The second half is for even latency, as bin/holdfast has it. */
   private static final List<String> JVM_OPTIONS =
-      List.of(
-          "-XX:+UseSerialGC",
-          "-XX:-UsePerfData",
-          "-XX:+ExitOnOutOfMemoryError",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:MetaspaceSize=64m",
-          "-Xmx256m",
-          "-Xms256m",
-          "-XX:+AlwaysPreTouch",
-          "-XX:ThreadPriorityPolicy=1",
-          "-XX:CompilerThreadPriority=5",
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-PrintWarnings");
+      RunningJava.withCollector(
+          List.of(
+              "-XX:-UsePerfData",
+              "-XX:+ExitOnOutOfMemoryError",
+              "-XX:TieredStopAtLevel=1",
+              "-XX:MetaspaceSize=64m",
+              "-Xmx256m",
+              "-Xms256m",
+              "-XX:+AlwaysPreTouch",
+              "-XX:ThreadPriorityPolicy=1",
+              "-XX:CompilerThreadPriority=5",
+              "-XX:+UnlockDiagnosticVMOptions",
+              "-XX:-PrintWarnings"));
 
   private volatile ClusterPlan plan;
   private int restores;

@@ -19,6 +19,7 @@ import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import io.holdfast.cli.cluster.RunningJava;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -93,7 +94,7 @@ public final class Judge {
           new LinearizabilityChecker(CheckOptions.defaults().withTimeLimit(TIME_LIMIT))
               .check(model, history);
       String page = "judged/" + name + ".html";
-      String command = "./holdfast check --model " + rule + " " + file;
+      String command = RunningJava.launcher() + " check --model " + rule + " " + file;
       HtmlReport.write(
           folder.path().resolve(page),
           history,

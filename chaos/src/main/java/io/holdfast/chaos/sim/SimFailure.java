@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.raft.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,8 @@ public record SimFailure(
 
   /** The command that repeats a run. */
   static String replay(long seed, SimOptions options) {
-    List<String> words = new ArrayList<>(List.of("./holdfast simulate --trace --seeds " + seed));
+    List<String> words =
+        new ArrayList<>(List.of(RunningJava.launcher() + " simulate --trace --seeds " + seed));
     if (options.peers() != null) {
       words.add("--peers " + options.peers());
     }

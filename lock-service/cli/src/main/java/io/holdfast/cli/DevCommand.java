@@ -185,8 +185,10 @@ final class DevCommand implements Callable<Integer> {
     out.println();
     out.println("Try, in another shell:");
     String there = Connection.isDefault(address) ? "" : " -e " + address;
-    out.printf("  ./holdfast status%s%n", there);
-    out.printf("  ./holdfast lock%s jobs/x -- sh -c 'echo token $HOLDFAST_TOKEN'%n", there);
+    out.printf("  %s status%s%n", RunningJava.launcher(), there);
+    out.printf(
+        "  %s lock%s jobs/x -- sh -c 'echo token $HOLDFAST_TOKEN'%n",
+        RunningJava.launcher(), there);
     out.printf(
         "  curl -s -X POST http://%s/v1/locks/jobs/x/acquire"
             + " -H 'content-type: application/json' -d '{\"ttlMillis\":10000}'%n",

@@ -50,9 +50,9 @@ import picocli.CommandLine.ParseResult;
     },
     footer = {
       "",
-      "In a checkout of the sources there are more, each with a help of its own:"
-          + " './holdfast check' judges recorded histories, 'simulate' and 'chaos' attack a"
-          + " cluster, 'compare' and 'jmh' measure.",
+      "Further commands, each with its own --help: 'check' judges recorded histories, 'simulate'"
+          + " and 'chaos' attack a cluster. In a checkout of the sources, 'compare' and 'jmh'"
+          + " measure.",
       "Exit codes: 0 done, 1 refused, 2 usage, 3 outcome unknown, 4 service unavailable."
     })
 public final class Main {

@@ -8,12 +8,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Writes a manual page for each command, from the texts that {@code --help} prints. */
+/**
+ * Writes a manual page for each command and the completion for bash, from the texts that {@code
+ * --help} prints.
+ */
 final class ManPages {
   /** What is left of 80 beside the margins of a page. */
   private static final int COLUMNS = 71;
@@ -21,11 +25,19 @@ final class ManPages {
   private ManPages() {}
 
   /**
-   * @param arguments the folder for the pages
+   * @param arguments the folder for the pages, the file for the completion script, and then the
+   *     classes of the commands that other jars provide
    */
-  public static void main(String[] arguments) throws IOException {
-    Path folder = Files.createDirectories(Path.of(arguments[0]));
-    write(folder, "holdfast", Main.commandLine());
+  public static void main(String[] arguments) throws IOException, ClassNotFoundException {
+    CommandLine all = Main.commandLine();
+    for (String name : List.of(arguments).subList(2, arguments.length)) {
+      CommandLine command = new CommandLine(Class.forName(name));
+      String shortName = command.getCommandName().replaceFirst("^holdfast ", "");
+      all.addSubcommand(shortName, command.setCommandName(shortName));
+    }
+    write(Files.createDirectories(Path.of(arguments[0])), "holdfast", all);
+    String completion = AutoComplete.bash("holdfast", all).replaceFirst("^#!.*\n", "");
+    Files.writeString(Path.of(arguments[1]), completion, StandardCharsets.UTF_8);
   }
 
   private static void write(Path folder, String name, CommandLine command) throws IOException {

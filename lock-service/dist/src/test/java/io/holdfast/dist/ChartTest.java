@@ -28,15 +28,15 @@ import io.holdfast.cli.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
@@ -108,28 +108,31 @@ class ChartTest {
   }
 
   private static TemplateCommand template(Path chart, String namespace, String release) {
-    return new Helm(chart).template().withName(release).withNamespace(namespace).withKubeVersion("1.31.0");
+    return new Helm(chart)
+        .template()
+        .withName(release)
+        .withNamespace(namespace)
+        .withKubeVersion("1.31.0");
   }
 
   private static Map<String, Object> objects(TemplateCommand template) throws IOException {
-      String text = template.call();
-      Map<String, Object> objects = new HashMap<>();
-      try (MappingIterator<JsonNode> documents =
-          new YAMLMapper().readerFor(JsonNode.class).readValues(text)) {
-        while (documents.hasNext()) {
-          JsonNode document = documents.next();
-          if (document.isObject()) {
-            String kind =
-                document.path("apiVersion").asText() + "/" + document.path("kind").asText();
-            assertThat(KINDS).containsKey(kind);
-            Object known = STRICT.treeToValue(document, KINDS.get(kind));
-            String name = document.at("/metadata/name").asText();
-            objects.put(document.path("kind").asText() + " " + name, known);
-          }
+    String text = template.call();
+    Map<String, Object> objects = new HashMap<>();
+    try (MappingIterator<JsonNode> documents =
+        new YAMLMapper().readerFor(JsonNode.class).readValues(text)) {
+      while (documents.hasNext()) {
+        JsonNode document = documents.next();
+        if (document.isObject()) {
+          String kind = document.path("apiVersion").asText() + "/" + document.path("kind").asText();
+          assertThat(KINDS).containsKey(kind);
+          Object known = STRICT.treeToValue(document, KINDS.get(kind));
+          String name = document.at("/metadata/name").asText();
+          objects.put(document.path("kind").asText() + " " + name, known);
         }
       }
-      return objects;
     }
+    return objects;
+  }
 
   private static Container peer(Map<String, Object> objects) {
     StatefulSet set = (StatefulSet) objects.get("StatefulSet locks-holdfast");
@@ -203,14 +206,21 @@ class ChartTest {
 
   @Test
   void eachReleaseIsAPrometheusJobOfItsOwn() throws IOException {
-    assertThat(List.of(job("shop", "locks"), job("staging", "locks"), job("shop", "eu-locks"), job("shop-eu", "locks")))
+    assertThat(
+            List.of(
+                job("shop", "locks"),
+                job("staging", "locks"),
+                job("shop", "eu-locks"),
+                job("shop-eu", "locks")))
         .doesNotHaveDuplicates()
         .allMatch(job -> job.startsWith("holdfast"));
   }
 
   private static String job(String namespace, String release) throws IOException {
-    TemplateCommand template = template(CHART, namespace, release).set("monitoring.serviceMonitor", "true");
-    ServiceMonitor monitor = (ServiceMonitor) objects(template).get("ServiceMonitor " + release + "-holdfast");
+    TemplateCommand template =
+        template(CHART, namespace, release).set("monitoring.serviceMonitor", "true");
+    ServiceMonitor monitor =
+        (ServiceMonitor) objects(template).get("ServiceMonitor " + release + "-holdfast");
     var relabeling = monitor.getSpec().getEndpoints().get(0).getRelabelings().get(0);
     assertThat(relabeling.getTargetLabel()).isEqualTo("job");
     return relabeling.getReplacement();
@@ -236,7 +246,8 @@ class ChartTest {
     "3, 0, 1 2,"
   })
   void anUpgradeIsRefusedIfItWouldTakeTheMajorityAway(
-      int running, int wanted, String ready, String missing, @TempDir Path chart) throws IOException {
+      int running, int wanted, String ready, String missing, @TempDir Path chart)
+      throws IOException {
     Files.createDirectory(chart.resolve("templates"));
     for (String file : List.of("Chart.yaml", "templates/_upgrade.tpl")) {
       Files.copy(CHART.resolve(file), chart.resolve(file));

@@ -35,13 +35,56 @@ class LauncherTest {
 
   @Test
   void localPeersHaveTheOptionsOfAnyPeer() throws IOException {
-    String server = String.join(" ", options("server", ""));
-    String ofPeer = server.substring(server.indexOf("-Xmx"), server.indexOf(" -cp"));
+    String server = String.join(" ", options("server", "-Xmx64m"));
+    String ofPeer = server.substring(server.indexOf("-XX:-UsePerfData"), server.indexOf(" -cp"));
+    assertThat(ofPeer).endsWith(" -Xmx64m");
 
     for (String command : List.of("dev", "demo")) {
       assertThat(String.join(" ", options(command, "-Xmx64m")))
           .contains("-Dholdfast.peer-options=" + ofPeer + " -cp");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "HOLDFAST_JAVA_OPTS"})
+  void theCallersCollectorReplacesTheSerialOne(String variable) throws IOException {
+    Files.createFile(home.resolve("holdfast-checker.jar"));
+    Files.createFile(home.resolve("holdfast-chaos.jar"));
+    for (String command : List.of("server", "dev", "status", "check", "simulate")) {
+      assertThat(seenByJava(variable + "=-XX:+UseG1GC sh $0 " + command, "$*"))
+          .contains(" -cp ")
+          .doesNotContain("UseSerialGC", "-Xmn");
+      assertThat(seenByJava(variable + "=-XX:+UseGCOverheadLimit sh $0 " + command, "$*"))
+          .contains("-XX:+UseSerialGC");
+    }
+  }
+
+  @Test
+  void aCommandThatIsNotInstalledSaysWhereToFindIt() throws IOException {
+    assertThat(seenByJava("sh $0 check 2>&1", "")).contains("not installed", "Debian package");
+    assertThat(seenByJava("sh $0 compare 2>&1", "")).contains("in a checkout");
+  }
+
+  @Test
+  void theHarnessUsesTheEngineOfTheDockerCommand() throws IOException {
+    Files.createFile(home.resolve("holdfast-chaos.jar"));
+    Path docker = Files.writeString(home.resolve("bin/docker"), "#!/bin/sh\necho of-context\n");
+    assertThat(docker.toFile().setExecutable(true)).isTrue();
+    String call = " PATH=${0%/*}:$PATH sh $0 chaos run";
+
+    assertThat(seenByJava("DOCKER_HOST=" + call, "$DOCKER_HOST")).isEqualTo("of-context");
+    assertThat(seenByJava("DOCKER_HOST=own" + call, "$DOCKER_HOST")).isEqualTo("own");
+  }
+
+  @Test
+  void aChainOfRelativeLinksLeadsToTheInstallation() throws IOException {
+    Path links = Files.createDirectories(home.resolve("usr/bin"));
+    Files.createSymbolicLink(links.resolve("second"), Path.of("../../bin/holdfast"));
+    Files.createSymbolicLink(links.resolve("first"), Path.of("second"));
+
+    assertThat(lastLine(new ProcessBuilder("sh", "first", "status").directory(links.toFile())))
+        .contains(" -cp " + home.toRealPath() + "/holdfast-cli.jar");
   }
 
   @Test

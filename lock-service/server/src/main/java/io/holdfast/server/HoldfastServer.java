@@ -79,6 +79,7 @@ public final class HoldfastServer implements AutoCloseable {
     LOG.info("holdfast {} on Java {}", Version.current(), Runtime.version());
     config.warnings().forEach(LOG::warn);
     OpenDoors.in(config).forEach(LOG::warn);
+    Lz4Files.loadAndDelete();
     Optional<CurrentPrincipals> principals =
         config.get(ConfigKeys.AUTH_ENABLED)
             ? Optional.of(

@@ -26,13 +26,12 @@ public final class LocalCluster implements AutoCloseable {
   public LocalCluster(ClusterPlan plan, List<String> jvmOptions) {
     this.plan = plan;
     List<String> options = new ArrayList<>();
-    options.add("-XX:+UseSerialGC");
     options.add("-XX:-UsePerfData");
     options.add("-XX:+ExitOnOutOfMemoryError");
     options.add("-XX:MetaspaceSize=64m");
     options.add("-Xmx512m");
     options.addAll(jvmOptions);
-    this.jvmOptions = List.copyOf(options);
+    this.jvmOptions = RunningJava.withCollector(options);
   }
 
   public ClusterPlan plan() {

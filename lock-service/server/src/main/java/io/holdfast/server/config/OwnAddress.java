@@ -62,7 +62,8 @@ public final class OwnAddress {
     if (isolated) {
       ConfigKey<?> key = ConfigKeys.CLUSTER_PEERS;
       throw new ConfigException(
-          List.of(new ConfigProblem(key.name(), config.sourceOf(key), key.name() + ": " + message)));
+          List.of(
+              new ConfigProblem(key.name(), config.sourceOf(key), key.name() + ": " + message)));
     }
     return Optional.of(message);
   }

@@ -20,7 +20,8 @@ class OwnAddressTest {
   void aPeerThatNoOtherCouldReachIsRefused() {
     assertThatThrownBy(() -> check(SPREAD))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContainingAll("own", "127.0.1.1", "/etc/hosts", "peer.bind-host and client.bind-host");
+        .hasMessageContainingAll(
+            "own", "127.0.1.1", "/etc/hosts", "peer.bind-host and client.bind-host");
   }
 
   @Test
@@ -49,7 +50,8 @@ class OwnAddressTest {
 
   private static Optional<String> check(String peers, String... more) throws ConfigException {
     List<String> flags = new ArrayList<>(List.of(more));
-    flags.addAll(List.of("peer.id=1", "data.dir=data", "peer.trust-network=true", "cluster.peers=" + peers));
+    flags.addAll(
+        List.of("peer.id=1", "data.dir=data", "peer.trust-network=true", "cluster.peers=" + peers));
     return OwnAddress.check(
         Config.load(new ConfigSources(Optional.empty(), Map.of(), flags)),
         host -> Optional.ofNullable(HOSTS.get(host)).map(InetAddresses::forString));

@@ -1,0 +1,30 @@
+package io.holdfast.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RunningJavaTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+  void aChildKeepsTheCollectorOfItsEnvironment(String variable) {
+    assertThat(RunningJava.withCollector(List.of("-Xmx1g"), Map.of(variable, "-Da=b -XX:+UseG1GC")))
+        .containsExactly("-Xmx1g");
+  }
+
+  @Test
+  void aChildKeepsTheCollectorOfItsOptions() {
+    assertThat(RunningJava.withCollector(List.of("-XX:+UseZGC"), Map.of()))
+        .containsExactly("-XX:+UseZGC");
+  }
+
+  @Test
+  void otherwiseItGetsTheSerialCollector() {
+    assertThat(RunningJava.withCollector(List.of("-XX:+UseGCOverheadLimit"), Map.of()))
+        .containsExactly("-XX:+UseSerialGC", "-XX:+UseGCOverheadLimit");
+  }
+}

@@ -1,0 +1,180 @@
+package io.holdfast.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.cli.cluster.ClusterPlan;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What archive and Debian package contain works outside the checkout. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class InstallationIT {
+  @TempDir private static Path parent;
+  private static Path home;
+
+  @TempDir private Path work;
+
+  @BeforeAll
+  static void install() throws Exception {
+    home = parent.resolve("an installation");
+    ProcessBuilder assemble = new ProcessBuilder("sh", "assemble", home.toString());
+    assemble.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    run(assemble, 0);
+    // As for a user who may not write here; it saves the time that a class archive takes.
+    Files.createDirectory(home.resolve("classes.jsa.lock"));
+  }
+
+  @Test
+  void theCheckerJudgesTheHistoryThatTheReadmeNames() throws Exception {
+    String history = "docs/histories/zookeeper.jsonl";
+    assertThat(home.resolve("README.md")).content().contains("reentrant-mutex " + history);
+
+    assertThat(run(holdfast("check", "--model=reentrant-mutex", home + "/" + history), 0))
+        .containsIgnoringCase("valid");
+  }
+
+  @Test
+  void theSimulatorRunsButPlantedBugsNeedACheckout() throws Exception {
+    run(holdfast("simulate", "--seeds=1"), 0);
+
+    assertThat(run(holdfast("simulate", "--bug=M07"), 2)).contains("checkout");
+  }
+
+  @Test
+  void theHarnessRunsRealPeersAlsoWithTheCallersCollector() throws Exception {
+    ProcessBuilder chaos = holdfast("chaos", "run", "--faults=none", "--time-limit=5s");
+    chaos.environment().put("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC");
+
+    // 3 is "unknown": on a slow machine too few operations succeed for a verdict.
+    assertThat(run(chaos, 0, 3)).contains("the states of all 3 peers are equal", "leased-lock");
+
+    Path report =
+        files(work).stream().filter(file -> file.endsWith("report.html")).findFirst().orElseThrow();
+    assertThat(report).content().contains("holdfast chaos run").doesNotContain("./holdfast");
+  }
+
+  @Test
+  void aPeerSurvivesAMissingSystemdNotifyAndLeavesNoTemporaryFiles() throws Exception {
+    Path temporary = Files.createDirectory(work.resolve("tmp"));
+    // The launcher's tools, without systemd-notify.
+    Path tools = Files.createDirectory(work.resolve("bin"));
+    String link = "for tool in cat dirname id readlink; do ln -s $(command -v $tool) .; done";
+    run(new ProcessBuilder("sh", "-c", link).directory(tools.toFile()), 0);
+    ProcessBuilder builder = server("localhost", "");
+    builder.environment().put("PATH", tools.toString());
+    builder.environment().put("NOTIFY_SOCKET", work.resolve("notify").toString());
+    builder.environment().put("HOLDFAST_JAVA_OPTS", "-Djava.io.tmpdir=" + temporary);
+    Process peer = builder.redirectErrorStream(true).start();
+    try (BufferedReader log = peer.inputReader(StandardCharsets.UTF_8)) {
+      assertThat(log.lines().filter(line -> line.contains("systemd-notify")).findFirst())
+          .hasValueSatisfying(line -> assertThat(line).contains("WARN"));
+      assertThat(peer.isAlive()).isTrue();
+    } finally {
+      peer.destroyForcibly().waitFor();
+    }
+    assertThat(files(temporary)).isEmpty();
+  }
+
+  @Test
+  void aPeerWhoseNameLeadsToLoopbackIsRefused() throws Exception {
+    Path hosts = Files.writeString(work.resolve("hosts"), "127.0.1.1 lock-1.example\n");
+    ProcessBuilder builder = server("lock-1.example", ",2=lock-2.example:7800:7070");
+    builder.environment().put("HOLDFAST_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
+
+    assertThat(run(builder, 2)).contains("127.0.1.1", "/etc/hosts");
+  }
+
+  @Test
+  void aPeersLibrariesAreThePublishedOnesAndNoneOfTheHarness() throws IOException {
+    // This test's own class path leads into the local Maven repository.
+    List<Path> published =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(Path::of)
+            .toList();
+    List<String> listed =
+        Files.readAllLines(home.resolve("jars")).stream()
+            .map(line -> line.split(" ", 3)[2])
+            .toList();
+    assertThat(listed)
+        .noneMatch(
+            jar -> jar.matches("tools/.*|.*(testcontainers|docker|jna|chaos|checker|-sim).*"));
+
+    for (String library :
+        List.of("picocli-", "eclipse-collections-api-", "lz4-java-", "jgroups-")) {
+      Path original =
+          published.stream()
+              .filter(jar -> jar.getFileName().toString().startsWith(library))
+              .findFirst()
+              .orElseThrow();
+      assertThat(listed).contains("lib/" + original.getFileName());
+      assertThat(home.resolve("lib").resolve(original.getFileName()))
+          .hasSameBinaryContentAs(original);
+    }
+  }
+
+  @Test
+  void everyCommandHasAManualPage() {
+    for (String command : List.of("lock", "check", "chaos-run", "simulate", "cluster")) {
+      assertThat(home.resolve("share/man/man1/holdfast-" + command + ".1"))
+          .content()
+          .startsWith(".TH HOLDFAST");
+    }
+  }
+
+  private ProcessBuilder server(String host, String otherPeers) throws IOException {
+    ClusterPlan.PeerPlan plan = ClusterPlan.onFreePorts("installed", work, 1).peer(1);
+    return holdfast(
+        "server",
+        "--set=peer.id=1",
+        "--set=peer.trust-network=true",
+        "--set=data.dir=" + work.resolve("data"),
+        "--set=cluster.peers=1="
+            + host
+            + ":"
+            + plan.peerPort()
+            + ":"
+            + plan.clientPort()
+            + otherPeers);
+  }
+
+  private ProcessBuilder holdfast(String... arguments) {
+    List<String> command = new ArrayList<>(List.of(home.resolve("bin/holdfast").toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder = new ProcessBuilder(command).directory(work.toFile());
+    builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("HOLDFAST_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    return builder;
+  }
+
+  private static String run(ProcessBuilder builder, int... exitCodes) throws Exception {
+    Path output = Files.createTempFile(parent, "output", ".txt");
+    Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    try {
+      int actual = process.waitFor();
+      String printed = Files.readString(output);
+      assertThat(exitCodes).as("%s printed:%n%s", builder.command(), printed).contains(actual);
+      return printed;
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private static List<Path> files(Path folder) throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+}
