@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import java.util.Collection;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.WaitEnd;
@@ -21,10 +22,11 @@ final class FormerOwners {
   }
 
   /**
-   * Rewrites the command so that those rules give the result of today: an acquire gets a unique
-   * owner, unless it ran before under its own; a release names the owner of its hold.
+   * Rewrites the command so that those rules give the result of today: an acquire gets the owner
+   * of {@link OwnerChoice}; a release names the owner of its hold.
    */
-  Command worded(Command command) {
+  Command worded(Command command, Collection<Command> inFlight) {
+    OwnerChoice owners = new OwnerChoice(step.state(), inFlight);
     if (command instanceof Command.Acquire acquire) {
       Command.Acquire plain =
           new Command.Acquire(
@@ -33,12 +35,12 @@ final class FormerOwners {
               acquire.owner(),
               acquire.mode(),
               acquire.waitMillis());
-      return ranAlready(plain.request(), plain) ? plain : plain.former();
+      return owners.choose(plain, plain.former(), acquire.owner().equals(acquire.actor()));
     } else if (command instanceof Command.AcquireAll acquire) {
       Command.AcquireAll plain =
           new Command.AcquireAll(
               acquire.request(), acquire.owner(), acquire.items(), acquire.waitMillis());
-      return ranAlready(plain.request(), plain) ? plain : plain.former();
+      return owners.choose(plain, plain.former(), acquire.owner().equals(acquire.actor()));
     } else if (command instanceof Command.Release release) {
       String owner = ownerOf(release.lock(), release.token(), release.owner());
       return new Command.Release(release.request(), release.lock(), owner, release.token());
@@ -69,19 +71,6 @@ final class FormerOwners {
     SessionRecord session = step.state().sessions.get(request.session());
     Answers.Answer answer = session == null ? null : session.answers.get(request.id());
     return answer != null && answer.result().equals(done) ? new CommandResult.Repeated(done) : null;
-  }
-
-  private boolean ranAlready(Request request, Command command) {
-    SessionRecord session = step.state().sessions.get(request.session());
-    if (session == null) {
-      return false;
-    }
-    Wait wait = session.waitOf(request.id());
-    if (wait != null) {
-      return wait.fingerprint == Fingerprint.of(command);
-    }
-    Answers.Answer answer = session.answers.get(request.id());
-    return answer != null && answer.fingerprint() == Fingerprint.of(command);
   }
 
   boolean missesHoldOf(Command command) {
@@ -180,7 +169,7 @@ final class FormerOwners {
     return new CommandResult.Queued(wait.position());
   }
 
-  private static @Nullable Wait waitOf(Actor owner, LockRecord lock) {
+  static @Nullable Wait waitOf(Actor owner, LockRecord lock) {
     for (Wait wait : owner.waitsByPlace()) {
       if (wait.isFor(lock)) {
         return wait;

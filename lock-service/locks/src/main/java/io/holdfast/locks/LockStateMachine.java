@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import java.util.Collection;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
@@ -200,16 +201,23 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return found;
   }
 
+  /** {@link #worded(Command, Collection)} for a caller that has no proposal in flight. */
+  public Command worded(Command command) {
+    return worded(command, List.of());
+  }
+
   /**
    * The command in the form that the log needs now. It differs while a peer of an older version may
    * read the log: one of the first release treats two acquires of one owner as one.
+   *
+   * @param inFlight the acquires that are proposed and not applied yet, as they were proposed
    */
-  public Command worded(Command command) {
+  public Command worded(Command command, Collection<Command> inFlight) {
     if (command instanceof Command.OpenSession open && state.level < Command.ADDRESS_LEVEL) {
       return new Command.OpenSession(
           open.nonce(), open.ttlMillis(), open.metadata(), open.principal());
     }
-    return state.isFormer() ? new FormerOwners(step).worded(command) : command;
+    return state.isFormer() ? new FormerOwners(step).worded(command, inFlight) : command;
   }
 
   /** Whether {@link #worded} depends on a hold that does not exist here, or not yet. */
@@ -224,6 +232,13 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   public Optional<CommandResult> doneBefore(Command command) {
     return state.isFormer()
         ? Optional.ofNullable(new FormerOwners(step).doneBefore(command))
+        : Optional.empty();
+  }
+
+  /** The answer to the forced release with this nonce, as long as it is remembered. */
+  public Optional<CommandResult.ForceReleased> forcedBefore(String nonce) {
+    return state.adminAnswers.get(nonce) instanceof CommandResult.ForceReleased answer
+        ? Optional.of(answer)
         : Optional.empty();
   }
 

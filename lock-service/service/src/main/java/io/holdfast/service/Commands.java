@@ -101,10 +101,11 @@ final class Commands {
    * The command of a request that changes something.
    *
    * @param session the session to act for, which an acquire may not have brought itself
+   * @param ownerAsWaiter whether the owner of an acquire stands in for a missing waiter
    * @throws RefusedException if the request cannot be valid
    */
-  static Command of(Call call, long session, LockStateMachine machine) {
-    Command command = checked(() -> build(call, session, machine.limits()));
+  static Command of(Call call, long session, LockStateMachine machine, boolean ownerAsWaiter) {
+    Command command = checked(() -> build(call, session, machine.limits(), ownerAsWaiter));
     if (machine.level() == 0) {
       requireFormer(command);
     }
@@ -134,7 +135,7 @@ final class Commands {
     }
   }
 
-  private static Command build(Call call, long session, LimitsInForce limits) {
+  private static Command build(Call call, long session, LimitsInForce limits, boolean ownerAsWaiter) {
     Request request = call.request();
     return switch (request.op()) {
       case OPEN_SESSION -> {
@@ -152,7 +153,7 @@ final class Commands {
             ask.mode(),
             ask.waitMillis(),
             ask.holdMillis(),
-            ask.waiter());
+            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter());
       }
       case ACQUIRE_ALL -> {
         Request.AcquireAll ask = (Request.AcquireAll) request;
@@ -164,7 +165,7 @@ final class Commands {
                 .toList(),
             ask.waitMillis(),
             ask.holdMillis(),
-            ask.waiter());
+            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter());
       }
       case RELEASE -> {
         Request.Release ask = (Request.Release) request;

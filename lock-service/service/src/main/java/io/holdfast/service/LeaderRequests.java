@@ -50,6 +50,7 @@ final class LeaderRequests {
   private final LeaderDeadlines deadlines;
   private final LockTimes lockTimes;
   private final CommonSettings common;
+  private final FirstRelease firstRelease;
 
   private record KeepAlive(Call call, Runnable then) {}
 
@@ -60,6 +61,7 @@ final class LeaderRequests {
     this.queries = queries;
     this.replies = replies;
     this.deferred = new DeferredAcquires(context);
+    this.firstRelease = new FirstRelease(context);
     this.lockTimes = new LockTimes(context);
     this.keepAlives =
         new BatchWindow<>(
@@ -306,7 +308,7 @@ final class LeaderRequests {
    */
   private void proposeNow(Call call, long session) {
     LockStateMachine machine = context.machine();
-    Command meant = Commands.of(call, session, machine);
+    Command meant = Commands.of(call, session, machine, context.settings().ownerAsWaiter());
     if (machine.missesHoldOf(meant)) {
       confirmed(call, () -> proposeNow(call, session, meant));
     } else {
@@ -315,8 +317,7 @@ final class LeaderRequests {
   }
 
   private void proposeNow(Call call, long session, Command meant) {
-    LockStateMachine machine = context.machine();
-    Optional<CommandResult> done = machine.doneBefore(meant);
+    Optional<CommandResult> done = firstRelease.doneBefore(call, meant);
     if (done.isPresent()) {
       finish(call, replies.of(call.request(), session, done.get()));
       return;
@@ -327,7 +328,7 @@ final class LeaderRequests {
   private void proposeAdmitted(Call call, long session, Command meant) {
     propose(
         call,
-        context.machine().worded(meant),
+        firstRelease.worded(call, meant),
         (id, result) -> {
           if (answerOf(result) instanceof CommandResult.SessionOpened opened
               && isExpiring(opened.session())) {
@@ -383,6 +384,7 @@ final class LeaderRequests {
     context.metrics().add(PeerCounter.PROPOSALS);
     call.setMayHaveEffect(true);
     call.proposed(context.nowNanos());
+    firstRelease.proposed(command);
     context.noteNodeAsked();
     context
         .node()
@@ -391,6 +393,7 @@ final class LeaderRequests {
             new ProposalCallback<>() {
               @Override
               public void applied(EntryId id, CommandResult result) {
+                firstRelease.settled(command);
                 if (call.request().traceparent() != null) {
                   call.applied(id.index(), context.nowNanos());
                 }
@@ -399,6 +402,7 @@ final class LeaderRequests {
 
               @Override
               public void failed(ProposalFailure why) {
+                firstRelease.settled(command);
                 LeaderRequests.this.failed(call, why);
               }
             });

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
  * @param sharePercent part of the sessions, the locks, the places in a queue and the watches that
  *     one client may have
  * @param traces learns how traced requests were served
+ * @param ownerAsWaiter whether this peer, as leader, takes the owner of an acquire for a missing
+ *     waiter in the deadlock search
  */
 public record PeerServiceSettings(
     Times times,
@@ -26,7 +28,8 @@ public record PeerServiceSettings(
     Map<Limit, Long> limits,
     Authority authority,
     int sharePercent,
-    Traces traces) {
+    Traces traces,
+    boolean ownerAsWaiter) {
   public static final PeerServiceSettings DEFAULT =
       new PeerServiceSettings(
           Times.DEFAULT,
@@ -37,11 +40,26 @@ public record PeerServiceSettings(
           Map.of(),
           Authority.ANYBODY,
           100,
-          Traces.NONE);
+          Traces.NONE,
+          false);
 
   public PeerServiceSettings {
     limits = Collections.unmodifiableMap(new TreeMap<>(limits));
     limits.forEach(Command.Setting::new);
+  }
+
+  /** Settings in which only a waiter takes part in the deadlock search. */
+  public PeerServiceSettings(
+      Times times,
+      Batching batching,
+      Bounds bounds,
+      Window window,
+      Told told,
+      Map<Limit, Long> limits,
+      Authority authority,
+      int sharePercent,
+      Traces traces) {
+    this(times, batching, bounds, window, told, limits, authority, sharePercent, traces, false);
   }
 
   /**
@@ -192,42 +210,47 @@ public record PeerServiceSettings(
 
   public PeerServiceSettings withTimes(Times value) {
     return new PeerServiceSettings(
-        value, batching, bounds, window, told, limits, authority, sharePercent, traces);
+        value, batching, bounds, window, told, limits, authority, sharePercent, traces, ownerAsWaiter);
   }
 
   public PeerServiceSettings withBatching(Batching value) {
     return new PeerServiceSettings(
-        times, value, bounds, window, told, limits, authority, sharePercent, traces);
+        times, value, bounds, window, told, limits, authority, sharePercent, traces, ownerAsWaiter);
   }
 
   public PeerServiceSettings withBounds(Bounds value) {
     return new PeerServiceSettings(
-        times, batching, value, window, told, limits, authority, sharePercent, traces);
+        times, batching, value, window, told, limits, authority, sharePercent, traces, ownerAsWaiter);
   }
 
   public PeerServiceSettings withWindow(Window value) {
     return new PeerServiceSettings(
-        times, batching, bounds, value, told, limits, authority, sharePercent, traces);
+        times, batching, bounds, value, told, limits, authority, sharePercent, traces, ownerAsWaiter);
   }
 
   public PeerServiceSettings withTold(Told value) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, value, limits, authority, sharePercent, traces);
+        times, batching, bounds, window, value, limits, authority, sharePercent, traces, ownerAsWaiter);
   }
 
   public PeerServiceSettings withLimits(Map<Limit, Long> value) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, told, value, authority, sharePercent, traces);
+        times, batching, bounds, window, told, value, authority, sharePercent, traces, ownerAsWaiter);
   }
 
   public PeerServiceSettings withAuthority(Authority value, int percent) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, told, limits, value, percent, traces);
+        times, batching, bounds, window, told, limits, value, percent, traces, ownerAsWaiter);
   }
 
   public PeerServiceSettings withTraces(Traces value) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, told, limits, authority, sharePercent, value);
+        times, batching, bounds, window, told, limits, authority, sharePercent, value, ownerAsWaiter);
+  }
+
+  public PeerServiceSettings withOwnerAsWaiter(boolean value) {
+    return new PeerServiceSettings(
+        times, batching, bounds, window, told, limits, authority, sharePercent, traces, value);
   }
 
   /**

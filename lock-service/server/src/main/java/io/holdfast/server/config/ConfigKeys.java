@@ -191,6 +191,13 @@ public final class ConfigKeys {
           integer((int) Limits.TTL_MILLIS_MIN, (int) Limits.TTL_MILLIS_MAX),
           (int) Limit.TTL_CEILING_MILLIS.defaultValue(),
           "The longest TTL a session may ask for.");
+  public static final ConfigKey<Boolean> SESSION_OWNER_AS_WAITER =
+      defaulted(
+          "session.owner-as-waiter",
+          bool(),
+          false,
+          "Deadlock detection uses the `owner` of an acquire that has no `waiter`. For programs"
+              + " in which each owner of a session is one thread. Give every peer the same value.");
 
   public static final ConfigKey<Integer> LIMIT_BODY_BYTES =
       defaulted(
