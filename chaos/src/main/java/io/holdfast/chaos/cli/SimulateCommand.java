@@ -1,5 +1,6 @@
 package io.holdfast.chaos.cli;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.planted.PlantedBugException;
@@ -44,6 +45,16 @@ import picocli.CommandLine.Spec;
       "  holdfast simulate --bug M07 --seeds 1..2000"
     })
 public final class SimulateCommand implements Callable<Integer> {
+  /** The first release's names of faults, and today's. */
+  private static final Map<String, String> FORMER_FAULT_NAMES =
+      Map.of(
+          "crash", "kill",
+          "one-way", "oneway",
+          "duplication", "duplicate",
+          "reordering", "reorder",
+          "disk-stall", "disk-hang",
+          "clock-jump", "clock");
+
   private static final long PROGRESS_NANOS = 1_000_000_000L;
   private static final long SEEDS_MAX = 100_000_000L;
 
@@ -287,7 +298,7 @@ public final class SimulateCommand implements Callable<Integer> {
     for (String name : names.split(",", -1)) {
       named.add(
           Arrays.stream(Fault.values())
-              .filter(fault -> fault.title().equals(name))
+              .filter(fault -> fault.title().equals(FORMER_FAULT_NAMES.getOrDefault(name, name)))
               .findFirst()
               .orElseThrow(
                   () ->

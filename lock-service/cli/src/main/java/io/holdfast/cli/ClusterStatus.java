@@ -204,6 +204,11 @@ final class ClusterStatus {
         .orElse(List.of());
   }
 
+  /** The answers of the addresses that the user gave, in their order. */
+  List<Answer> ofEndpoints() {
+    return answers.subList(0, http.endpoints().size());
+  }
+
   /** Every member, then every other address that was asked. */
   List<Row> rows() {
     List<Row> rows = new ArrayList<>();

@@ -133,6 +133,14 @@ final class StatusCommand implements Callable<Integer> {
       entry.put("state", stateOf(row));
       row.answer().flatMap(Answer::cluster).ifPresent(cluster -> entry.set("cluster", cluster));
     }
+    ArrayNode endpoints = root.putArray("endpoints");
+    for (Answer answer : status.ofEndpoints()) {
+      ObjectNode entry = endpoints.addObject().put("endpoint", answer.endpoint().getAuthority());
+      answer
+          .cluster()
+          .ifPresentOrElse(
+              cluster -> entry.set("cluster", cluster), () -> entry.put("failure", answer.state()));
+    }
     out.println(HttpApi.text(root));
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.cli;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -147,6 +149,20 @@ class StatusTest {
     peers.get(2).matchIndex = 0;
     askSecondPeer();
     assertThat(lineOf("peer-3")).matches(".* 100 +\\? +ready");
+  }
+
+  @Test
+  void jsonListsTheGivenEndpointsWithTheirAnswerOrFailure() throws IOException {
+    peers.get(2).refuses = true;
+    String endpoints = peers.get(2).address() + "," + peers.get(1).address();
+    Main.commandLine()
+        .setOut(new PrintWriter(out, true))
+        .execute("status", "--json", "--endpoints=" + endpoints);
+
+    JsonNode listed = new ObjectMapper().readTree(out.toString()).path("endpoints");
+    assertThat(String.join(",", listed.findValuesAsText("endpoint"))).isEqualTo(endpoints);
+    assertThat(listed.at("/0/failure").asText()).contains("wrong token");
+    assertThat(listed.at("/1/cluster/peer").asText()).isEqualTo("peer-2");
   }
 
   @Test

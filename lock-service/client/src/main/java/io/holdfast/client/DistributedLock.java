@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * threads. Each acquire competes for itself, also within one process. Exclusive unless {@link
  * #shared()} or {@link #semaphore(int)} say otherwise.
  */
-public final class DistributedLock {
+public final class DistributedLock implements PlainLockSource {
   /** Shared by the locks of one session. */
   record Context(
       Calls calls,
@@ -283,6 +283,7 @@ public final class DistributedLock {
   }
 
   /** This lock as a {@code java.util.concurrent} lock. */
+  @Override
   public ThreadLock asLock() {
     return new LockView(this, context.threadHolds());
   }

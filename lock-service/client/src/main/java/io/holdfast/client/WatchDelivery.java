@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import java.util.function.Consumer;
+import java.lang.reflect.Modifier;
 import io.holdfast.api.Event;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.WatchCore;
@@ -16,6 +18,7 @@ final class WatchDelivery implements WatchCore.Listener {
 
   private final Calls calls;
   private final WatchListener listener;
+  private final Consumer<Event.LockChanged> changes;
   private final Executor lane;
   private final AtomicInteger waiting = new AtomicInteger();
 
@@ -28,6 +31,24 @@ final class WatchDelivery implements WatchCore.Listener {
     this.calls = calls;
     this.listener = listener;
     this.lane = calls.callbacks().newLane();
+    this.changes = changesOf(listener);
+  }
+
+  /** Mocks and proxies replace default methods too, so the former one is no place to convert. */
+  @SuppressWarnings("deprecation")
+  private static Consumer<Event.LockChanged> changesOf(WatchListener listener) {
+    return isOfFirstRelease(listener)
+        ? listener::changed
+        : change -> listener.changed(LockChange.of(change));
+  }
+
+  private static boolean isOfFirstRelease(WatchListener listener) {
+    try {
+      return Modifier.isAbstract(
+          listener.getClass().getMethod("changed", LockChange.class).getModifiers());
+    } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
+      return false;
+    }
   }
 
   void begin(@Nullable String lock, @Nullable String prefix, long from) {
@@ -52,7 +73,7 @@ final class WatchDelivery implements WatchCore.Listener {
     lane.execute(
         () -> {
           try {
-            listener.changed(LockChange.of(change));
+            changes.accept(change);
           } finally {
             delivered();
           }

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.api.Event;
+
 /**
  * Receives the changes of watched locks, in order. While more than 1,000 changes wait for a
  * listener, the watch pauses. Then it goes on after the last one, or calls {@link #reset}.
@@ -7,6 +9,17 @@ package io.holdfast.client;
 public interface WatchListener {
   /** A lock changed. Changes come in the order of the log. */
   void changed(LockChange change);
+
+  /**
+   * Called in place of {@link #changed(LockChange)} on a listener that was compiled against the
+   * first release, and so has only this method.
+   *
+   * @deprecated implement {@link #changed(LockChange)}
+   */
+  @Deprecated
+  default void changed(Event.LockChanged change) {
+    changed(LockChange.of(change));
+  }
 
   /**
    * Changes were lost, because the watch began too far back or the client was disconnected for

@@ -1,0 +1,44 @@
+package io.holdfast.client.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Lease;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests that were written for the first release's package. */
+class FirstReleaseNamesTest {
+  @Test
+  void theLockOfAClientThatIsCutOffGoesToTheNext() throws InterruptedException {
+    InMemoryHoldfast holdfast = new InMemoryHoldfast();
+    HoldfastClient mine = holdfast.newClient();
+    Lease lease = mine.lock("a").acquire();
+    CompletableFuture<Lease> next = holdfast.newClient().lock("a").acquireAsync();
+
+    holdfast.cutOff(mine);
+    holdfast.advance(Duration.ofSeconds(10));
+
+    assertThat(lease.isValid()).isFalse();
+    assertThat(next).isCompletedWithValueMatching(Lease::isValid);
+    holdfast.expire(next.join().session());
+    assertThat(next.join().isValid()).isFalse();
+  }
+
+  @Test
+  void aStalledRuntimeRunsItsTimersLate() {
+    ManualRuntime runtime = new ManualRuntime(1);
+    List<Long> ranAt = new ArrayList<>();
+    runtime.schedule(5, () -> ranAt.add(runtime.nanoTime()));
+    runtime.schedule(20, () -> ranAt.add(runtime.nanoTime()));
+
+    runtime.stall(Duration.ofNanos(10));
+    assertThat(ranAt).isEmpty();
+    runtime.advance(Duration.ofNanos(30));
+
+    assertThat(ranAt).containsExactly(10L, 20L);
+  }
+}
