@@ -150,6 +150,7 @@ final class LeaderRequests {
     context.metrics().set(PeerGauge.SESSIONS_WATCHED, clock.size());
     context.metrics().set(PeerGauge.WAITS_WATCHED, deadlines.waitsWatched());
     context.metrics().set(PeerGauge.STALLED_MILLIS, clock.stalledNanos() / 1_000_000);
+    context.metrics().set(PeerGauge.STALLED_UNSCALED, clock.stalledNanos() / 1_000_000);
   }
 
   /** Serves a request that needs the leader. */

@@ -21,7 +21,8 @@ public enum PeerGauge {
   CALLS_FORWARDED("calls.forwarded", "Requests that wait for the leader's answer"),
   STALLED_MILLIS("stalled.seconds", "Time that was given back to sessions because the loop stood"),
   TERMS_REFUSED("terms.refused", "Messages of other peers refused because their term leaps"),
-  DEGRADED("degraded", "1 when this peer takes no part until it is restarted");
+  DEGRADED("degraded", "1 when this peer takes no part until it is restarted"),
+  STALLED_UNSCALED("stalled.millis", "Deprecated: holdfast_peer_stalled_seconds in milliseconds");
 
   private final String metricName;
   private final String description;

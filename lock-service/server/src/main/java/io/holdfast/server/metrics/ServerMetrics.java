@@ -104,10 +104,6 @@ public final class ServerMetrics implements AutoCloseable {
           gauge.description(),
           () -> metrics.gauge(gauge) * gauge.scale());
     }
-    measure(
-        "peer.stalled.millis",
-        "Deprecated: holdfast_peer_stalled_seconds in milliseconds",
-        () -> metrics.gauge(PeerGauge.STALLED_MILLIS));
     for (PeerTimer timer : PeerTimer.values()) {
       time("peer." + timer.metricName(), timer.description(), metrics.times(timer));
     }
