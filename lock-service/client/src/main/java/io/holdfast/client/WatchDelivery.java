@@ -1,12 +1,12 @@
 package io.holdfast.client;
 
-import java.util.function.Consumer;
-import java.lang.reflect.Modifier;
 import io.holdfast.api.Event;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.WatchCore;
+import java.lang.reflect.Modifier;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.holdfast.locks;
 
-import java.util.Collection;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.WaitEnd;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,8 +22,8 @@ final class FormerOwners {
   }
 
   /**
-   * Rewrites the command so that those rules give the result of today: an acquire gets the owner
-   * of {@link OwnerChoice}; a release names the owner of its hold.
+   * Rewrites the command so that those rules give the result of today: an acquire gets the owner of
+   * {@link OwnerChoice}; a release names the owner of its hold.
    */
   Command worded(Command command, Collection<Command> inFlight) {
     OwnerChoice owners = new OwnerChoice(step.state(), inFlight);

@@ -1,6 +1,5 @@
 package io.holdfast.locks;
 
-import java.util.Collection;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
@@ -9,6 +8,7 @@ import io.holdfast.raft.spi.StateMachine;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -116,6 +116,6 @@ final class OwnerChoice {
       Requester requester, Asked asked, @Nullable LockRecord[] locks) {
     AcquireRequest acquire =
         new AcquireRequest(requester, asked.items(), true, Command.WAIT_FOR_EVER, 0, 0);
-    return new DeadlockSearch(true, acquire, locks).refusal() != null;
+    return new DeadlockSearch(true).refusal(acquire, locks) != null;
   }
 }

@@ -135,7 +135,8 @@ final class Commands {
     }
   }
 
-  private static Command build(Call call, long session, LimitsInForce limits, boolean ownerAsWaiter) {
+  private static Command build(
+      Call call, long session, LimitsInForce limits, boolean ownerAsWaiter) {
     Request request = call.request();
     return switch (request.op()) {
       case OPEN_SESSION -> {

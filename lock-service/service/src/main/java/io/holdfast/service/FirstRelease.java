@@ -53,7 +53,8 @@ final class FirstRelease {
   private boolean isUsed(String nonce) {
     return context.machine().forcedBefore(nonce).isPresent()
         || inFlight.stream()
-            .anyMatch(it -> it instanceof Command.ForceRelease force && force.nonce().equals(nonce));
+            .anyMatch(
+                it -> it instanceof Command.ForceRelease force && force.nonce().equals(nonce));
   }
 
   void proposed(Command command) {

@@ -210,7 +210,16 @@ public record PeerServiceSettings(
 
   public PeerServiceSettings withTimes(Times value) {
     return new PeerServiceSettings(
-        value, batching, bounds, window, told, limits, authority, sharePercent, traces, ownerAsWaiter);
+        value,
+        batching,
+        bounds,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter);
   }
 
   public PeerServiceSettings withBatching(Batching value) {
@@ -220,22 +229,58 @@ public record PeerServiceSettings(
 
   public PeerServiceSettings withBounds(Bounds value) {
     return new PeerServiceSettings(
-        times, batching, value, window, told, limits, authority, sharePercent, traces, ownerAsWaiter);
+        times,
+        batching,
+        value,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter);
   }
 
   public PeerServiceSettings withWindow(Window value) {
     return new PeerServiceSettings(
-        times, batching, bounds, value, told, limits, authority, sharePercent, traces, ownerAsWaiter);
+        times,
+        batching,
+        bounds,
+        value,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter);
   }
 
   public PeerServiceSettings withTold(Told value) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, value, limits, authority, sharePercent, traces, ownerAsWaiter);
+        times,
+        batching,
+        bounds,
+        window,
+        value,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter);
   }
 
   public PeerServiceSettings withLimits(Map<Limit, Long> value) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, told, value, authority, sharePercent, traces, ownerAsWaiter);
+        times,
+        batching,
+        bounds,
+        window,
+        told,
+        value,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter);
   }
 
   public PeerServiceSettings withAuthority(Authority value, int percent) {
@@ -245,7 +290,16 @@ public record PeerServiceSettings(
 
   public PeerServiceSettings withTraces(Traces value) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, told, limits, authority, sharePercent, value, ownerAsWaiter);
+        times,
+        batching,
+        bounds,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        value,
+        ownerAsWaiter);
   }
 
   public PeerServiceSettings withOwnerAsWaiter(boolean value) {

@@ -87,8 +87,12 @@ class FirstReleaseTest {
 
   @ParameterizedTest
   @CsvSource({
-    "false, false, false", "false, true, false", "true, false, false", "true, true, false",
-    "true, false, true", "true, true, true"
+    "false, false, false",
+    "false, true, false",
+    "true, false, false",
+    "true, true, false",
+    "true, false, true",
+    "true, true, true"
   })
   void aCycleOfOwnersIsADeadlockOnlyWithTheSetting(
       boolean mixed, boolean ownerAsWaiter, boolean together) {
