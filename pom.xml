@@ -36,6 +36,7 @@
     <module>checker</module>
     <module>lock-service</module>
     <module>chaos</module>
+    <!-- Last, because it sums up the tests of all modules. -->
     <module>docs</module>
   </modules>
 
@@ -46,6 +47,12 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- How Java modules name the jar; each published module has its own. -->
     <module.name>io.holdfast.unnamed</module.name>
+
+    <!-- A module's test classes that run under Failsafe although their names do not end in IT: those that start
+         processes, a browser or a database server, and slow ones. -->
+    <integration.tests/>
+    <!-- A module's integration tests that run only when -Dit.test names them, as the nightly workflow does. -->
+    <nightly.tests/>
 
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -480,12 +487,27 @@
           <configuration>
             <argLine>-Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <excludes>
+              <exclude>**/*$*,${integration.tests}</exclude>
+            </excludes>
           </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
+          <configuration>
+            <argLine>-Xmx1g</argLine>
+            <trimStackTrace>false</trimStackTrace>
+            <!-- Not the jar: a module that has only tests builds none. -->
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <includes>
+              <include>**/*IT.java,${integration.tests}</include>
+            </includes>
+            <excludes>
+              <exclude>**/*$*,${nightly.tests}</exclude>
+            </excludes>
+          </configuration>
           <executions>
             <execution>
               <goals>
@@ -591,6 +613,10 @@
             </goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -14,6 +14,10 @@
   <properties>
     <module.name>io.holdfast.chaos</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <integration.tests>
+      BugHunterTest, DeterminismTest, FormerVersionTest, ProcessRunTest, SeedsTest, SimulateCommandTest
+    </integration.tests>
+    <nightly.tests>ContainerFaultsIT</nightly.tests>
   </properties>
 
   <dependencies>
@@ -90,38 +94,18 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>-Xmx2g</argLine>
+          <environmentVariables>
+            <!-- No registry has its reaper's image everywhere; the harness sweeps by label. -->
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
+          </environmentVariables>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Attacks on real containers, where the builder says that Docker must be there. -->
-    <profile>
-      <id>containers</id>
-      <activation>
-        <property>
-          <name>env.CHAOS_DOCKER_REQUIRED</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>**/ContainerCampaignIT.java</include>
-              </includes>
-              <environmentVariables>
-                <!-- No registry has its reaper's image everywhere; the harness sweeps by label. -->
-                <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-                <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
-                <DOCKER_HOST>unix:///var/run/docker.sock</DOCKER_HOST>
-              </environmentVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.holdfast.checker</module.name>
+    <integration.tests>DifferentialTest, HtmlReportTest</integration.tests>
   </properties>
 
   <dependencies>

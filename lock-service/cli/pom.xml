@@ -14,6 +14,11 @@
   <properties>
     <module.name>io.holdfast.cli</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <integration.tests>
+      ClusterTest, ConsoleTest, DemoTest, DocumentedCommandsTest, FrozenPeerTest, GeneratedClientTest,
+      InMemoryContractTest, JobGuardTest, LoadTest, LockSignalsTest, MembershipTest, OperatedPeerTest, ReachTest,
+      SmallHeapTest, SnapshotTest, TlsOptionsTest
+    </integration.tests>
   </properties>
 
   <dependencies>

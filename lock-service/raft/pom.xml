@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.holdfast.raft</module.name>
+    <integration.tests>SpecificationTest</integration.tests>
   </properties>
 
   <dependencies>

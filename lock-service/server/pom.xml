@@ -14,6 +14,10 @@
   <properties>
     <module.name>io.holdfast.server</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <integration.tests>
+      DamagedBitsTest, DamagedSectorsTest, FailingProcessTest, FuzzTargetTest, HostileBytesTest, KilledProcessTest,
+      NoDescriptorsTest, PowerCutTest, ShellExampleTest, StreamTest
+    </integration.tests>
   </properties>
 
   <dependencies>

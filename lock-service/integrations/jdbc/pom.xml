@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.holdfast.jdbc</module.name>
+    <integration.tests>MariaGuardTest, PostgresGuardTest</integration.tests>
   </properties>
 
   <dependencies>

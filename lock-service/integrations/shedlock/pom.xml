@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>io.holdfast.shedlock</module.name>
+    <integration.tests>ShedLockOnPeersTest</integration.tests>
+    <nightly.tests>ShedLockFailOverIT</nightly.tests>
   </properties>
 
   <dependencies>

@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.holdfast.spring</module.name>
+    <integration.tests>LeaderKillsTest</integration.tests>
   </properties>
 
   <dependencies>

@@ -1,5 +1,8 @@
 package io.holdfast.browser;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,6 +24,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 
 /** A headless Chromium, spoken to by the DevTools protocol: enough to open a page and use it. */
 public final class Browser implements AutoCloseable {
@@ -55,6 +60,20 @@ public final class Browser implements AutoCloseable {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Without a browser, each of these tests is reported as skipped; a whole factory would not be.
+   */
+  public static List<DynamicTest> ifInstalled(DynamicTest... tests) {
+    return Stream.of(tests)
+        .map(
+            test ->
+                program().isPresent()
+                    ? test
+                    : dynamicTest(
+                        test.getDisplayName(), () -> abort("Chromium (apt install chromium)")))
+        .toList();
   }
 
   /** Opens a page and waits until its script says that it is ready. */

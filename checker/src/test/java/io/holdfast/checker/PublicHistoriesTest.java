@@ -1,7 +1,7 @@
 package io.holdfast.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.HistoryReader;
@@ -16,17 +16,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
  * Histories that others recorded and judged get their published verdicts, with format, keys and
- * model recognized. They are read from the folder that {@code -Dholdfast.histories} names.
+ * model recognized. They are read from the folder that {@code -Dholdfast.histories} names. It has
+ * the subfolders porcupine, knossos, ratis-jepsen and elle-cli. For the first two, verdicts.tsv has
+ * a heading and then one line for each history: its path, two unused fields, and Ok or Illegal.
  */
+@Tag("public-histories")
 class PublicHistoriesTest {
   @TestFactory
   Stream<DynamicTest> publicHistoriesAreJudgedAsOthersJudgedThem() throws IOException {
     String named = System.getProperty("holdfast.histories", "");
-    assumeFalse(named.isEmpty(), "-Dholdfast.histories names no folder of public histories");
+    if (named.isEmpty()) {
+      // Surefire reports a skipped test, but not a skipped factory.
+      return Stream.of(
+          DynamicTest.dynamicTest("all", () -> abort("public histories (see CONTRIBUTING.md)")));
+    }
     Path folder = Path.of(named);
     Map<String, Boolean> valid = new TreeMap<>();
     Files.readAllLines(folder.resolve("verdicts.tsv")).stream()

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
@@ -12,11 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
-/**
- * A short campaign against three peers in real containers. Part of the build where
- * CHAOS_DOCKER_REQUIRED=true says that there must be Docker; it fails where there is none.
- */
+/** A short campaign against three peers in real containers. */
+@EnabledOnOs(OS.LINUX)
 class ContainerCampaignIT {
   private static final long SEED = 20_260_101;
   private static final Duration TIME_LIMIT = Duration.ofSeconds(120);
@@ -25,6 +26,8 @@ class ContainerCampaignIT {
 
   @Test
   void everyWorkloadThatMustHoldDoesUnderCrashesCutsPausesAndPowerCuts() throws Exception {
+    assumeTrue(
+        new ContainerTestbed().unavailableWhy().isEmpty(), "Docker (docker/start-docker.sh)");
     Path folder =
         ChaosImages.checkout()
             .resolve("chaos/target/container-campaign")

@@ -325,7 +325,7 @@ class ClusterTest {
   }
 
   static void signal(String name, long target) throws Exception {
-    new ProcessBuilder("kill", "-s", name, "--", Long.toString(target)).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -s " + name + " -- " + target).start().waitFor();
   }
 
   /** A command in a process of its own. */

@@ -34,10 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator with a real browser in front of three real peers. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ConsoleTest {
-  /** The integration script sets it, so that a machine without a browser fails there. */
-  private static final boolean BROWSER_REQUIRED =
-      "true".equals(System.getenv("REPORT_BROWSER_REQUIRED"));
-
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int WIDTH = 1280;
   private static final int HEIGHT = 860;
@@ -66,13 +62,9 @@ class ConsoleTest {
   private static Browser browser;
   private static Session holder;
 
-  /** Made only where a browser is, or must be: a missing test is then a failure, never a skip. */
   @TestFactory
   List<DynamicTest> inARealBrowser() {
-    if (Browser.program().isEmpty() && !BROWSER_REQUIRED) {
-      return List.of();
-    }
-    return List.of(
+    return Browser.ifInstalled(
         dynamicTest("an operator signs in", ConsoleTest::signIn),
         dynamicTest("names are text, whatever they hold", ConsoleTest::hostileNames),
         dynamicTest("a stuck lock among thousands is found and freed", ConsoleTest::freeStuckLock),

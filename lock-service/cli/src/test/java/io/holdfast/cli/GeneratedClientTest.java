@@ -25,9 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A client generated from the OpenAPI file, in another language, does what a client has to do. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class GeneratedClientTest {
-  /** The integration script sets it, so that a machine without Node.js fails there. */
-  private static final boolean NODE_REQUIRED = "true".equals(System.getenv("CLIENT_NODE_REQUIRED"));
-
   private static final Path TOOLS = Path.of("target", "client-generator").toAbsolutePath();
   private static final String TYPESCRIPT =
       "META-INF/resources/webjars/typescript/5.7.3/lib/typescript.js";
@@ -36,7 +33,7 @@ class GeneratedClientTest {
 
   @Test
   void aGeneratedClientTakesTheWholeTour() throws Exception {
-    assumeTrue(NODE_REQUIRED || hasNode(), "Node.js is not installed");
+    assumeTrue(hasNode(), "Node.js (apt install nodejs)");
     ClusterPlan plan = ClusterPlan.onFreePorts("generated", folder.resolve("data"), 1);
     try (LocalCluster cluster = new LocalCluster(plan, List.of())) {
       cluster.startAll();

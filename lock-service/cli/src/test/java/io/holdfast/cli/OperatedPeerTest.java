@@ -1,10 +1,12 @@
 package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.cli.cluster.ClusterPlan;
-import io.holdfast.cli.cluster.LocalCluster;
-import io.holdfast.cli.cluster.PeerProcess;
+import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LossReason;
@@ -19,7 +21,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -50,9 +54,9 @@ class OperatedPeerTest {
                     "auth.principals-file = " + principals,
                     "audit.file = " + trail));
     address = plan.clientAddresses().get(0);
-    try (LocalCluster cluster = new LocalCluster(plan, List.of())) {
-      PeerProcess peer = cluster.start(1);
-      peer.awaitReady(PATIENCE);
+    Process peer = start(plan);
+    try {
+      awaitReady(peer);
       try (HoldfastClient worker =
           HoldfastClient.builder().endpoints(address).bearerToken("worker").build()) {
         CompletableFuture<LossReason> lost = new CompletableFuture<>();
@@ -75,7 +79,38 @@ class OperatedPeerTest {
       }
       assertThat(status("ops")).isEqualTo(200);
       awaitLine(trail, "unauthorized", "\"from\":\"127.0.0.1:");
+    } finally {
+      peer.destroyForcibly().waitFor();
     }
+  }
+
+  /** Under nohup HUP is ignored, children inherit that, and a JVM then installs no handler. */
+  private Process start(ClusterPlan plan) throws IOException, InterruptedException {
+    List<String> line = new ArrayList<>();
+    if (succeeds("kill -s HUP $$")) {
+      assumeTrue(succeeds("env --default-signal=HUP true"), "SIGHUP (build without nohup)");
+      line.addAll(List.of("env", "--default-signal=HUP"));
+    }
+    Path file = folder.resolve("holdfast.properties");
+    Files.writeString(file, plan.configurationOf(plan.peer(1)));
+    line.addAll(List.of(RunningJava.program(), "-cp", System.getProperty("java.class.path")));
+    line.addAll(List.of(Main.class.getName(), "server", "--config=" + file, "--stop-with-parent"));
+    ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+    builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
+    return builder.redirectOutput(folder.resolve("peer.log").toFile()).start();
+  }
+
+  private void awaitReady(Process peer) throws InterruptedException {
+    HttpApi api = new HttpApi(List.of(), PATIENCE, null, Optional.empty());
+    while (api.page(URI.create("http://" + address), "/health/ready").isEmpty()) {
+      assertThat(peer.waitFor(20, TimeUnit.MILLISECONDS))
+          .as(() -> contentOf(folder.resolve("peer.log").toFile()))
+          .isFalse();
+    }
+  }
+
+  private static boolean succeeds(String script) throws IOException, InterruptedException {
+    return new ProcessBuilder("sh", "-c", script).start().waitFor() == 0;
   }
 
   private String endSessionsOf(String principal) throws IOException {
@@ -92,9 +127,8 @@ class OperatedPeerTest {
     return out.toString();
   }
 
-  private static void hangUp(PeerProcess peer) throws IOException, InterruptedException {
-    Process kill = new ProcessBuilder("kill", "-HUP", Long.toString(peer.pid())).start();
-    assertThat(kill.waitFor()).isZero();
+  private static void hangUp(Process peer) throws IOException, InterruptedException {
+    assertThat(succeeds("kill -s HUP " + peer.pid())).isTrue();
   }
 
   /** The trail is written by a thread of its own; each look asks the peer something meanwhile. */

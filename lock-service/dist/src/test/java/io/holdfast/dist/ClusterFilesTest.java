@@ -1,6 +1,7 @@
 package io.holdfast.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import javax.security.auth.x500.X500Principal;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +25,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What {@code bin/holdfast-cluster} writes. */
 class ClusterFilesTest {
   @TempDir private Path folder;
+
+  @BeforeEach
+  void assumeOpenssl() throws IOException, InterruptedException {
+    Process lookup = new ProcessBuilder("sh", "-c", "command -v openssl").start();
+    assumeTrue(lookup.waitFor() == 0, "OpenSSL (apt install openssl)");
+  }
 
   @Test
   void aFurtherPeerHasACertificateThatTheOthersExpect() throws Exception {

@@ -1,6 +1,7 @@
 package io.holdfast.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -86,6 +87,7 @@ class ShellExampleTest {
   }
 
   private Process script(String lock, String job) throws IOException {
+    assumeTrue(hasCurl(), "curl (apt install curl)");
     ProcessBuilder builder =
         new ProcessBuilder(
             "sh",
@@ -101,6 +103,10 @@ class ShellExampleTest {
     Process script = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
     scripts.add(script);
     return script;
+  }
+
+  private static boolean hasCurl() throws IOException {
+    return new ProcessBuilder("sh", "-c", "command -v curl").start().getInputStream().read() >= 0;
   }
 
   private static BufferedReader output(Process script) {

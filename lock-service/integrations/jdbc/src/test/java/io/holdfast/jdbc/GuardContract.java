@@ -9,8 +9,10 @@ import io.holdfast.testing.InMemoryHoldfast;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -24,16 +26,27 @@ abstract class GuardContract {
   private static final String BALANCE = "select balance from accounts where id = 7";
 
   private final FencingGuard guard = new FencingGuard();
-  private final TestDatabase database;
+  private final Callable<TestDatabase> start;
+  private TestDatabase database;
 
-  GuardContract(TestDatabase database) throws Exception {
-    this.database = database;
-    database.createTables();
+  GuardContract(Callable<TestDatabase> start) {
+    this.start = start;
+  }
+
+  /** Not in a BeforeAll method: Failsafe would not report that the tests were skipped. */
+  @BeforeEach
+  void startOnce() throws Exception {
+    if (database == null) {
+      database = start.call();
+      database.createTables();
+    }
   }
 
   @AfterAll
   void stop() {
-    database.close();
+    if (database != null) {
+      database.close();
+    }
   }
 
   @ParameterizedTest(name = "isolation level {0}")

@@ -3,8 +3,8 @@ package io.holdfast.jdbc;
 import org.junit.jupiter.api.Test;
 
 class H2GuardTest extends GuardContract {
-  H2GuardTest() throws Exception {
-    super(new H2Database());
+  H2GuardTest() {
+    super(H2Database::new);
   }
 
   @Test

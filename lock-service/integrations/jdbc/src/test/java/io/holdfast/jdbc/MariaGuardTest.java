@@ -1,8 +1,8 @@
 package io.holdfast.jdbc;
 
 class MariaGuardTest extends GuardContract {
-  MariaGuardTest() throws Exception {
-    super(start());
+  MariaGuardTest() {
+    super(MariaGuardTest::start);
   }
 
   private static TestDatabase start() throws Exception {

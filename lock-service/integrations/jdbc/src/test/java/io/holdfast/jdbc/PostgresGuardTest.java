@@ -3,8 +3,8 @@ package io.holdfast.jdbc;
 import org.junit.jupiter.api.Test;
 
 class PostgresGuardTest extends GuardContract {
-  PostgresGuardTest() throws Exception {
-    super(start());
+  PostgresGuardTest() {
+    super(PostgresGuardTest::start);
   }
 
   private static TestDatabase start() throws Exception {

@@ -70,7 +70,7 @@ final class ChildPeer implements AutoCloseable {
   }
 
   private void signal(String signal) throws IOException, InterruptedException {
-    Process kill = new ProcessBuilder("kill", signal, String.valueOf(process.pid())).start();
+    Process kill = new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid()).start();
     assertThat(kill.waitFor()).as("kill %s", signal).isZero();
   }
 
