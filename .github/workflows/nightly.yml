@@ -1,4 +1,4 @@
-# Attacks the newest state for an hour in each of six ways, and publishes the reports.
+# What takes too long for every push: attacks on containers, simulations, fuzzing, and trials of a release.
 name: nightly
 on:
   schedule:
@@ -30,7 +30,8 @@ jobs:
       - name: Load the kernel's network emulation, which the runner keeps apart
         run: |
           sudo apt-get update -qq
-          sudo apt-get install -y -qq "linux-modules-extra-$(uname -r)" && sudo modprobe sch_netem || true
+          sudo apt-get install -y -qq "linux-modules-extra-$(uname -r)" || true
+          sudo modprobe sch_netem || true
       - name: Attack
         run: docker/nightly.sh "${{ matrix.group }}" "${{ inputs.minutes || '60' }}" chaos-runs
       - name: Keep the reports
@@ -52,9 +53,47 @@ jobs:
           java-version: "17"
           cache: maven
       - run: docker/start-docker.sh
+      - run: mvn -B -ntp -DskipTests -pl chaos -am install
+      - run: mvn -B -ntp -pl chaos failsafe:integration-test failsafe:verify -Dit.test=ContainerFaultsIT
+  simulate:
+    name: simulated clusters, from seeds that no earlier run used
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
       - env:
-          CHAOS_DOCKER_REQUIRED: "true"
-        run: mvn -B -ntp verify -pl chaos -am -DskipTests=false -Dsurefire.skip=true -Dit.test=ContainerFaultsIT -Dfailsafe.failIfNoSpecifiedTests=false
+          MINUTES: ${{ inputs.minutes || '60' }}
+        run: ./holdfast simulate --seeds "${GITHUB_RUN_NUMBER}000000" --minutes "$MINUTES" --keep-going
+      - name: Keep the reports
+        if: failure()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: simulation
+          path: simulation
+  fuzz:
+    name: fuzzing of the peer's inputs and the checker's readers
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - run: mvn -B -ntp -DskipTests -pl lock-service/server -am install
+      - run: .ci/fuzz 120
+      - name: Keep the inputs that failed
+        if: failure()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: fuzz-findings
+          path: lock-service/server/target/fuzz/*.findings
   shedlock:
     name: ShedLock's own tests while leaders are killed
     runs-on: ubuntu-24.04
@@ -66,9 +105,8 @@ jobs:
           distribution: temurin
           java-version: "17"
           cache: maven
-      - run: >-
-          mvn -B -ntp test -pl lock-service/integrations/shedlock -am
-          -Dtest=ShedLockFailOverIT -Dsurefire.failIfNoSpecifiedTests=false
+      - run: mvn -B -ntp -DskipTests -pl lock-service/integrations/shedlock -am install
+      - run: mvn -B -ntp -pl lock-service/integrations/shedlock failsafe:integration-test failsafe:verify -Dit.test=ShedLockFailOverIT
   release:
     name: a release, without publishing it
     runs-on: ubuntu-24.04

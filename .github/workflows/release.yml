@@ -1,4 +1,4 @@
-# Publishes to Maven Central when a tag is pushed. docs/releasing.md says what it needs.
+# Publishes to Maven Central when a tag is pushed and its tests pass. docs/releasing.md says what it needs.
 name: release
 on:
   push:
@@ -7,7 +7,10 @@ permissions:
   contents: read
 concurrency: release
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
   publish:
+    needs: ci
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: release

@@ -1,0 +1,25 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: ["/", "/checker/example", "/docs/examples"]
+    schedule:
+      interval: weekly
+    groups:
+      patches:
+        update-types: [patch]
+    ignore:
+      # The log store relies on the file layout of this version.
+      - dependency-name: org.mapdb:*
+      # From version 5 on, Liquibase is not open source.
+      - dependency-name: org.liquibase:*
+        update-types: [version-update:semver-major]
+      # Later versions do not run on JDK 17.
+      - dependency-name: com.google.errorprone:error_prone_core
+        versions: [">= 2.43"]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      actions:
+        patterns: ["*"]
