@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes, releases and reads locks, and records all of it for the linearizability checker. */
 final class ClientFiber extends Fiber {
-  private static final int SEMAPHORE_LIMIT = 3;
   private static final double MILLION = 1e6;
   private static final double LONG_FROM = 0.95;
   private static final long LONG_MILLIS_MAX = 5_000;
@@ -49,7 +48,12 @@ final class ClientFiber extends Fiber {
       acquire(
           random,
           new AcquireWish(
-              "sem-0", LockMode.SEMAPHORE, false, permits, SEMAPHORE_LIMIT, wait(random)));
+              ResizeProbe.SEMAPHORE,
+              LockMode.SEMAPHORE,
+              false,
+              permits,
+              ResizeProbe.CLIENTS_LIMIT,
+              wait(random)));
     } else if (kind < 84) {
       acquire(
           random,

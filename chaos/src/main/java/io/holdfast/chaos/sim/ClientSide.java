@@ -16,6 +16,7 @@ final class ClientSide {
   private final Parts parts;
   private final ClientFaults faults;
   private final RetryProbe retries;
+  private final ResizeProbe resizes;
 
   /**
    * @param cluster has its truth and its network of clients already
@@ -32,16 +33,18 @@ final class ClientSide {
     parts = new Parts(tenancy, leases, shares);
     faults = new ClientFaults(world, cluster, plan, parts);
     retries = new RetryProbe(world, cluster, tenancy);
+    resizes = new ResizeProbe(world, cluster, tenancy);
     TimedFiber.EXCLUSIVE.forEach(truth::followInLedger);
     truth.followInLedger(TimedFiber.PERMITS);
     RetryProbe.LOCKS.forEach(truth::followInLedger);
-    List.of(ends, leases, shares, new DeadlockCheck(world, truth), retries, faults)
+    List.of(ends, leases, shares, new DeadlockCheck(world, truth), retries, resizes, faults)
         .forEach(ledger::listen);
     List.<ClientNetwork.Tap>of(leases, shares, faults).forEach(cluster.clientNetwork()::tap);
   }
 
   void start() {
     retries.start();
+    resizes.start();
     tick();
   }
 
@@ -53,6 +56,10 @@ final class ClientSide {
 
   LeaseCheck leases() {
     return parts.leases();
+  }
+
+  ResizeProbe resizes() {
+    return resizes;
   }
 
   ClientFaults faults() {

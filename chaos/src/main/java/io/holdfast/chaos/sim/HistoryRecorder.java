@@ -80,7 +80,7 @@ final class HistoryRecorder implements LockTruth.Listener {
     return lock.startsWith("sem-") ? "semaphore" : dense ? "dense-fenced-lock" : "fenced-lock";
   }
 
-  private HistoryBuilder builder(String lock) {
+  HistoryBuilder builder(String lock) {
     return builders.computeIfAbsent(lock, none -> new HistoryBuilder());
   }
 
@@ -289,6 +289,17 @@ final class HistoryRecorder implements LockTruth.Listener {
     if (ofLock != null) {
       ofLock.remove(attempt);
     }
+  }
+
+  /** A resize began; the caller ends the operation of that process in {@link #builder}. */
+  long resizes(String lock, int limit) {
+    long process = newProcess();
+    long none = LockValue.NONE;
+    LockValue value = new LockValue(none, none, none, null, none, limit);
+    builder(lock).invoke(process, "resize", lock, value, world.now());
+    operations++;
+    mix(process, 11);
+    return process;
   }
 
   /** A read of the holder of an exclusive lock began. */

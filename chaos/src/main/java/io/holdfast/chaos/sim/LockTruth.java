@@ -228,7 +228,9 @@ final class LockTruth {
       alone |= holder.mode().lockMode().isAlone();
       used += holder.mode().permits();
     }
-    if ((alone && view.holderCount() > 1) || used > Math.max(0, view.semaphoreLimit())) {
+    // A lowered limit leaves more permits out, but allows no grant.
+    boolean granted = view.holders().stream().anyMatch(it -> it.grantedAt() == view.changedAt());
+    if ((alone && view.holderCount() > 1) || (granted && used > view.semaphoreLimit())) {
       world.violate("I16", view.name() + " has holders that exclude each other: " + view.holders());
     }
   }

@@ -38,6 +38,7 @@ final class RestoreCheck implements LockTruth.Listener {
     oldIndexMax = old.invariants().committed();
     oldTokenMax = old.truth().tokenMax();
     cluster.truth().listen(this);
+    cluster.clientSide().resizes().restoredFrom(saved);
   }
 
   /** Checks the state that the restored peer has loaded. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockValues {
   static final Set<String> FUNCTIONS =
-      Set.of("acquire", "tryAcquire", "release", "keepAlive", "expire");
+      Set.of("acquire", "tryAcquire", "release", "keepAlive", "expire", "resize");
 
   private static final List<String> NUMBERS =
       List.of("token", "fence", "owner", "ttl", "permits", "limit");

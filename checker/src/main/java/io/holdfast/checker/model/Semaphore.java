@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * permits taken: of a fair semaphore it may be refused beside free ones, since it waits behind a
  * request for more. A {@code release} that failed found the process with fewer than it would give
  * back. Tokens only show whether an answer repeats the latest grant of a process. {@code expire}
- * takes all permits, or as many as it names, from one holder.
+ * takes all permits, or as many as it names, from one holder. {@code resize} sets the limit and
+ * takes no permit away.
  */
 public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Semaphore.State> {
   /**
@@ -99,10 +100,17 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
     if (TriedLock.isExpiry(operation)) {
       return expire(state, operation);
     }
+    if (isResize(operation)) {
+      return Step.to(failed ? state : new State(limit(operation), state.shares()));
+    }
     if (operation.function().equals("release")) {
       return failed ? refusedRelease(state, operation) : release(state, operation);
     }
     return failed ? busy(state, operation) : grant(state, operation);
+  }
+
+  private static boolean isResize(Operation operation) {
+    return operation.function().equals("resize");
   }
 
   private static Step<State> grant(State state, Operation operation) {
@@ -182,6 +190,9 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
     if (TriedLock.isExpiry(operation)) {
       return List.of(TriedLock.expired(operation), namesPermits(operation), permits(operation));
     }
+    if (isResize(operation)) {
+      return List.of(operation.outcome() == Outcome.FAIL, limit(operation));
+    }
     return Arrays.asList(
         operation.process(),
         operation.function().equals("release"),
@@ -193,6 +204,11 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
 
   @Override
   public @Nullable String problem(Operation operation) {
+    if (isResize(operation)) {
+      return limit(operation) > 0
+          ? null
+          : Problems.badInput(operation, "a \"limit\" of at least 1");
+    }
     String unknown = TriedLock.super.problem(operation);
     if (unknown != null) {
       return unknown;
@@ -211,6 +227,9 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   public String describe(Operation operation) {
     if (TriedLock.isExpiry(operation)) {
       return TriedLock.super.describe(operation);
+    }
+    if (isResize(operation)) {
+      return "resize to " + limit(operation) + Problems.ending(operation);
     }
     long permits = permits(operation);
     String noun = permits == 1 ? " permit" : " permits";

@@ -20,11 +20,24 @@ final class Semaphores {
 
   private Semaphores() {}
 
-  static Definition<Map<Long, Share>> definition() {
-    return new Definition<>(Map.of(), Semaphores::after);
+  /** The limit of the latest resize, 0 if there was none, and the shares. */
+  record Permits(long resizedTo, Map<Long, Share> shares) {}
+
+  static Definition<Permits> definition() {
+    return new Definition<>(new Permits(0, Map.of()), Semaphores::after);
   }
 
-  private static List<Map<Long, Share>> after(Map<Long, Share> shares, Operation operation) {
+  private static List<Permits> after(Permits before, Operation operation) {
+    if (operation.function().equals("resize") && operation.input() instanceof LockValue asked) {
+      return List.of(isRefused(operation) ? before : new Permits(asked.limit(), before.shares()));
+    }
+    return after(before.shares(), before.resizedTo(), operation).stream()
+        .map(shares -> new Permits(before.resizedTo(), shares))
+        .toList();
+  }
+
+  private static List<Map<Long, Share>> after(
+      Map<Long, Share> shares, long resizedTo, Operation operation) {
     Share own = shares.getOrDefault(operation.process(), new Share(0, 0));
     long permits = 1;
     long limit = Long.MAX_VALUE;
@@ -32,6 +45,7 @@ final class Semaphores {
       permits = asked.permits() == LockValue.NONE ? 1 : asked.permits();
       limit = asked.limit() == LockValue.NONE ? limit : asked.limit();
     }
+    limit = resizedTo == 0 ? limit : resizedTo;
     switch (operation.function()) {
       case "acquire", "tryAcquire" -> {
         if (isRefused(operation)) {

@@ -80,6 +80,8 @@ class InMemoryContractTest {
     assertThat(inMemory).isEqualTo(onPeers);
     assertThat(onPeers.get("a lock in use")).isEqualTo("Optional.empty");
     assertThat(onPeers.get("a cycle of waits")).contains("DeadlockException");
+    assertThat(onPeers.get("a semaphore that is raised and lowered"))
+        .isEqualTo("[2, 3, true, Optional.empty]");
   }
 
   private static Map<String, String> answers(HoldfastClient mine, HoldfastClient theirs) {
