@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a leader at one moment, which the production {@link BackupRestore} restores. */
+/** The state of a peer at one moment, which the production {@link BackupRestore} restores. */
 final class Backup {
   /** The wall clock at the start of a run; restored indexes and tokens begin near 2^51. */
   private static final long START_EPOCH_SECONDS = 1L << 31;
@@ -26,11 +26,16 @@ final class Backup {
   private final byte[] state;
 
   Backup(SimWorld world, ServicePeer leader) {
+    this(
+        world,
+        new BackupHeader("simulated", leader.node().lastApplied(), leader.core().configuration()),
+        leader.machine());
+  }
+
+  Backup(SimWorld world, BackupHeader header, LockStateMachine machine) {
     this.world = world;
-    long index = leader.core().appliedIndex();
-    EntryId last = new EntryId(leader.core().termAt(index), index);
-    header = new BackupHeader("simulated", last, leader.core().configuration());
-    state = bytes(leader.machine().beginSnapshot());
+    this.header = header;
+    this.state = bytes(machine.beginSnapshot());
   }
 
   private static byte[] bytes(StateMachine.SnapshotView view) {

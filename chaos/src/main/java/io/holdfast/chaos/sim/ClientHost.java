@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ final class ClientHost implements ClientRuntime, Connector {
   private long pausedUntilNanos;
   private EventQueue.@Nullable Planned plannedDrain;
   private boolean dead;
+  private long sleptNanos;
+  private @Nullable Long stoppedClockNanos;
+  private boolean closed;
   private boolean blocked;
 
   ClientHost(
@@ -98,8 +102,23 @@ final class ClientHost implements ClientRuntime, Connector {
     pausedUntilNanos = Math.max(pausedUntilNanos, nanos);
   }
 
-  /** Resumes a paused process. */
+  /** Pauses, and stops the monotonic clock meanwhile. */
+  void suspend(long nanos) {
+    if (stoppedClockNanos == null) {
+      stoppedClockNanos = nanoTime();
+      world.after(nanos, this::wakeUp);
+      pauseUntil(world.now() + nanos + TURN_NANOS);
+    }
+  }
+
+  private void wakeUp() {
+    sleptNanos = wallNanos() - nanoTime();
+    stoppedClockNanos = null;
+  }
+
+  /** Resumes a paused or suspended process. */
   void resume() {
+    wakeUp();
     pausedUntilNanos = world.now();
     if (plannedDrain != null) {
       plannedDrain.cancel();
@@ -118,12 +137,33 @@ final class ClientHost implements ClientRuntime, Connector {
     network.died(this);
   }
 
+  /** Closes the client, as an application does before it exits. */
+  CompletableFuture<Void> closeClient() {
+    closed = true;
+    return client.closeAsync();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
   boolean isDead() {
     return dead;
   }
 
   @Override
   public long nanoTime() {
+    Long stopped = stoppedClockNanos;
+    return stopped != null ? stopped : wallNanos() - sleptNanos;
+  }
+
+  @Override
+  public long wallClockMillis() {
+    return wallNanos() / 1_000_000;
+  }
+
+  /** This machine's time including its sleep, which counts against {@code maxHold}. */
+  long wallNanos() {
     return settings.clock().local(world.now());
   }
 
@@ -172,9 +212,39 @@ final class ClientHost implements ClientRuntime, Connector {
 
   @Override
   public Cancellable schedule(long delayNanos, Runnable task) {
-    long due = settings.clock().local(world.now()) + Math.max(0, delayNanos);
-    EventQueue.Planned planned = world.at(settings.clock().world(due), () -> execute(task));
-    return planned::cancel;
+    return new Timer(nanoTime() + Math.max(0, delayNanos), task);
+  }
+
+  /** Runs by the monotonic clock, so it is late by the time that the machine sleeps. */
+  private final class Timer implements Cancellable {
+    private final long dueNanos;
+    private final Runnable task;
+    private EventQueue.Planned planned;
+
+    private Timer(long dueNanos, Runnable task) {
+      this.dueNanos = dueNanos;
+      this.task = task;
+      this.planned = plan();
+    }
+
+    private EventQueue.Planned plan() {
+      long local = wallNanos() + dueNanos - nanoTime();
+      long at = settings.clock().world(local);
+      return world.at(stoppedClockNanos == null ? at : Math.max(at, pausedUntilNanos), this::fire);
+    }
+
+    private void fire() {
+      if (nanoTime() < dueNanos) {
+        planned = plan();
+      } else {
+        execute(task);
+      }
+    }
+
+    @Override
+    public void cancel() {
+      planned.cancel();
+    }
   }
 
   @Override

@@ -184,13 +184,41 @@ final class Clients {
     place.host.pauseUntil(world.now() + lastsNanos);
   }
 
+  void suspend(Random choices, long lastsNanos) {
+    ClientHost host = drawn(choices).host;
+    world.note(host.name(), () -> "is suspended for " + lastsNanos / 1_000_000 + " ms");
+    host.suspend(lastsNanos);
+  }
+
   void jumpClock(Random choices, long aheadNanos) {
     drawn(choices).clock.jump(world.now(), aheadNanos);
   }
 
   void crash(Random choices, long lastsNanos) {
     Place place = drawn(choices);
-    if (place.host.isDead()) {
+    crash(place, place.host, lastsNanos);
+  }
+
+  /** The application closes its client in the middle of its operations, and then exits. */
+  void close(Random choices, long lastsNanos) {
+    Place place = drawn(choices);
+    ClientHost host = place.host;
+    host.execute(
+        () -> {
+          world.note(host.name(), () -> "is closed");
+          place.fibers.forEach(Fiber::stop);
+          var unused =
+              host.closeClient()
+                  .thenRun(
+                      () -> {
+                        world.coverage().mark("client: closed");
+                        world.afterMillis(1, () -> crash(place, host, lastsNanos));
+                      });
+        });
+  }
+
+  private void crash(Place place, ClientHost host, long lastsNanos) {
+    if (host.isDead()) {
       return;
     }
     world.note(place.host.name(), () -> "crashes");

@@ -218,6 +218,9 @@ final class Cluster {
                 health(random),
                 new PeerClock(random.nextInt(1_000_000_000), wrong ? rate : 0)),
             service);
+    if (plan.faults().contains(Fault.LONG_TURNS)) {
+      peer.endTurnsEarly();
+    }
     peers.add(peer);
     invariants.add(peer);
     clientNetwork.add(peer);
@@ -483,7 +486,7 @@ final class Cluster {
     peer.health().refuseSnapshots(0);
     peer.health().fail(false);
     discardForeignBackup(peer);
-    if (peer.needsRestart()) {
+    if (peer.needsRestart() || peer.isStopping()) {
       crash(peer);
     }
     if (peer.isUp()) {

@@ -89,10 +89,24 @@ public enum Fault {
   /** A peer loses its store just after it voted or acknowledged entries. */
   LOST_PROMISE,
   /** A leader is cut off, and comes back at the moment when its successor takes over. */
-  DEPOSED_LEADER;
+  DEPOSED_LEADER,
+  /** A peer is stopped as by SIGTERM, and starts again. */
+  SIGTERM,
+  /** A client is closed with all its holds and waits; another takes its place. */
+  CLIENT_CLOSE,
+  /** A client's machine sleeps: its monotonic clock stops, and its wall clock does not. */
+  CLIENT_SUSPEND,
+  /** Turns of the event loops end before their work is done, as on an overloaded machine. */
+  LONG_TURNS,
+  /** One more client sends unusual requests whose answers it knows. */
+  CORNER_CASES;
+
+  /** Faults that are drawn last, each in a tenth of the runs. They come beside the others. */
+  static final Set<Fault> RARE =
+      EnumSet.of(SIGTERM, CLIENT_CLOSE, CLIENT_SUSPEND, LONG_TURNS, CORNER_CASES);
 
   /** Faults that happen once in a run. */
-  static final Set<Fault> ONCE = EnumSet.of(LARGE_STATE, RESTORE, BOOTSTRAP, FOUND);
+  static final Set<Fault> ONCE = EnumSet.of(LARGE_STATE, RESTORE, BOOTSTRAP, FOUND, CORNER_CASES);
 
   /** Faults that wait for an event of Raft. They come beside the others, at their own rate. */
   static final Set<Fault> AT_EVENTS = EnumSet.of(AT_SNAPSHOT, LOST_PROMISE, DEPOSED_LEADER);

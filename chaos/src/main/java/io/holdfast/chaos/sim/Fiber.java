@@ -13,6 +13,7 @@ abstract class Fiber {
   private final int number;
   private final SimWorld world;
   private boolean busy;
+  private boolean stopped;
   private String doing = "";
 
   Fiber(Clients clients, ClientHost host, int number) {
@@ -42,9 +43,20 @@ abstract class Fiber {
     later(1 + number, this::next);
   }
 
+  /** Takes no further step; the calls in flight still end. */
+  final void stop() {
+    stopped = true;
+  }
+
   /** Runs in the client's own process, and pauses with it. */
   final void later(long millis, Runnable step) {
-    world.afterMillis(millis, () -> host.execute(step));
+    Runnable unlessStopped =
+        () -> {
+          if (!stopped) {
+            step.run();
+          }
+        };
+    world.afterMillis(millis, () -> host.execute(unlessStopped));
   }
 
   /** Goes on when a call ends. The future would swallow an exception of the step. */

@@ -426,6 +426,9 @@ final class HistoryRecorder implements LockTruth.Listener {
         world.coverage().mark("lease: ended by the log");
         forgetLater(attempt);
         end(builder(attempt.lock), attempt.process, attempt, token);
+        if (attempt.host.isClosed()) {
+          end(leased(attempt.lock), attempt.process, attempt, token); // closing is a release
+        }
         attempt.state = Attempt.State.OVER;
       }
       case RELEASING -> {

@@ -65,7 +65,7 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   Claim asks(ClientHost host, Claim.Terms terms) {
     Claim claim = new Claim("t" + claims.size(), host, terms, clocks.fastestNanos());
     if (terms.holdMillis() > 0) {
-      claim.holdEndNanos = host.nanoTime() + terms.holdMillis() * MILLI;
+      claim.holdEndNanos = host.wallNanos() + terms.holdMillis() * MILLI;
     }
     claims.put(claim.owner, claim);
     world.note(host.name(), () -> "asks as " + claim);
@@ -165,7 +165,7 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** The fiber has set the end of a lease. */
   void endsAfter(Claim claim, Lease lease, long millis) {
     world.coverage().mark("lease: end set by its holder");
-    claim.setEndNanos = claim.host.nanoTime() + millis * MILLI;
+    claim.setEndNanos = claim.host.wallNanos() + millis * MILLI;
     checkEndsWithin(claim, lease, millis);
   }
 
@@ -185,7 +185,7 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     boolean stands =
         ledger.hold(lease.lock(), lease.token()).filter(hold -> hold.end == null).isPresent();
     boolean early =
-        claim.host.nanoTime() + ROUNDING_MILLIS * MILLI
+        claim.host.wallNanos() + ROUNDING_MILLIS * MILLI
             < Math.min(claim.holdEndNanos, claim.setEndNanos);
     if (stands && (reason == LossReason.REVOKED || (reason == LossReason.HOLD_EXPIRED && early))) {
       world.violate("lease", claim + " loses " + lease + " as " + reason + " without cause");

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim;
 
-import io.holdfast.locks.Command;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.message.Message.TimeoutNow;
@@ -70,6 +69,7 @@ final class Nemesis {
     kinds.removeAll(LongFaults.KINDS);
     kinds.removeAll(Fault.OF_HOLDS);
     kinds.removeAll(Fault.ONCE);
+    kinds.removeAll(Fault.RARE);
     kinds.removeAll(Fault.AT_EVENTS);
     Collections.sort(kinds);
     List<Action> actions = new ArrayList<>();
@@ -96,6 +96,11 @@ final class Nemesis {
       }
     }
     addOnce(draws.of("once", 0), plan, actions);
+    for (Fault fault : List.of(Fault.SIGTERM, Fault.CLIENT_CLOSE, Fault.CLIENT_SUSPEND)) {
+      if (plan.faults().contains(fault)) {
+        addAimed(draws.of(fault.title(), 0), fault, plan, actions);
+      }
+    }
     return actions;
   }
 
@@ -117,21 +122,6 @@ final class Nemesis {
   /** The backup that the fault {@code restore} took. */
   Optional<Backup> backup() {
     return Optional.ofNullable(backup);
-  }
-
-  /**
-   * Below level 4 a restore leaves kept locks taken, which the new cluster's checks do not expect.
-   */
-  private void takeBackup() {
-    cluster
-        .leader()
-        .filter(
-            leader ->
-                leader.machine().level() >= Command.TIMERS_LEVEL
-                    || leader.machine().timedHolds().isEmpty())
-        .ifPresentOrElse(
-            leader -> backup = new Backup(world, leader),
-            () -> world.afterMillis(50, this::takeBackup));
   }
 
   private static void addLongFaults(RandomGenerator random, Plan plan, List<Action> actions) {
@@ -213,13 +203,17 @@ final class Nemesis {
       case RESTORED_BACKUP -> mistakes.restoreBackup(target(choices), choices, lastsNanos);
       case FORMER_VERSION -> mistakes.changeVersion(target(choices), choices, lastsNanos);
       case LARGE_STATE -> new Ballast(world, cluster, choices).start();
-      case RESTORE -> takeBackup();
+      case RESTORE -> BackupDownload.start(world, cluster, choices, taken -> backup = taken);
       case BOOTSTRAP -> aimed.bootstrap(choices, lastsNanos);
       case FOUND -> aimed.found(choices, lastsNanos);
       case AT_SNAPSHOT -> aimed.atSnapshot(choices, lastsNanos);
       case LOST_PROMISE -> aimed.losePromise(choices, lastsNanos);
       case DEPOSED_LEADER -> aimed.depose(choices, lastsNanos);
-      case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK ->
+      case SIGTERM -> new GracefulStop(world, cluster, target(choices), lastsNanos).begin(choices);
+      case CLIENT_CLOSE -> cluster.clients().close(choices, lastsNanos);
+      case CLIENT_SUSPEND -> cluster.clients().suspend(choices, lastsNanos);
+      case CORNER_CASES -> new CornerCases(world, cluster, choices).start();
+      case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK, LONG_TURNS ->
           throw new IllegalStateException(action + " is no event");
     }
   }

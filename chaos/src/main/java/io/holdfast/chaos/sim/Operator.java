@@ -43,6 +43,7 @@ final class Operator implements AskingChannel {
   private final Cluster cluster;
   private final Map<Long, Task> open = new HashMap<>();
   private final Set<Long> uncertain = new HashSet<>();
+  private final Map<Long, MembershipChange> proposed = new HashMap<>();
   private long lastMessage;
   private long restsUntilNanos;
 
@@ -62,6 +63,23 @@ final class Operator implements AskingChannel {
   /** Whether no change is under way that could still take effect. */
   boolean isAtRest() {
     return uncertain.isEmpty();
+  }
+
+  /**
+   * What a configuration may turn into by the changes that were asked of a leader itself and have
+   * no certain outcome yet. Such a change can replace any number of voters at once.
+   */
+  List<Configuration> mayFollow(Configuration now) {
+    proposed.keySet().retainAll(uncertain);
+    List<Configuration> next = new ArrayList<>();
+    for (MembershipChange change : proposed.values()) {
+      try {
+        next.add(change.applyTo(now.isJoint() ? now.leaveJoint() : now));
+      } catch (IllegalArgumentException refused) {
+        // A leader with this configuration refuses the change too.
+      }
+    }
+    return next;
   }
 
   /** Draws a change of the current members, and begins it. */
@@ -206,6 +224,7 @@ final class Operator implements AskingChannel {
   private void propose(ServicePeer leader, MembershipChange change) {
     world.note("operator", () -> "asks " + leader.id() + " for " + change.steps());
     long id = begin();
+    proposed.put(id, change);
     boolean taken =
         leader.node().execute(() -> leader.node().changeMembership(change, new Outcome(id)));
     if (!taken) {

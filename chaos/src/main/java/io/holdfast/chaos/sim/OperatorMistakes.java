@@ -68,6 +68,8 @@ final class OperatorMistakes {
         .allMatch(
             it ->
                 Majorities.decides(it, ids)
+                    && cluster.operator().mayFollow(it).stream()
+                        .allMatch(next -> Majorities.decides(next, ids))
                     && (cluster.operator().isAtRest()
                         || it.voters().size() > VOTERS_WITHOUT_RESERVE
                         || !it.members().containsKey(victim.id())));

@@ -84,6 +84,7 @@ record Plan(
           && !Fault.OF_OPERATORS.contains(fault)
           && !Fault.COSTLY.contains(fault)
           && !Fault.OF_HOLDS.contains(fault)
+          && !Fault.RARE.contains(fault)
           && !Fault.ONCE.contains(fault)
           && !Fault.AT_EVENTS.contains(fault)
           && SeededRandom.chance(random, share)) {
@@ -107,6 +108,7 @@ record Plan(
       }
     }
     addAimed(draws.of("aimed", 0), faults);
+    addRare(draws.of("rare", 0), faults);
     if (options.faults() != null) {
       faults = EnumSet.noneOf(Fault.class);
       faults.addAll(options.faults());
@@ -178,6 +180,14 @@ record Plan(
     for (Fault fault :
         EnumSet.of(Fault.BOOTSTRAP, Fault.AT_SNAPSHOT, Fault.LOST_PROMISE, Fault.DEPOSED_LEADER)) {
       if (SeededRandom.chance(random, 0.12)) {
+        faults.add(fault);
+      }
+    }
+  }
+
+  private static void addRare(RandomGenerator random, Set<Fault> faults) {
+    for (Fault fault : Fault.RARE) {
+      if (SeededRandom.chance(random, 0.1)) {
         faults.add(fault);
       }
     }

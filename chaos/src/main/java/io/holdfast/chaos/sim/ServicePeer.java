@@ -13,6 +13,7 @@ import io.holdfast.raft.sim.SimPeer;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.PeerService;
 import io.holdfast.service.PeerServiceSettings;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** A peer that runs the whole lock service. */
@@ -23,6 +24,8 @@ final class ServicePeer extends SimPeer {
   private final PeerServiceSettings settings;
   private @Nullable PeerService service;
   private @Nullable LockStateMachine machine;
+  private boolean endsTurnsEarly;
+  private boolean stopping;
 
   ServicePeer(
       SimWorld world,
@@ -44,9 +47,35 @@ final class ServicePeer extends SimPeer {
     PeerService serving = new PeerService(id(), settings, locks, on.random());
     RaftNode<CommandResult> node = on.node(locks, new Judged(serving.listener()));
     serving.bind(node);
+    if (endsTurnsEarly) {
+      RandomGenerator random = on.random();
+      node.endTurnsWhen(() -> random.nextInt(3) != 0);
+    }
+    stopping = false;
     service = serving;
     machine = locks;
     return new Program(node, serving);
+  }
+
+  /** From the next start on, most turns leave requests and entries to the following one. */
+  void endTurnsEarly() {
+    endsTurnsEarly = true;
+  }
+
+  /** The first step of a graceful stop. */
+  void beginStop() {
+    stopping = true;
+    boolean unused =
+        node()
+            .execute(
+                () -> {
+                  service().beginStop();
+                  node().beginClose();
+                });
+  }
+
+  boolean isStopping() {
+    return stopping;
   }
 
   String clientAddress() {

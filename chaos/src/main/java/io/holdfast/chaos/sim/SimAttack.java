@@ -44,6 +44,7 @@ public enum SimAttack {
     faults.removeAll(NOT_FOR_APPLICATIONS);
     faults.removeAll(Fault.OF_HOLDS);
     faults.removeAll(Fault.ONCE);
+    faults.removeAll(Fault.RARE);
     faults.removeAll(Fault.AT_EVENTS);
     SimOptions options =
         given

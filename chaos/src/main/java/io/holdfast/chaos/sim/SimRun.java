@@ -5,6 +5,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.RaftCore;
+import io.holdfast.raft.sim.Electorate;
 import io.holdfast.raft.sim.MessageText;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
@@ -194,8 +195,7 @@ public final class SimRun {
     }
     world.note("nemesis", () -> "heals");
     Set<ServicePeer> core = cluster.heal();
-    if (!await(
-        "liveness", LEADER_MILLIS_MAX, () -> leads(core), () -> "no leader: " + describe(core))) {
+    if (!await("liveness", LEADER_MILLIS_MAX, () -> leads(core), () -> whyNoLeader(core))) {
       return;
     }
     // Under a sound majority for a while longer.
@@ -303,6 +303,12 @@ public final class SimRun {
       met = condition.getAsBoolean();
     }
     return met;
+  }
+
+  /** Tells a fault of the product from a schedule that destroyed more than a cluster survives. */
+  private static String whyNoLeader(Set<ServicePeer> core) {
+    String premise = Electorate.elects(core) ? "can" : "cannot";
+    return "no leader, and these logs and stores " + premise + " elect one: " + describe(core);
   }
 
   private boolean leads(Set<ServicePeer> core) {

@@ -33,6 +33,9 @@ record Tenancy(
 
   private static final long FEW_KEYS = 16;
 
+  /** Enough for the requests that {@link ProtocolProbe} repeats. */
+  private static final long FEW_ANSWERS = 4;
+
   /**
    * @param fewLocks whether the run has a tiny limit of locks, which leaves no room for shares
    */
@@ -57,8 +60,12 @@ record Tenancy(
     if (SeededRandom.chance(random, 0.5)) {
       limits.put(Limit.CACHED_KEYS, FEW_KEYS);
     }
-    return new Tenancy(
-        SeededRandom.chance(random, 0.3), clientsPerAccount, shares ? 1 : 100, limits);
+    boolean principals = SeededRandom.chance(random, 0.3);
+    if (SeededRandom.chance(random, 0.1)) {
+      limits.put(Limit.CACHED_ANSWERS, FEW_ANSWERS);
+      limits.put(Limit.ENDED_SESSIONS, 1L);
+    }
+    return new Tenancy(principals, clientsPerAccount, shares ? 1 : 100, limits);
   }
 
   long limit(Limit limit) {

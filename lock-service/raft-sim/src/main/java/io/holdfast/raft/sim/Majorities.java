@@ -33,11 +33,11 @@ public final class Majorities {
     return some;
   }
 
+  /** Staged learners are promoted one at a time, at worst only those that are missing. */
   public static boolean decides(Configuration configuration, Set<PeerId> peers) {
     Set<PeerId> soon = new TreeSet<>(configuration.voters());
-    soon.addAll(configuration.staged());
-    return isMajority(configuration.voters(), peers)
-        && isMajority(soon, peers)
+    configuration.staged().stream().filter(it -> !peers.contains(it)).forEach(soon::add);
+    return isMajority(soon, peers)
         && (!configuration.isJoint() || isMajority(configuration.outgoingVoters(), peers));
   }
 

@@ -242,6 +242,7 @@ public final class SimStorage implements LogStorage {
     if (!dead) {
       dead = true;
       backend.commit(new ArrayList<>(unsynced));
+      unsynced.clear();
       backend.close();
     }
   }

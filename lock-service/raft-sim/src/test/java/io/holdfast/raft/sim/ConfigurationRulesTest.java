@@ -56,6 +56,21 @@ class ConfigurationRulesTest {
         .isFalse();
   }
 
+  @Test
+  void ofTwoStagedPeersTheMissingOneMayBePromotedFirst() {
+    Configuration staged =
+        new Configuration(
+            new TreeMap<>(voters(1, 2, 3).members()),
+            new TreeSet<>(ids(1)),
+            new TreeSet<>(),
+            new TreeSet<>(ids(2, 3)),
+            new TreeSet<>(ids(2, 3)),
+            new TreeSet<>(),
+            0);
+    assertThat(Majorities.decides(staged, ids(1, 3))).isFalse();
+    assertThat(Majorities.decides(staged, ids(1, 2, 3))).isTrue();
+  }
+
   private static Configuration voters(int... ids) {
     List<Member> members =
         IntStream.of(ids)
