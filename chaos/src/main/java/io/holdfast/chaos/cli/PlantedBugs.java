@@ -7,6 +7,7 @@ import io.holdfast.chaos.planted.HuntStore;
 import io.holdfast.chaos.planted.PlantedBug;
 import io.holdfast.chaos.planted.PlantedPage;
 import io.holdfast.chaos.planted.Planter;
+import io.holdfast.chaos.sim.SimAttack;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ final class PlantedBugs {
 
   private static final int FOUND = 0;
   private static final int MISSED = 1;
-  private static final int STARTS = 5;
   private static final long BETWEEN_STARTS = 10_000;
   private static final Path PAGE = Path.of("docs", "generated", "planted-bugs.md");
 
@@ -81,62 +81,54 @@ final class PlantedBugs {
   }
 
   /**
+   * Where bugs are looked for.
+   *
+   * @param starts how many ranges of this length, each 10,000 seeds after the one before
+   */
+  record Search(List<SimAttack> attacks, long firstSeed, long lastSeed, int starts) {}
+
+  /**
    * Looks for bugs from several first seeds.
    *
    * @param names of bugs; {@code all} for every one that the simulation has to find
    * @param writesPage whether to write the page of the documentation
    * @return 0 if each was found from most of the first seeds, otherwise 1
    */
-  int hunt(List<String> names, long firstSeed, long lastSeed, boolean writesPage)
-      throws IOException {
+  int hunt(List<String> names, Search search, boolean writesPage) throws IOException {
     List<PlantedBug> bugs =
         names.equals(List.of("all"))
             ? catalogue.simulated()
             : names.stream().map(catalogue::named).toList();
-    int seedsMax = (int) Math.min(BETWEEN_STARTS, lastSeed - firstSeed + 1);
+    int seedsMax = (int) Math.min(BETWEEN_STARTS, search.lastSeed() - search.firstSeed() + 1);
     List<Long> starts = new ArrayList<>();
-    for (int i = 0; i < STARTS; i++) {
-      starts.add(firstSeed + i * BETWEEN_STARTS);
+    for (int i = 0; i < search.starts(); i++) {
+      starts.add(search.firstSeed() + i * BETWEEN_STARTS);
     }
     HuntStore store = new HuntStore(catalogue.root());
     List<Hunt> hunts = new ArrayList<>();
     for (PlantedBug bug : bugs) {
-      Hunt hunt = Hunt.of(bug, starts, seedsMax, hunter.probe(bug));
+      Hunt hunt = hunter.hunt(bug, search.attacks(), starts, seedsMax);
       hunts.add(hunt);
       store.put(hunt);
       out.println(hunt);
       out.flush();
     }
     if (writesPage) {
-      writePage(store, starts, seedsMax);
+      writePage(store);
     }
     return hunts.stream().allMatch(hunt -> hunt.medianSeeds().isPresent()) ? FOUND : MISSED;
   }
 
-  private void writePage(HuntStore store, List<Long> starts, int seedsMax) throws IOException {
+  private void writePage(HuntStore store) throws IOException {
     List<Hunt> known = new ArrayList<>();
     for (PlantedBug bug : catalogue.simulated()) {
       store.get(bug).ifPresent(known::add);
     }
-    int seeds = Math.min(seedsMax, mostSeeds(known));
-    List<Hunt.Try> tries = new ArrayList<>();
-    for (long start : starts) {
-      tries.addAll(Hunt.of(PlantedBug.NO_BUG, List.of(start), seeds, BugHunter.control()).tries());
-    }
-    Hunt control = new Hunt(PlantedBug.NO_BUG, seeds, tries);
-    out.println(control);
+    Hunt control = BugHunter.control(known);
+    out.println(
+        "control: " + control.found() + " violations in " + control.tries().size() + " seeds");
     Path page = catalogue.root().resolve(PAGE);
     Files.writeString(page, PlantedPage.of(known, control, catalogue.all()));
     out.println("written: " + page);
-  }
-
-  /** The most seeds that any bug took. As many seeds must find nothing in the unchanged code. */
-  private static int mostSeeds(List<Hunt> hunts) {
-    return hunts.stream()
-        .flatMap(hunt -> hunt.tries().stream())
-        .filter(one -> one.finding().isPresent())
-        .mapToInt(Hunt.Try::seeds)
-        .max()
-        .orElse(1);
   }
 }

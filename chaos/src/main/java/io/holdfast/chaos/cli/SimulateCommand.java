@@ -57,6 +57,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private static final long PROGRESS_NANOS = 1_000_000_000L;
   private static final long SEEDS_MAX = 100_000_000L;
+  private static final int STARTS_MAX = 100;
 
   @Spec private CommandSpec spec;
 
@@ -90,7 +91,7 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "A,B",
       description =
           "Run each seed with these attacks: simulation, applications (default: simulation; with"
-              + " --bug, all).")
+              + " --bug or --bugs, all).")
   private @Nullable String attacks;
 
   @Option(
@@ -145,6 +146,13 @@ public final class SimulateCommand implements Callable<Integer> {
   private @Nullable List<String> bugs;
 
   @Option(
+      names = "--starts",
+      paramLabel = "N",
+      defaultValue = "5",
+      description = "With --bugs: search N ranges of seeds, 10,000 apart; 1 to 100 (default: 5).")
+  private int starts;
+
+  @Option(
       names = "--write-table",
       description = "With --bugs: write docs/generated/planted-bugs.md.")
   private boolean writesTable;
@@ -178,7 +186,8 @@ public final class SimulateCommand implements Callable<Integer> {
         return PlantedBugs.simulate(bug, spec.commandLine());
       }
       if (bugs != null) {
-        return new PlantedBugs(out()).hunt(bugs, range[0], range[1], writesTable);
+        PlantedBugs.Search search = new PlantedBugs.Search(chosen, range[0], range[1], starts());
+        return new PlantedBugs(out()).hunt(bugs, search, writesTable);
       }
     } catch (PlantedBugException wrong) {
       throw usage(wrong.getMessage());
@@ -259,10 +268,17 @@ public final class SimulateCommand implements Callable<Integer> {
     return new long[] {from, to};
   }
 
+  private int starts() {
+    if (starts < 1 || starts > STARTS_MAX) {
+      throw usage("--starts is " + starts + "; expected 1 to " + STARTS_MAX);
+    }
+    return starts;
+  }
+
   private List<SimAttack> attacks() {
     List<SimAttack> all = List.of(SimAttack.values());
     if (attacks == null) {
-      return planted == null ? List.of(SimAttack.SIMULATION) : all;
+      return planted == null && bugs == null ? List.of(SimAttack.SIMULATION) : all;
     }
     List<String> titles = all.stream().map(SimAttack::title).toList();
     List<String> named = List.of(attacks.split(",", -1));

@@ -1,8 +1,12 @@
 package io.holdfast.chaos.planted;
 
+import io.holdfast.chaos.sim.SimAttack;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the simulation on code with a planted bug in it. */
@@ -14,27 +18,65 @@ public final class BugHunter {
   }
 
   /**
-   * Plants a bug and prepares the simulation with it. The classes are loaded once, so that one
-   * probe serves many seeds.
+   * Looks for a bug with one attack after the other, until one finds it from most first seeds. The
+   * attack that the bug's definition names is tried first.
    *
+   * @param attacks one or more
    * @throws PlantedBugException if the bug cannot be planted in these sources
    */
-  public Hunt.Probe probe(PlantedBug bug) {
-    boolean byApplications = bug.attack() == PlantedBug.Attack.APPLICATIONS;
-    return probe(load(bug, byApplications ? ApplicationProbe.class : SeedProbe.class));
+  public Hunt hunt(PlantedBug bug, List<SimAttack> attacks, List<Long> firstSeeds, int seedsMax) {
+    Object faulty = load(bug, SeedProbe.class);
+    List<SimAttack> ordered = new ArrayList<>(attacks);
+    ordered.sort(Comparator.comparing(attack -> !isNamedBy(bug, attack)));
+    List<Hunt> hunts = new ArrayList<>();
+    for (SimAttack attack : ordered) {
+      Hunt hunt = Hunt.of(bug, firstSeeds, seedsMax, probe(faulty, attack, isNamedBy(bug, attack)));
+      if (hunt.medianSeeds().isPresent()) {
+        return hunt;
+      }
+      hunts.add(hunt);
+    }
+    return Collections.max(hunts, Comparator.comparingLong(Hunt::found));
   }
 
-  /** The simulation on the unchanged code. Whatever it finds does not come from a planted bug. */
-  public static Hunt.Probe control() {
-    return probe(new SeedProbe());
+  private static boolean isNamedBy(PlantedBug bug, SimAttack attack) {
+    return attack.name().equals(bug.attack().name());
   }
 
+  /**
+   * Runs each seed that found a bug on the unchanged code, with every attack. What is found there
+   * does not come from a planted bug.
+   */
+  public static Hunt control(List<Hunt> hunts) {
+    List<Long> seeds =
+        hunts.stream()
+            .flatMap(hunt -> hunt.tries().stream())
+            .flatMap(one -> one.finding().stream())
+            .map(Finding::seed)
+            .distinct()
+            .sorted()
+            .toList();
+    List<Hunt.Try> tries = new ArrayList<>();
+    for (long seed : seeds) {
+      Optional<Finding> finding = Optional.empty();
+      for (SimAttack attack : SimAttack.values()) {
+        finding = finding.or(() -> probe(new SeedProbe(), attack, false).run(seed));
+      }
+      tries.add(new Hunt.Try(seed, 1, finding));
+    }
+    return new Hunt(PlantedBug.NO_BUG, 1, tries);
+  }
+
+  /**
+   * @param expected if false, findings name the attack after the check
+   */
   @SuppressWarnings("unchecked") // SeedProbe, loaded once more, implements the shared interface.
-  private static Hunt.Probe probe(Object loaded) {
-    LongFunction<@Nullable List<String>> simulation = (LongFunction<@Nullable List<String>>) loaded;
+  private static Hunt.Probe probe(Object loaded, SimAttack attack, boolean expected) {
+    var simulation = (BiFunction<String, Long, @Nullable List<String>>) loaded;
+    String suffix = expected ? "" : " (attack " + attack.title() + ")";
     return seed ->
-        Optional.ofNullable(simulation.apply(seed))
-            .map(told -> new Finding(seed, told.get(0), told.get(1)));
+        Optional.ofNullable(simulation.apply(attack.name(), seed))
+            .map(told -> new Finding(seed, told.get(0) + suffix, told.get(1)));
   }
 
   /**

@@ -19,7 +19,7 @@ public final class PlantedPage {
       this page:
 
       ```
-      ./holdfast simulate --bugs all --seeds 1..400 --write-table
+      ./holdfast simulate --bugs all RANGES --write-table
       ./holdfast simulate --bug M07 --seeds 1..2000     # one bug, with its minimised schedule
       ```
 
@@ -64,14 +64,27 @@ public final class PlantedPage {
 
   /**
    * @param hunts one for each bug that was looked for
-   * @param control the same for the code as it is
+   * @param control the seeds that found them, on the code as it is
    * @param bugs the whole catalogue
    */
   public static String of(List<Hunt> hunts, Hunt control, Collection<PlantedBug> bugs) {
     Map<String, Hunt> byName = new TreeMap<>();
     hunts.forEach(hunt -> byName.put(hunt.bug().name(), hunt));
-    StringBuilder page = new StringBuilder(HEAD);
-    page.append("\n## Found by the simulator\n\n").append(summary(hunts, control)).append('\n');
+    List<Long> starts =
+        hunts.stream()
+            .flatMap(hunt -> hunt.tries().stream())
+            .map(Hunt.Try::firstSeed)
+            .distinct()
+            .sorted()
+            .toList();
+    int seedsMax = hunts.stream().mapToInt(Hunt::seedsMax).max().orElse(1);
+    long first = starts.isEmpty() ? 1 : starts.get(0);
+    String ranges =
+        "--seeds " + first + ".." + (first + seedsMax - 1) + " --starts " + starts.size();
+    StringBuilder page = new StringBuilder(HEAD.replace("RANGES", ranges));
+    page.append("\n## Found by the simulator\n\n")
+        .append(summary(hunts, starts, seedsMax, control))
+        .append('\n');
     page.append(COLUMNS);
     of(bugs, PlantedBug.Attack.SIMULATION)
         .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
@@ -97,25 +110,21 @@ public final class PlantedPage {
     return bugs.stream().filter(bug -> bug.attack() == attack).toList();
   }
 
-  private static String summary(List<Hunt> hunts, Hunt control) {
+  private static String summary(List<Hunt> hunts, List<Long> starts, int seedsMax, Hunt control) {
     long found = hunts.stream().filter(hunt -> hunt.medianSeeds().isPresent()).count();
-    String starts =
-        control.tries().stream()
-            .map(one -> Long.toString(one.firstSeed()))
-            .collect(Collectors.joining(", "));
-    int seedsMax = hunts.stream().mapToInt(Hunt::seedsMax).max().orElse(0);
     return """
-    Found: %d of the %d bugs that were looked for. Each was looked for from the first seeds %s,
-    with at most %d seeds from each. The median is that of the seeds it took; a dash says that most
-    of the tries found nothing, which ends the search. As a control, %d seeds from each first seed
-    were run on the code as it is: %s.
+    Found: %d of the %d bugs that were looked for. The search ran at most %d seeds from each start (seed %s),
+    first with the attack that the bug's definition names and, if that missed it, with the others. "Starts" counts
+    the starts that found the bug. The median is that of the seeds they took; a dash says that most of them found
+    nothing. As a control, the %d seeds that found a bug were run with every attack on the code
+    as it is: %s.
     """
         .formatted(
             found,
             hunts.size(),
-            starts,
             seedsMax,
-            control.seedsMax(),
+            starts.stream().map(String::valueOf).collect(Collectors.joining(", ")),
+            control.tries().size(),
             control.found() == 0
                 ? "nothing was found"
                 : "%d found something, by %s".formatted(control.found(), control.checks()));

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 final class AimedFaults {
   private static final long WAIT_NANOS_MAX = 6_000_000_000L;
   private static final int SOON_NANOS_MAX = 3_000_000;
+  private static final int FAILED_TRANSFERS = 3;
 
   private final SimWorld world;
   private final Cluster cluster;
@@ -35,10 +36,10 @@ final class AimedFaults {
     this.mistakes = mistakes;
   }
 
-  /** Strikes the sender of one step of the bootstrap. */
+  /** Strikes the sender of one step of the bootstrap, or starts a founder late. */
   void bootstrap(Random choices, long lastsNanos) {
     Consumer<ServicePeer> strike = peer -> strike("bootstrap", peer, choices, lastsNanos);
-    switch (choices.nextInt(6)) {
+    switch (choices.nextInt(8)) {
       case 0 ->
           onNext(
               FoundingReply.class::isInstance,
@@ -48,8 +49,18 @@ final class AimedFaults {
       case 2 -> onNext(FoundingReply.class::isInstance, this::loseEmptyStore);
       case 3 -> onNext(VoteRequest.class::isInstance, strike);
       case 4 -> onNext(AppendEntries.class::isInstance, strike);
-      default -> onNext(AppendEntriesReply.class::isInstance, strike);
+      case 5 -> onNext(AppendEntriesReply.class::isInstance, strike);
+      default -> startLate(choices, lastsNanos);
     }
+  }
+
+  /** The others wait for one founder for longer than any of their timeouts. */
+  private void startLate(Random choices, long lastsNanos) {
+    ServicePeer late = cluster.peers().get(choices.nextInt(cluster.peers().size()));
+    world.coverage().mark("aimed: founder starts late");
+    cluster.crash(late);
+    long timeoutNanos = plan.node().timing().electionTimeoutMaxNanos();
+    cluster.later(2 * timeoutNanos + lastsNanos / 2, () -> cluster.restart(late));
   }
 
   /** The first entry may then name a store that is gone, so all other founders must be there. */
@@ -163,6 +174,31 @@ final class AimedFaults {
                 }
               });
         });
+  }
+
+  /**
+   * The leader hands over to a peer that does not hear it, several times. Each time it refuses all
+   * proposals for an election timeout, its own too, and then leads on: what became due meanwhile
+   * must be proposed again.
+   */
+  void failTransfers(Random choices) {
+    long timeoutNanos = plan.node().timing().electionTimeoutMaxNanos();
+    for (int i = 0; i < FAILED_TRANSFERS; i++) {
+      cluster.later(
+          2L * i * timeoutNanos,
+          () -> cluster.leader().ifPresent(leader -> failTransfer(leader, choices, timeoutNanos)));
+    }
+  }
+
+  private void failTransfer(ServicePeer leader, Random choices, long timeoutNanos) {
+    List<ServicePeer> others = cluster.peers().stream().filter(it -> it != leader).toList();
+    if (!others.isEmpty()) {
+      ServicePeer deaf = others.get(choices.nextInt(others.size()));
+      world.coverage().mark("aimed: transfer to a peer that does not hear");
+      cluster.network().cut(leader.id(), deaf.id());
+      cluster.later(timeoutNanos * 11 / 10, () -> cluster.network().heal(leader.id(), deaf.id()));
+      cluster.transferLeadership(leader, deaf);
+    }
   }
 
   private void onNext(Predicate<Message> awaited, Consumer<ServicePeer> then) {

@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The faults that are aimed at holds, grants and single requests. */
 final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
@@ -28,8 +27,6 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
   private final long ttlNanos;
   private final Set<String> forced = new HashSet<>();
   private final List<Delayed> delayed = new ArrayList<>();
-  private @Nullable Random grantAmbush;
-  private @Nullable Random waitAmbush;
   private int requestsToDelay;
   private long delayNanos;
   private long lastId;
@@ -68,7 +65,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  private void revoke(Stake stake, Random choices) {
+  void revoke(Stake stake, Random choices) {
     if (choices.nextInt(4) == 0) {
       administrator.insist(new Request.CloseSession(stake.session.id()), reply -> {});
     } else {
@@ -76,7 +73,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  private void forceRelease(String lock, Random choices) {
+  void forceRelease(String lock, Random choices) {
     Request force = new Request.ForceRelease(lock, RequestId.of("force-" + ++lastId));
     long againNanos = choices.nextLong(ttlNanos);
     administrator.insist(
@@ -91,62 +88,6 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
         && again instanceof Reply.ForceReleased other
         && one.released() == other.released())) {
       world.violate("retry", "a forced release got " + first + ", and its retry " + again);
-    }
-  }
-
-  /** Waits for a grant or a wait, and keeps the news of the grant from its client. */
-  void hideGrant(Random choices) {
-    if (choices.nextInt(3) == 0) {
-      waitAmbush = choices;
-    } else {
-      grantAmbush = choices;
-    }
-  }
-
-  @Override
-  public void began(Stake stake, Entry entry) {
-    Claim claim = leases.claimOf(stake).orElse(null);
-    Random choices = stake.isHold() ? grantAmbush : waitAmbush;
-    if (claim == null || choices == null) {
-      return;
-    }
-    if (stake.isHold()) {
-      grantAmbush = null;
-      cluster.later(0, () -> cutOff(claim.host, stake, choices));
-    } else if (stake.asked.holdMillis() > 0 && stake.asked.waitMillis() > 0) {
-      cluster
-          .clientNetwork()
-          .peerOf(claim.host.number())
-          .filter(peer -> !peer.isReadyLeader())
-          .ifPresent(
-              follower -> {
-                waitAmbush = null;
-                cluster.later(10 * MILLI, () -> grantBehind(follower, claim, stake, choices));
-              });
-    }
-  }
-
-  /** The client is away for less than its session lives, and may lose the hold meanwhile. */
-  private void cutOff(ClientHost host, Stake hold, Random choices) {
-    world.coverage().mark("client: cut off at its grant");
-    cluster.clientNetwork().reset(host.number());
-    cluster.clientNetwork().silence(host.number(), choices.nextLong(ttlNanos / 2));
-    if (choices.nextInt(3) != 0) {
-      revoke(hold, choices);
-    }
-  }
-
-  /**
-   * The waiter's follower applies nothing while an administrator frees the lock. The waiter learns
-   * of its grant more than a TTL late, when the disk is back or from another peer.
-   */
-  private void grantBehind(ServicePeer follower, Claim waiter, Stake wait, Random choices) {
-    world.coverage().mark("client: waits at a follower whose disk hangs");
-    long stallNanos = ttlNanos + choices.nextLong(waiter.terms.holdMillis() * MILLI * 3 / 2);
-    follower.health().stallUntil(world.now() + stallNanos);
-    forceRelease(wait.lock.value(), choices);
-    if (choices.nextBoolean()) {
-      cluster.later(stallNanos - MILLI, () -> cluster.clientNetwork().reset(waiter.host.number()));
     }
   }
 

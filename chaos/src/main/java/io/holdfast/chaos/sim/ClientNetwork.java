@@ -35,6 +35,7 @@ final class ClientNetwork {
 
   private final SimWorld world;
   private final Tenancy tenancy;
+  private final LateNews lateNews;
   private final List<Tap> taps = new ArrayList<>();
   private final long delayNanosMin;
   private final long delayNanosMax;
@@ -75,6 +76,7 @@ final class ClientNetwork {
       SimWorld world, Tenancy tenancy, long delayNanosMin, long delayNanosMax, boolean encoded) {
     this.world = world;
     this.tenancy = tenancy;
+    this.lateNews = new LateNews(world);
     this.delayNanosMin = delayNanosMin;
     this.delayNanosMax = delayNanosMax;
     this.encoded = encoded;
@@ -84,6 +86,10 @@ final class ClientNetwork {
   /** Learns the owner and the session of each request for a lock when it leaves its client. */
   void onAcquire(ObjLongConsumer<String> listener) {
     acquires = listener;
+  }
+
+  LateNews lateNews() {
+    return lateNews;
   }
 
   void tap(Tap tap) {
@@ -315,7 +321,8 @@ final class ClientNetwork {
       if (request instanceof Request.Attach) {
         attaching.add(request.session());
       }
-      long peerIndex = isPeerGone() ? 0 : peer.core().appliedIndex();
+      boolean unknown = isPeerGone() || lateNews.isLagging(client.number());
+      long peerIndex = unknown ? 0 : peer.core().appliedIndex();
       boolean attaches = attaching.contains(request.session());
       Exchange exchange =
           new Exchange(client, this, peer, request, world.now(), peerIndex, attaches);
@@ -390,12 +397,25 @@ final class ClientNetwork {
 
     @Override
     public void reply(long id, Reply reply) {
-      leaving.add(new ServerMessage.Answer(id, reply));
+      tell(new ServerMessage.Answer(id, reply));
     }
 
     @Override
     public void event(Event event) {
-      leaving.add(event);
+      tell(event);
+    }
+
+    private void tell(ServerMessage message) {
+      if (!lateNews.holdsBack(client.number(), message, () -> tellLate(message))) {
+        leaving.add(message);
+      }
+    }
+
+    private void tellLate(ServerMessage message) {
+      if (!isPeerGone()) {
+        leaving.add(message);
+        flush();
+      }
     }
 
     @Override

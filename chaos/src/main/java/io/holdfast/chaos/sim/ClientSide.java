@@ -15,6 +15,7 @@ final class ClientSide {
   private final TimedEnds ends;
   private final Parts parts;
   private final ClientFaults faults;
+  private final HiddenGrants hiddenGrants;
   private final RetryProbe retries;
   private final ResizeProbe resizes;
 
@@ -32,14 +33,26 @@ final class ClientSide {
     ShareCheck shares = new ShareCheck(world, cluster, tenancy, ledger);
     parts = new Parts(tenancy, leases, shares);
     faults = new ClientFaults(world, cluster, plan, parts);
+    hiddenGrants = new HiddenGrants(world, cluster, plan, leases, faults);
+    QuorumCheck quorum = new QuorumCheck(world, cluster);
+    cluster.network().watch(quorum);
     retries = new RetryProbe(world, cluster, tenancy);
     resizes = new ResizeProbe(world, cluster, tenancy);
     TimedFiber.EXCLUSIVE.forEach(truth::followInLedger);
     truth.followInLedger(TimedFiber.PERMITS);
     RetryProbe.LOCKS.forEach(truth::followInLedger);
-    List.of(ends, leases, shares, new DeadlockCheck(world, truth), retries, resizes, faults)
+    List.of(
+            ends,
+            leases,
+            shares,
+            new DeadlockCheck(world, truth),
+            retries,
+            resizes,
+            faults,
+            hiddenGrants)
         .forEach(ledger::listen);
-    List.<ClientNetwork.Tap>of(leases, shares, faults).forEach(cluster.clientNetwork()::tap);
+    List.<ClientNetwork.Tap>of(leases, shares, faults, quorum)
+        .forEach(cluster.clientNetwork()::tap);
   }
 
   void start() {
@@ -64,6 +77,10 @@ final class ClientSide {
 
   ClientFaults faults() {
     return faults;
+  }
+
+  HiddenGrants hiddenGrants() {
+    return hiddenGrants;
   }
 
   ClockBounds clocks() {

@@ -34,6 +34,11 @@ final class ClockBounds {
     return world.now() + (long) (world.now() * drift) + jumpedNanos;
   }
 
+  /** Every clock has advanced by this much since a time of the world. */
+  long atLeastNanosSince(long worldNanos) {
+    return (long) ((world.now() - worldNanos) * (1 - drift));
+  }
+
   /** No clock advances by less than this one. */
   long slowestNanos() {
     return world.now() - (long) (world.now() * drift);

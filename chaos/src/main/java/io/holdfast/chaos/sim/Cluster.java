@@ -47,6 +47,7 @@ final class Cluster {
   private final ClientNetwork clientNetwork;
   private final LockTruth truth;
   private final RaftInvariants invariants;
+  private final BootstrapCheck bootstrap;
   private final HistoryRecorder history;
   private final Observers observers;
   private final Clients clients;
@@ -76,6 +77,11 @@ final class Cluster {
         new RaftInvariants(
             world, new TimingRules(world, plan.node().timing().electionTimeoutMaxNanos()));
     network = new PeerNetwork(world, plan.identities(), plan.conditions(), invariants);
+    bootstrap = new BootstrapCheck(world, peers);
+    // A single founder asks nobody, and after an upgrade a leader draws the identity.
+    if (plan.peers() > 1 && !plan.faults().contains(Fault.FORMER_VERSION)) {
+      network.watch(bootstrap);
+    }
     boolean large = plan.node().snapshots().equals(Plan.LARGE_SNAPSHOTS);
     if (large) {
       truth.expectLargeState();
@@ -160,6 +166,7 @@ final class Cluster {
 
   /** The peer has {@code --found} from its next start on, until it is configured again. */
   void orderToFound(ServicePeer peer) {
+    bootstrap.orderedToFound(peer.id());
     peer.configure(
         settings(peer.member(), peer.initialConfiguration()).foundingWithoutSilentOnes());
   }
@@ -412,13 +419,12 @@ final class Cluster {
   }
 
   void transferLeadership(Random choices) {
-    leader()
-        .ifPresent(
-            from -> {
-              PeerId to = peers.get(choices.nextInt(peers.size())).id();
-              boolean unused =
-                  from.node().execute(() -> from.node().transferLeadership(to, new Transferred()));
-            });
+    leader().ifPresent(from -> transferLeadership(from, peers.get(choices.nextInt(peers.size()))));
+  }
+
+  void transferLeadership(ServicePeer from, ServicePeer to) {
+    boolean unused =
+        from.node().execute(() -> from.node().transferLeadership(to.id(), new Transferred()));
   }
 
   /** Counts how transfers end. */

@@ -40,11 +40,11 @@ public enum Fault {
   CLIENT_CUT,
   /** An administrator takes a lock from its holder, or ends a session. */
   REVOKE,
-  /** A client is cut off at its grant, or waits at a follower that applies nothing. */
+  /** A client is cut off or paused at its grant, or waits at a follower that applies nothing. */
   HIDDEN_GRANT,
   /** An attempt at a request is delayed, and its retry overtakes it. */
   LATE_REQUEST,
-  /** Leadership changes again and again, for longer than timed holds last. */
+  /** Leadership changes, or fails to, again and again, for longer than timed holds last. */
   ELECTIONS,
   /** Leadership is handed over. */
   TRANSFER,

@@ -13,9 +13,11 @@ import io.holdfast.locks.Command;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Compares what the Java client tells a {@link TimedFiber} with the log: no lease is handed out or
@@ -39,6 +41,11 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   private final Map<Grant, Long> askedForNanos = new HashMap<>();
 
   private final List<Revoked> unheard = new ArrayList<>();
+
+  private final Set<Report> reported = new HashSet<>();
+
+  /** A client was told that a hold has ended. */
+  private record Report(ClientHost host, String lock, long token) {}
 
   /** A lease whose hold an administrator ended, while its client does not know. */
   private static final class Revoked {
@@ -126,16 +133,16 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     if (claim.terms.holdMillis() > 0) {
       checkEndsWithin(claim, lease, claim.terms.holdMillis());
-      if (clocks.areExact()) {
-        long ageMillis = (world.now() - hold.beganNanos) / MILLI;
-        long serviceMillis = claim.terms.holdMillis() + hold.session.ttlMillis();
-        checkEndsWithin(claim, lease, Math.max(0, serviceMillis - ageMillis));
-      }
+      // However late the news is, the client counts from at most half a TTL after the grant.
+      long ageMillis = clocks.atLeastNanosSince(hold.beganNanos) / MILLI;
+      long endMillis = claim.terms.holdMillis() + hold.session.ttlMillis() / 2 + ROUNDING_MILLIS;
+      checkEndsWithin(claim, lease, Math.max(0, endMillis - ageMillis));
     }
     Entry end = hold.end;
     if (end == null) {
       return;
     }
+    checkNotReported(claim, lease);
     long askedNanos = askedForNanos.getOrDefault(new Grant(lease.lock(), lease.token()), 0L);
     if (lease.isValid() && askedNanos > hold.endedNanos) {
       world.violate(
@@ -144,6 +151,12 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
               .formatted(claim, (askedNanos - hold.endedNanos) / MILLI, end.command(), hold));
     }
     checkDistrusted(claim, lease, end);
+  }
+
+  private void checkNotReported(Claim claim, Lease lease) {
+    if (lease.isValid() && reported.contains(new Report(claim.host, lease.lock(), lease.token()))) {
+      world.violate("lease", claim + " gets " + lease + " after its client was told of the end");
+    }
   }
 
   /** Only an administrator can end a hold before its client has given it up. */
@@ -218,6 +231,9 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       askedForNanos.putIfAbsent(new Grant(granted.lock(), granted.token()), 0L);
     } else if (event instanceof Event.GrantedAll granted) {
       granted.grants().forEach(grant -> askedForNanos.putIfAbsent(grant, 0L));
+    } else if (event instanceof Event.Revoked revoked) {
+      Optional.ofNullable(claims.get(revoked.owner()))
+          .ifPresent(it -> reported.add(new Report(it.host, revoked.lock(), revoked.token())));
     }
   }
 
@@ -227,6 +243,11 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       askedForNanos.putIfAbsent(new Grant(granted.lock(), granted.token()), exchange.sentNanos());
     } else if (reply instanceof Reply.GrantedAll granted) {
       granted.grants().forEach(grant -> askedForNanos.putIfAbsent(grant, exchange.sentNanos()));
+    } else if (exchange.request() instanceof Request.Check check) {
+      if (reply instanceof Reply.Checked checked && !checked.current()) {
+        world.coverage().mark("client: a check finds that its hold has ended");
+        reported.add(new Report(exchange.client(), check.lock(), check.token()));
+      }
     } else if (exchange.request() instanceof Request.KeepAlive && !unheard.isEmpty()) {
       boolean expired =
           reply instanceof Reply.Failed failed && failed.error() == ErrorCode.SESSION_EXPIRED;

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class LockTruth {
   private static final int DIGEST_EVERY = 64;
   private static final int CHECK_EVERY = 16;
+  private static final int SNAPSHOT_EVERY = 32;
 
   /** Learns of holds when the first peer applies the entry. */
   interface Listener {
@@ -52,6 +53,7 @@ final class LockTruth {
   private final List<Listener> listeners = new ArrayList<>();
   private final QueueOrder order;
   private final Ledger ledger;
+  private final SnapshotCheck snapshots;
   private final Set<LockName> unrecorded = new HashSet<>();
   private final List<Consumer<List<Long>>> expiryListeners = new ArrayList<>();
   private long appliedIndex;
@@ -63,6 +65,7 @@ final class LockTruth {
     this.world = world;
     this.order = new QueueOrder(world);
     this.ledger = new Ledger(world);
+    this.snapshots = new SnapshotCheck(world);
   }
 
   /** Follows a lock. */
@@ -135,6 +138,9 @@ final class LockTruth {
       level = peer.machine().level();
       world.mix(index * 31 + id.term());
       lookAtLocks(peer.machine(), id, result, command);
+      if (command != null) {
+        snapshots.applied(peer.machine(), id, command, result, SNAPSHOT_EVERY * sparseness);
+      }
       if (result instanceof CommandResult.SessionsExpired expired) {
         expiryListeners.forEach(listener -> listener.accept(expired.sessions()));
       }

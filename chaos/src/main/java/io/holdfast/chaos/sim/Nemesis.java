@@ -189,9 +189,9 @@ final class Nemesis {
       case CLIENT_CRASH -> cluster.clients().crash(choices, lastsNanos);
       case CLIENT_CUT -> clientCut(choices, lastsNanos);
       case REVOKE -> cluster.clientSide().faults().revoke(choices);
-      case HIDDEN_GRANT -> cluster.clientSide().faults().hideGrant(choices);
+      case HIDDEN_GRANT -> cluster.clientSide().hiddenGrants().hide(choices);
       case LATE_REQUEST -> cluster.clientSide().faults().delayRequests(choices, lastsNanos);
-      case ELECTIONS -> cluster.clientSide().faults().elections(choices);
+      case ELECTIONS -> elections(choices);
       case TRANSFER -> transfer(choices, lastsNanos);
       case MEMBERSHIP -> cluster.operator().change(choices, lastsNanos);
       case LOST_STORE -> mistakes.loseStore(target(choices), choices, lastsNanos);
@@ -252,6 +252,14 @@ final class Nemesis {
     for (ServicePeer victim : victims) {
       cluster.crash(victim);
       later(restNanos + choices.nextInt(20_000_000), () -> cluster.restart(victim));
+    }
+  }
+
+  private void elections(Random choices) {
+    if (choices.nextBoolean()) {
+      cluster.clientSide().faults().elections(choices);
+    } else {
+      aimed.failTransfers(choices);
     }
   }
 

@@ -186,6 +186,8 @@ final class RetryProbe implements Ledger.Listener {
             world.violate("retry", release + " of a hold that stands gets " + first);
           } else if (random.nextInt(3) == 0) {
             flood(false, () -> repeat(release, first, this::next));
+          } else if (random.nextInt(3) == 0) {
+            flood(true, () -> repeatOutsideWindow(release, first));
           } else {
             next();
           }
@@ -215,6 +217,20 @@ final class RetryProbe implements Ledger.Listener {
             world.violate("retry", request + " got " + first + ", and its retry " + again);
           }
           then.run();
+        });
+  }
+
+  /** The answer may be forgotten, but the request does not run again. */
+  private void repeatOutsideWindow(Request request, Reply first) {
+    ask(
+        request,
+        again -> {
+          if (gist(again).equals(ErrorCode.REQUEST_TOO_OLD.name())) {
+            world.coverage().mark("retry: refused as too old");
+          } else if (!gist(again).equals(gist(first))) {
+            world.violate("retry", request + " got " + first + ", and its late retry " + again);
+          }
+          next();
         });
   }
 

@@ -49,6 +49,7 @@ final class VolumeDisk implements DiskBackend {
   private final SimWorld world;
   private final PeerId peer;
   private final StorageLimits limits;
+  private final FillerRecords fillers;
   private DiskImage image = new DiskImage();
   private SimulatedDisk volume = new SimulatedDisk();
   private @Nullable StorageCore core;
@@ -59,6 +60,7 @@ final class VolumeDisk implements DiskBackend {
   VolumeDisk(SimWorld world, PeerId peer) {
     this.world = world;
     this.peer = peer;
+    this.fillers = new FillerRecords(world, world.random().of("fillers", peer.value()));
     RandomGenerator sizes = world.random().of("segments", peer.value());
     this.limits = sizes.nextInt(3) == 0 ? StorageLimits.DEFAULT : SMALL_SEGMENTS;
   }
@@ -168,7 +170,7 @@ final class VolumeDisk implements DiskBackend {
 
   @Override
   public void commit(List<LogStorage.Batch> group) {
-    core().commit(group);
+    core().commit(fillers.pad(group, image));
     core().tidy();
     follow(group);
   }
@@ -233,7 +235,7 @@ final class VolumeDisk implements DiskBackend {
             }
           });
       try {
-        core().commit(group);
+        core().commit(fillers.pad(group, image));
         core().tidy();
       } catch (StorageException cut) {
         world.coverage().mark("disk: power cut inside a commit");

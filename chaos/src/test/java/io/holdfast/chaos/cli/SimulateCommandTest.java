@@ -37,6 +37,7 @@ class SimulateCommandTest {
   void whatIsNoSeedIsAnErrorOfUse() {
     assertThat(simulate("--seeds", "5..1")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--seeds", "all")).isEqualTo(RunExit.USAGE);
+    assertThat(simulate("--bugs", "M04", "--starts", "0")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--faults", "meteor")).isEqualTo(RunExit.USAGE);
     assertThat(err.toString()).contains("meteor").contains("client-crash");
   }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.planted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.chaos.sim.SimAttack;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,15 +11,29 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BugHunterTest {
   private static final int SEEDS = 10;
+  private static final List<SimAttack> ATTACKS = List.of(SimAttack.values());
   private static final Catalogue CATALOGUE = Catalogue.find();
   private static final BugHunter HUNTER = new BugHunter(Planter.of(CATALOGUE));
 
   @ParameterizedTest
-  @CsvSource({"M04, I12", "M09, I9", "L11, I16", "C10, applications"})
+  @CsvSource({"M04, I12", "M09, I9", "L11, I16", "B06, quorum", "C10, applications"})
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
-    Hunt hunt = Hunt.of(bug, List.of(1L), SEEDS, HUNTER.probe(bug));
+    Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS);
     assertThat(hunt.checks()).containsExactly(check);
+  }
+
+  @Test
+  void aBugThatItsOwnAttackMissesMeetsTheOthers() {
+    // Only applications release a group of leases as a whole.
+    PlantedBug real = CATALOGUE.named("C07");
+    PlantedBug misfiled =
+        new PlantedBug(
+            "X02", "t", "b", "s", PlantedBug.Attack.SIMULATION, real.campaign(), "", real.edits());
+
+    Hunt hunt = HUNTER.hunt(misfiled, ATTACKS, List.of(1L), SEEDS);
+
+    assertThat(hunt.checks()).singleElement().asString().endsWith("(attack applications)");
   }
 
   @Test
@@ -34,7 +49,7 @@ class BugHunterTest {
             new PlantedBug.Campaign("", ""),
             "",
             List.of(edit));
-    assertThatThrownBy(() -> HUNTER.probe(bug))
+    assertThatThrownBy(() -> HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS))
         .isInstanceOf(PlantedBugException.class)
         .hasMessageContaining("docs/index.md");
   }

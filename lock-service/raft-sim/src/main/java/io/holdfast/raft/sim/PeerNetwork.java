@@ -50,7 +50,7 @@ public final class PeerNetwork {
   private static final String CLUSTER = "simulated";
 
   private final SimWorld world;
-  private final Watcher watcher;
+  private final List<Watcher> watchers = new ArrayList<>();
   private final Link[][] links;
   private final Map<PeerId, Port> ports = new TreeMap<>();
   private Conditions conditions;
@@ -75,13 +75,18 @@ public final class PeerNetwork {
   public PeerNetwork(SimWorld world, int peersMax, Conditions conditions, Watcher watcher) {
     this.world = world;
     this.conditions = conditions;
-    this.watcher = watcher;
+    watchers.add(watcher);
     this.links = new Link[peersMax + 1][peersMax + 1];
     for (int from = 1; from <= peersMax; from++) {
       for (int to = 1; to <= peersMax; to++) {
         links[from][to] = new Link(world.random().of("link", from * 100L + to));
       }
     }
+  }
+
+  /** Adds a watcher. */
+  public void watch(Watcher watcher) {
+    watchers.add(watcher);
   }
 
   private Link link(PeerId from, PeerId to) {
@@ -179,7 +184,7 @@ public final class PeerNetwork {
   }
 
   private void transmit(Port from, Sender sender, PeerId to, Message message) {
-    watcher.leaving(from.self, to, message);
+    watchers.forEach(it -> it.leaving(from.self, to, message));
     trigger(from.self, message);
     Link link = link(from.self, to);
     if (link.cut || dropped.test(to, message)) {
@@ -214,7 +219,7 @@ public final class PeerNetwork {
           if (listener != null && !link.cut) {
             world.mix(MessageText.kind(message) * 1_000_003L + message.term());
             world.note(to, () -> "<- " + from + " " + MessageText.of(message));
-            watcher.arrived(from, to, message);
+            watchers.forEach(it -> it.arrived(from, to, message));
             listener.received(sender, message);
           }
         });
@@ -261,7 +266,9 @@ public final class PeerNetwork {
         if (contacts.contains(to)) {
           transmit(this, sender, to, carried);
         } else {
-          watcher.leaving(self, to, carried);
+          for (Watcher watcher : watchers) {
+            watcher.leaving(self, to, carried);
+          }
           world.coverage().mark("network: no address of the receiver");
         }
       }

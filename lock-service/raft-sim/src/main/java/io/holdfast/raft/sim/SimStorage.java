@@ -48,6 +48,11 @@ public final class SimStorage implements LogStorage {
       stalledUntilNanos = nanos;
     }
 
+    /** Like {@link #stallUntil}, but a longer stall goes on. */
+    public void stallAtLeastUntil(long nanos) {
+      stalledUntilNanos = Math.max(stalledUntilNanos, nanos);
+    }
+
     /** From now on there is no room for this share of the snapshots, 0 to 1. */
     public void refuseSnapshots(double share) {
       snapshotsWithoutRoom = share;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class ApplicationProbeTest {
+class SeedProbeTest {
   /** In this seed it fetches the log one small batch after the other. */
   private static final long SLOW_LEARNER = 2013;
 
@@ -13,11 +13,11 @@ class ApplicationProbeTest {
 
   @Test
   void refusedProposalsTakeNoMemoryAndNothingOfAShare() {
-    assertThat(new ApplicationProbe().apply(REFUSED_PROPOSALS)).isNull();
+    assertThat(new SeedProbe().apply("APPLICATIONS", REFUSED_PROPOSALS)).isNull();
   }
 
   @Test
   void aNewMemberMayTakeLongToFetchTheLogOverASlowDisk() {
-    assertThat(new ApplicationProbe().apply(SLOW_LEARNER)).isNull();
+    assertThat(new SeedProbe().apply("APPLICATIONS", SLOW_LEARNER)).isNull();
   }
 }
