@@ -59,7 +59,8 @@ class PublicApiTest {
         Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
             .map(Class::getName)
             .collect(Collectors.joining(", "));
-    return shorten(type.toGenericString() + " : " + parents)
+    // Only later JDKs print whether a type is sealed.
+    return shorten(type.toGenericString().replaceFirst("\\b(non-)?sealed ", "") + " : " + parents)
         + "\n"
         + Stream.of(
                 type.getDeclaredFields(), type.getDeclaredConstructors(), type.getDeclaredMethods())

@@ -224,7 +224,7 @@ class BackupTest {
   @ParameterizedTest
   @ValueSource(strings = {"home", "home/missing/data"})
   void whatRootRestoresBelongsToTheOwnerOfTheDirectory(String directory) throws Exception {
-    assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0), "only root can give files away");
+    assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0), "root (sudo)");
     Path home = Files.createDirectory(folder.resolve("home"));
     Files.setAttribute(home, "unix:uid", 10_001);
     Files.setAttribute(home, "unix:gid", 10_002);
