@@ -1,5 +1,6 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.locks.ForcedOrder;
 import io.holdfast.checker.locks.LockExplanation;
@@ -10,6 +11,8 @@ import io.holdfast.checker.model.Queue;
 import io.holdfast.checker.queues.QueueOrder;
 import io.holdfast.checker.search.MemoryBudget;
 import io.holdfast.checker.search.PartitionSearch;
+import io.holdfast.checker.sweep.Contradictions;
+import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import java.util.List;
@@ -33,8 +36,25 @@ interface FastPath {
    */
   Evidence counterexample(long deadlineNanos);
 
-  /** Decides the operations with these ids; empty when the model or they need a search. */
-  static <S> Optional<FastPath> decide(
+  /**
+   * Decides the partition; empty when it needs a search.
+   *
+   * @param hasForm whether the operations have the form that a lock's forced order needs
+   */
+  static <S> Optional<FastPath> decide(Partition<S> partition, boolean hasForm) {
+    Model<S> model = partition.model();
+    History history = partition.history();
+    int[] ids = partition.ids();
+    MemoryBudget budget = partition.budget();
+    return (hasForm ? byForcedOrder(model, history, ids, budget) : Optional.<FastPath>empty())
+        .or(() -> Sequential.decide(model, history, ids, budget))
+        .or(
+            () ->
+                Contradictions.find(model, history, ids)
+                    .map(finding -> new OfContradiction<>(partition, finding)));
+  }
+
+  private static <S> Optional<FastPath> byForcedOrder(
       Model<S> model, History history, int[] ids, MemoryBudget budget) {
     if (model instanceof Queue) {
       QueueOrder order = new QueueOrder(history, ids);
@@ -50,6 +70,32 @@ interface FastPath {
     return order.result() == ForcedOrder.Result.NEEDS_SEARCH
         ? Optional.empty()
         : Optional.of(new OfLock<>(model, history, ids, order));
+  }
+
+  /** A few grants of a lock contradict each other, whatever the other operations did. */
+  record OfContradiction<S>(Partition<S> partition, Finding finding) implements FastPath {
+    @Override
+    public Conclusion conclusion() {
+      return Conclusion.INVALID;
+    }
+
+    @Override
+    public long steps() {
+      return partition.ids().length;
+    }
+
+    /** As much of an order as is soon found. */
+    @Override
+    public int[] order() {
+      return LockSweep.of(partition.model(), partition.history(), partition.ids(), partition.budget())
+          .map(LockSweep::goodPrefix)
+          .orElse(new int[0]);
+    }
+
+    @Override
+    public Evidence counterexample(long deadlineNanos) {
+      return Explanations.of(finding, this::order, partition, deadlineNanos);
+    }
   }
 
   /** The order of a lock's grants is told by their tokens or returns. */

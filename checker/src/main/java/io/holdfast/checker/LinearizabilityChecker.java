@@ -46,8 +46,10 @@ public final class LinearizabilityChecker {
     boolean hasForm = demandKnownOperations(model, rules, history);
     MemoryBudget budget = new MemoryBudget(options.memoryLimitBytes());
     List<PartitionTask<S>> tasks = tasks(model, history, budget);
-    if (!options.forcedOrder() || (rules != null && !hasForm)) {
-      tasks.forEach(PartitionTask::skipFastPath);
+    if (!options.forcedOrder()) {
+      tasks.forEach(PartitionTask::useOnlyTheSearch);
+    } else if (rules != null && !hasForm) {
+      tasks.forEach(PartitionTask::skipForcedOrder);
     }
     new Schedule<>(tasks, options, began).run();
     boolean explain = !options.explanationLimit().isZero();

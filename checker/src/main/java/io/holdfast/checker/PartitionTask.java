@@ -1,6 +1,9 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
+import io.holdfast.checker.model.FencedLock;
+import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.search.MemoryBudget;
@@ -12,7 +15,6 @@ import io.holdfast.checker.verdict.Evidence.Undecided;
 import io.holdfast.checker.verdict.Method;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,37 +27,54 @@ final class PartitionTask<S> {
   /** Steps between two checks of the clock. */
   private static final long STEPS_PER_LOOK = 1024;
 
-  private final Model<S> model;
-  private final History history;
-  private final MemoryBudget budget;
+  /** Steps per operation that the more promising of search and sweep takes before the other. */
+  private static final long HEAD_START = 200;
+
+  /** Steps of the sweep for each step of the search after that. */
+  private static final long SWEEP_SHARE = 4;
+
+  private static final String FULL_HEAP = Undecided.ofFullHeap().explanation();
+
+  private final Partition<S> partition;
   private final String key;
-  private final int[] ids;
   private final PartitionSearch<S> search;
   private @Nullable FastPath fastPath;
+  private @Nullable LockSweep<S> sweep;
   private boolean triedFastPath;
+  private boolean triedSweep;
+  private boolean hasForm = true;
+  private boolean searchIsOutOfMemory;
+  private long sweepSteps;
+
+  /** What the sweep found: a witness, or a good prefix and why nothing can follow. */
+  private int @Nullable [] sweptOrder;
+
+  private @Nullable Finding finding;
   private @Nullable Conclusion conclusion;
   private @Nullable Undecided undecided;
   private long nanos;
 
   PartitionTask(Model<S> model, History history, MemoryBudget budget, String key, int[] ids) {
-    this.model = model;
-    this.history = history;
-    this.budget = budget;
+    partition = new Partition<>(model, history, ids, budget);
     this.key = key;
-    this.ids = ids;
     search = new PartitionSearch<>(model, history, ids, budget);
   }
 
   int size() {
-    return ids.length;
+    return partition.ids().length;
   }
 
   @Nullable Conclusion conclusion() {
     return conclusion;
   }
 
-  void skipFastPath() {
+  void useOnlyTheSearch() {
     triedFastPath = true;
+    triedSweep = true;
+  }
+
+  void skipForcedOrder() {
+    hasForm = false;
   }
 
   /**
@@ -65,54 +84,98 @@ final class PartitionTask<S> {
    */
   long run(long stepsMax, long deadlineNanos, BooleanSupplier stop) {
     long began = System.nanoTime();
-    long before = search.steps();
+    long before = searchedSteps();
     try {
       if (!triedFastPath) {
         triedFastPath = true;
-        fastPath = FastPath.decide(model, history, ids, budget).orElse(null);
+        fastPath = FastPath.decide(partition, hasForm).orElse(null);
         conclusion = fastPath == null ? null : fastPath.conclusion();
       }
       while (conclusion == null
-          && search.steps() - before < stepsMax
+          && searchedSteps() - before < stepsMax
           && System.nanoTime() - deadlineNanos < 0
           && !stop.getAsBoolean()) {
-        Optional<Conclusion> found = search.run(STEPS_PER_LOOK);
-        if (found.isPresent()) {
-          conclude(found.get());
-        }
+        takeTurn();
       }
     } catch (OutOfMemoryError e) {
       // The budget is only an estimate. If it was too high, the other partitions must still be
       // checked.
-      search.abandon();
+      releaseMemory();
       fastPath = null;
-      conclude(Conclusion.UNKNOWN);
+      giveUp(Cause.MEMORY, FULL_HEAP);
     }
     nanos += System.nanoTime() - began;
-    return search.steps() - before;
+    return searchedSteps() - before;
   }
 
-  private void conclude(Conclusion found) {
-    conclusion = found;
-    if (found == Conclusion.UNKNOWN) {
-      undecided =
-          new Undecided(
-              Cause.MEMORY,
-              ("The searches held as much memory as they may, %s MiB together, after %s steps here;"
-                      + " give more with a higher memory limit.")
-                  .formatted(budget.limitBytes() >> 20, search.steps()));
+  /** The search and the sweep share the steps: each decides histories that the other cannot. */
+  private void takeTurn() {
+    // Tokens guide the search of an exclusive lock well.
+    long lead = partition.model() instanceof FencedLock ? -4L * size() : HEAD_START * size();
+    boolean maySweep = sweep != null || !triedSweep;
+    if (maySweep && (searchIsOutOfMemory || sweepSteps < SWEEP_SHARE * search.steps() + lead)) {
+      runSweep();
+    } else if (searchIsOutOfMemory) {
+      giveUp(
+          Cause.MEMORY,
+          ("The searches held as much memory as they may, %s MiB together, after %s steps here;"
+                  + " give more with a higher memory limit.")
+              .formatted(partition.budget().limitBytes() >> 20, searchedSteps()));
+    } else {
+      Conclusion found = search.run(STEPS_PER_LOOK).orElse(null);
+      searchIsOutOfMemory = found == Conclusion.UNKNOWN;
+      if (found != null && !searchIsOutOfMemory) {
+        conclusion = found;
+        releaseMemory();
+      }
     }
+  }
+
+  private void runSweep() {
+    if (!triedSweep) {
+      triedSweep = true;
+      sweep =
+          LockSweep.of(partition.model(), partition.history(), partition.ids(), partition.budget())
+              .orElse(null);
+    }
+    LockSweep<S> running = sweep;
+    if (running == null) {
+      return;
+    }
+    Conclusion found = running.run(STEPS_PER_LOOK).orElse(null);
+    sweepSteps = running.steps();
+    if (found == Conclusion.UNKNOWN) {
+      running.releaseMemory();
+      sweep = null;
+    } else if (found != null) {
+      finding = found == Conclusion.INVALID ? running.finding() : null;
+      sweptOrder = found == Conclusion.INVALID ? running.goodPrefix() : running.order();
+      conclusion = found;
+      releaseMemory();
+    }
+  }
+
+  private void releaseMemory() {
+    search.abandon();
+    if (sweep != null) {
+      sweep.releaseMemory();
+      sweep = null;
+    }
+  }
+
+  private long searchedSteps() {
+    return search.steps() + sweepSteps;
   }
 
   /** Ends the task undecided. */
   void giveUp(Cause cause, String explanation) {
-    search.abandon();
+    releaseMemory();
     conclusion = Conclusion.UNKNOWN;
     undecided = new Undecided(cause, explanation);
   }
 
   long steps() {
-    return fastPath != null ? fastPath.steps() : search.steps();
+    return fastPath != null ? fastPath.steps() : searchedSteps();
   }
 
   /**
@@ -123,17 +186,27 @@ final class PartitionTask<S> {
    */
   PartitionVerdict verdict(boolean explain, long deadlineNanos) {
     Conclusion found = conclusion == null ? Conclusion.UNKNOWN : conclusion;
-    Evidence evidence =
-        switch (found) {
-          case VALID -> witness();
-          case INVALID -> explain ? counterexample(deadlineNanos) : new Evidence.Unexplained();
-          case UNKNOWN ->
-              undecided != null ? undecided : new Undecided(Cause.STOPPED, "Not looked at.");
-        };
+    Evidence evidence;
+    try {
+      evidence =
+          switch (found) {
+            case VALID -> witness();
+            case INVALID -> explain ? counterexample(deadlineNanos) : new Evidence.Unexplained();
+            case UNKNOWN ->
+                undecided != null ? undecided : new Undecided(Cause.STOPPED, "Not looked at.");
+          };
+    } catch (OutOfMemoryError e) {
+      // A refutation stands without its explanation, but a witness counts only once replayed.
+      found = found == Conclusion.INVALID ? found : Conclusion.UNKNOWN;
+      evidence =
+          found == Conclusion.INVALID
+              ? new Evidence.Unexplained()
+              : new Undecided(Cause.MEMORY, FULL_HEAP);
+    }
     return new PartitionVerdict(
         key,
         found,
-        ids.length,
+        size(),
         fastPath != null ? Method.FORCED_ORDER : Method.SEARCH,
         steps(),
         Duration.ofNanos(nanos),
@@ -141,17 +214,21 @@ final class PartitionTask<S> {
   }
 
   private Evidence witness() {
-    if (fastPath == null) {
+    int[] order = fastPath != null ? fastPath.order() : sweptOrder;
+    if (order == null) {
       return search.witness();
     }
-    int[] order = fastPath.order();
-    Replay.verify(model, history, ids, order);
+    Replay.verify(partition.model(), partition.history(), partition.ids(), order);
     return new Evidence.Witness(order);
   }
 
   private Evidence counterexample(long deadlineNanos) {
-    return fastPath == null
+    if (fastPath != null) {
+      return fastPath.counterexample(deadlineNanos);
+    }
+    int[] prefix = sweptOrder;
+    return finding == null || prefix == null
         ? search.counterexample(deadlineNanos)
-        : fastPath.counterexample(deadlineNanos);
+        : Explanations.of(finding, () -> prefix, partition, deadlineNanos);
   }
 }

@@ -63,6 +63,9 @@ final class Schedule<S> {
     work();
     awaitUninterruptibly(done);
     Throwable thrown = failure.get();
+    if (thrown instanceof Error error) {
+      throw error;
+    }
     if (thrown != null) {
       throw new IllegalStateException("the model failed: " + thrown, thrown);
     }
@@ -84,7 +87,7 @@ final class Schedule<S> {
         options.progress().report(decided.get(), tasks.size(), steps);
         waiting = queue.poll();
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       failure.compareAndSet(null, e);
     }
   }

@@ -131,10 +131,12 @@ public final class CheckCommand {
     } catch (InputException e) {
       fail(file, String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
-      if (isFullHeap(e) && checked.size() == before) {
+      if (!isFullHeap(e)) {
+        fail(file, file + ": " + unexpected(e));
+      } else if (checked.size() == before) {
         record(outOfMemory(file));
       } else {
-        fail(file, file + ": " + unexpected(e));
+        err.println(file + ": the verdict stands, but no report was written. " + fullHeap());
       }
     }
   }
@@ -272,13 +274,11 @@ public final class CheckCommand {
   }
 
   private static String fullHeap() {
-    return ("The Java heap of %s MiB is full. Give it more, as with HOLDFAST_JAVA_OPTS=-Xmx8g, or"
-            + " split the history by key.")
-        .formatted(Runtime.getRuntime().maxMemory() >> 20);
+    return Evidence.Undecided.ofFullHeap().explanation();
   }
 
   private Checked outOfMemory(Path file) {
-    Evidence why = new Evidence.Undecided(Evidence.Cause.MEMORY, fullHeap());
+    Evidence why = Evidence.Undecided.ofFullHeap();
     PartitionVerdict all =
         new PartitionVerdict("", Conclusion.UNKNOWN, 0, Method.SEARCH, 0, Duration.ZERO, why);
     String model = arguments.model == null ? "" : arguments.model;

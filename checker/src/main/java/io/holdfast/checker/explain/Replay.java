@@ -5,7 +5,10 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
+import io.holdfast.checker.verdict.Evidence.Refusal;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,6 +20,8 @@ import java.util.stream.Collectors;
  * @param <S> type of the model's states
  */
 public final class Replay<S> {
+  private static final int REFUSALS_MAX = 64;
+
   private final Model<S> model;
 
   /** The state if there is only one, which is nearly always the case. */
@@ -29,6 +34,32 @@ public final class Replay<S> {
   public Replay(Model<S> model) {
     this.model = model;
     state = model.initial();
+  }
+
+  /** The replay of the operations with these ids, in this order. */
+  public static <S> Replay<S> of(Model<S> model, History history, int[] order) {
+    Replay<S> replay = new Replay<>(model);
+    for (int id : order) {
+      replay.apply(history.operation(id));
+    }
+    return replay;
+  }
+
+  /** Whether the operation may have had an effect, or has observed something. */
+  public static boolean counts(Model<?> model, Operation operation) {
+    return operation.outcome() != Outcome.NOT_DONE
+        && model.isRelevant(operation)
+        && !(operation.isPending() && model.isReadOnly(operation));
+  }
+
+  /** The operation that last changed the object, in this order; else the first; -1 for none. */
+  public static int lastChange(Model<?> model, History history, int[] order) {
+    for (int i = order.length - 1; i >= 0; i--) {
+      if (!model.isReadOnly(history.operation(order[i]))) {
+        return order[i];
+      }
+    }
+    return order.length == 0 ? -1 : order[0];
   }
 
   /**
@@ -81,6 +112,39 @@ public final class Replay<S> {
   /** One of the states the object may be in. */
   public S state() {
     return state;
+  }
+
+  /** All states the object may be in. */
+  public List<S> states() {
+    return List.copyOf(possible());
+  }
+
+  /**
+   * Why no operation that was invoked before this position can come next.
+   *
+   * @param ids the partition's operations
+   * @param order those that were replayed
+   */
+  public List<Refusal> refusals(History history, int[] ids, int[] order, int position) {
+    boolean[] placed = new boolean[history.size()];
+    for (int id : order) {
+      placed[id] = true;
+    }
+    List<Refusal> refusals = new ArrayList<>();
+    for (int id : ids) {
+      if (refusals.size() == REFUSALS_MAX || history.invokedAt(id) > position) {
+        break;
+      }
+      Operation operation = history.operation(id);
+      if (!placed[id] && counts(model, operation)) {
+        String reason =
+            refusal(operation)
+                .map(Step.Refused::reason)
+                .orElse("it would fit, but what must follow would not");
+        refusals.add(new Refusal(id, reason));
+      }
+    }
+    return refusals;
   }
 
   /** The state in words, or several if the model allows them. */

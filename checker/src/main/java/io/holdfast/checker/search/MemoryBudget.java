@@ -27,13 +27,22 @@ public final class MemoryBudget {
   }
 
   void reserve(long bytes) {
-    if (usedBytes.addAndGet(bytes) > limitBytes) {
-      usedBytes.addAndGet(-bytes);
+    if (!tryReserve(bytes)) {
       throw new Exhausted();
     }
   }
 
-  void release(long bytes) {
+  /** Takes this many bytes from the budget; false, with nothing taken, if it has fewer. */
+  public boolean tryReserve(long bytes) {
+    if (usedBytes.addAndGet(bytes) > limitBytes) {
+      usedBytes.addAndGet(-bytes);
+      return false;
+    }
+    return true;
+  }
+
+  /** Gives back bytes that were reserved. */
+  public void release(long bytes) {
     usedBytes.addAndGet(-bytes);
   }
 }

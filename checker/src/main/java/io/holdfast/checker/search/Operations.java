@@ -1,5 +1,6 @@
 package io.holdfast.checker.search;
 
+import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
@@ -97,9 +98,7 @@ final class Operations<S> {
     List<Operation> relevant = new ArrayList<>(ids.length);
     for (int id : ids) {
       Operation operation = history.operation(id);
-      if (operation.outcome() != Outcome.NOT_DONE
-          && model.isRelevant(operation)
-          && !(operation.isPending() && model.isReadOnly(operation))) {
+      if (Replay.counts(model, operation)) {
         relevant.add(operation);
       }
     }

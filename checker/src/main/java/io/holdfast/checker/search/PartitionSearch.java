@@ -4,7 +4,6 @@ import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
-import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Divisible;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
@@ -14,7 +13,6 @@ import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.GoodPrefix;
 import io.holdfast.checker.verdict.Evidence.Refusal;
 import io.holdfast.checker.verdict.Violation;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -28,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param <S> type of the model's states
  */
 public final class PartitionSearch<S> {
-  private static final int REFUSALS_MAX = 64;
   private static final int PARTS_MAX = 8;
   private static final long STEPS_PER_PART_MAX = 100_000;
 
@@ -174,7 +171,7 @@ public final class PartitionSearch<S> {
     int[] before = minimizer.orderBefore(core, blamed).orElse(order);
     Optional<Step.Refused<S>> refused = replay(before).refusal(last);
     String reason = refused.map(Step.Refused::reason).orElse("no order of the others admits it");
-    int decisive = decisive(before);
+    int decisive = Replay.lastChange(model, history, before);
     Narrator narrator = new Narrator(model, history);
     return new Counterexample(
         refused.map(Step.Refused::violation).orElse(Violation.NOT_LINEARIZABLE),
@@ -216,21 +213,7 @@ public final class PartitionSearch<S> {
   }
 
   private Replay<S> replay(int[] ids) {
-    Replay<S> replay = new Replay<>(model);
-    for (int id : ids) {
-      replay.apply(history.operation(id));
-    }
-    return replay;
-  }
-
-  /** The operation that last changed the object, in this order; else the first; -1 for none. */
-  private int decisive(int[] order) {
-    for (int i = order.length - 1; i >= 0; i--) {
-      if (!model.isReadOnly(history.operation(order[i]))) {
-        return order[i];
-      }
-    }
-    return order.length == 0 ? -1 : order[0];
+    return Replay.of(model, history, ids);
   }
 
   /** What to tell of: the core, unless time ran out before it was small, and the decisive one. */
@@ -284,31 +267,7 @@ public final class PartitionSearch<S> {
     return Arrays.stream(ends).allMatch(end -> minimizer.isPossible(needed, end));
   }
 
-  /** Why no operation that was open when the accused one returned can come next. */
   private List<Refusal> refusals(Replay<S> prefix, int returnedAt) {
-    boolean[] placed = new boolean[history.size()];
-    for (int id : order) {
-      placed[id] = true;
-    }
-    List<Refusal> refusals = new ArrayList<>();
-    for (int id : ids) {
-      if (refusals.size() == REFUSALS_MAX || history.invokedAt(id) > returnedAt) {
-        break;
-      }
-      Operation operation = history.operation(id);
-      if (placed[id]
-          || operation.outcome() == Outcome.NOT_DONE
-          || !model.isRelevant(operation)
-          || (operation.isPending() && model.isReadOnly(operation))) {
-        continue;
-      }
-      String reason =
-          prefix
-              .refusal(operation)
-              .map(Step.Refused::reason)
-              .orElse("it would fit, but what must follow would not");
-      refusals.add(new Refusal(id, reason));
-    }
-    return refusals;
+    return prefix.refusals(history, ids, order, returnedAt);
   }
 }

@@ -84,7 +84,17 @@ public sealed interface Evidence {
    * @param cause what ended the check
    * @param explanation the same in a sentence, with the figures
    */
-  record Undecided(Cause cause, String explanation) implements Evidence {}
+  record Undecided(Cause cause, String explanation) implements Evidence {
+    /** The Java heap was full; with advice. */
+    public static Undecided ofFullHeap() {
+      return new Undecided(
+          Cause.MEMORY,
+          "The Java heap of "
+              + (Runtime.getRuntime().maxMemory() >> 20)
+              + " MiB is full. Give it more, as with HOLDFAST_JAVA_OPTS=-Xmx8g, or split the"
+              + " history by key.");
+    }
+  }
 
   /** The reason why a partition is undecided. */
   enum Cause {

@@ -2,8 +2,8 @@ package io.holdfast.checker.verdict;
 
 /** How a partition was decided. */
 public enum Method {
-  /** The lock fast path: tokens or holds force the order of the writes. */
+  /** Without a search: tokens, holds or times force the order, or show a plain contradiction. */
   FORCED_ORDER,
-  /** The general search. */
+  /** The general search, or the sweep of a lock's history. */
   SEARCH
 }

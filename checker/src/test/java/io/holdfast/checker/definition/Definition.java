@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param <S> type of the states, comparable by equality
  */
 public record Definition<S>(S initial, BiFunction<S, Operation, List<S>> after) {
-  /** The most grants without an answer in a small history. Each may have had any token. */
-  private static final int UNTOLD_GRANTS_MAX = 3;
+  /** Tokens beyond those of a history, for grants without an answer, which may have had any. */
+  static final int UNTOLD_GRANTS_MAX = 3;
 
   /** The definition of the model with this name, for histories with tokens up to the given one. */
   public static Definition<?> of(String model, long tokenMax) {
@@ -37,7 +37,7 @@ public record Definition<S>(S initial, BiFunction<S, Operation, List<S>> after) 
       case "dense-fenced-lock" -> new FencedLocks(true, false, false, guessMax).definition();
       case "reentrant-fenced-lock" -> new FencedLocks(false, true, false, guessMax).definition();
       case "leased-lock" -> new FencedLocks(false, false, true, guessMax).definition();
-      case "rw-lock" -> new SharedLocks(guessMax).definition();
+      case "rw-lock" -> new SharedLocks(tokenMax + 1).definition();
       case "semaphore" -> Semaphores.definition();
       default -> throw new IllegalArgumentException(model + " has no second definition");
     };

@@ -60,6 +60,14 @@ public final class EveryOrder<S> {
             Math.max(tokenMax, Math.max(token(operation.input()), token(operation.output())));
       }
     }
+    long untold =
+        operations.stream()
+            .filter(it -> it.function().endsWith("cquire") && it.outcome() != Outcome.FAIL)
+            .filter(it -> token(it.output()) <= 0)
+            .count();
+    if (!model.equals("rw-lock")) {
+      tokenMax += Math.max(0, untold - Definition.UNTOLD_GRANTS_MAX);
+    }
     return exists(Definition.of(model, tokenMax), operations, doubtful);
   }
 

@@ -69,7 +69,9 @@ record SharedLocks(long tokenMax) {
     }
     boolean fits = lock.holds().stream().allMatch(other -> shared && other.shared());
     List<Lock> after = new ArrayList<>();
-    for (long token = lock.last() + 1; fits && token <= tokenMax; token++) {
+    // Beyond the tokens of the history, one is as good as another.
+    long most = Math.max(tokenMax, lock.last() + 1);
+    for (long token = lock.last() + 1; fits && token <= most; token++) {
       if (told == 0 || told == token) {
         after.add(lock.with(new Hold(token, operation.process(), shared)));
       }

@@ -30,6 +30,7 @@ public final class RandomHistories<S> {
   private final Definition<S> definition;
   private final SplittableRandom random;
   private final boolean faulty;
+  private final boolean lossy;
   private final List<Event> events = new ArrayList<>();
   private final List<Long> times = new ArrayList<>();
 
@@ -62,7 +63,8 @@ public final class RandomHistories<S> {
   /** An invocation if there is a request, the news of an unknown outcome if there is no answer. */
   private record Event(long process, @Nullable Request request, @Nullable Answer answer) {}
 
-  private RandomHistories(String model, Definition<S> definition, SplittableRandom random) {
+  private RandomHistories(String model, Definition<S> definition, SplittableRandom random, boolean lossy) {
+    this.lossy = lossy;
     this.model = model;
     this.definition = definition;
     this.random = random;
@@ -73,7 +75,13 @@ public final class RandomHistories<S> {
   /** The history of this seed, on one key. */
   public static History history(String model, long seed) {
     Definition<?> definition = Definition.of(model, Requests.TOKEN_MAX);
-    return new RandomHistories<>(model, definition, new SplittableRandom(seed)).history();
+    return new RandomHistories<>(model, definition, new SplittableRandom(seed), false).history();
+  }
+
+  /** A somewhat longer history, in which about half of the requests get no answer. */
+  public static History lossy(String model, long seed) {
+    Definition<?> definition = Definition.of(model, Requests.TOKEN_MAX);
+    return new RandomHistories<>(model, definition, new SplittableRandom(seed), true).history();
   }
 
   private History history() {
@@ -84,7 +92,7 @@ public final class RandomHistories<S> {
       client.process = i;
       all.add(client);
     }
-    int left = 2 + random.nextInt(OPERATIONS_MAX - 1);
+    int left = (lossy ? 4 : 2) + random.nextInt(OPERATIONS_MAX - 1);
     int open = 0;
     while (left > 0 || open > 0) {
       Client client = all.get(random.nextInt(clients));
@@ -119,7 +127,7 @@ public final class RandomHistories<S> {
       return true;
     }
     client.open = null;
-    if (asked.settled && asked.answer != null && random.nextInt(8) > 0) {
+    if (asked.settled && asked.answer != null && random.nextInt(lossy ? 3 : 8) > 0) {
       add(new Event(client.process, null, asked.answer));
       if (asked.answer.output() instanceof LockValue told && told.token() > 0) {
         client.token = told.token();
@@ -129,7 +137,7 @@ public final class RandomHistories<S> {
     if (!asked.settled) {
       adrift.add(asked);
     }
-    boolean told = random.nextInt(4) > 0;
+    boolean told = lossy || random.nextInt(4) > 0;
     if (told) {
       add(new Event(client.process, null, null));
     }

@@ -1,0 +1,169 @@
+package io.holdfast.checker;
+
+import io.holdfast.checker.explain.Finding;
+import io.holdfast.checker.explain.Replay;
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Step;
+import io.holdfast.checker.search.MemoryBudget;
+import io.holdfast.checker.verdict.Conclusion;
+import io.holdfast.checker.verdict.Evidence;
+import io.holdfast.checker.verdict.Evidence.Counterexample;
+import io.holdfast.checker.verdict.Evidence.GoodPrefix;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides a history of any model by replaying it, as long as its operations do not overlap. It
+ * keeps only the current state. An unanswered operation is taken to have had no effect, so after
+ * one the replay can still find a witness, but cannot refute.
+ *
+ * @param <S> type of the model's states
+ */
+final class Sequential<S> implements FastPath {
+  /** In a longer history a minimal counterexample is looked for among the last operations. */
+  private static final int SEARCHED_MAX = 10_000;
+
+  private static final int WINDOW = 256;
+
+  private final Model<S> model;
+  private final History history;
+  private final int[] ids;
+  private final MemoryBudget budget;
+
+  /** The operations that fit, then the one that does not, if there is one. */
+  private int[] order = new int[0];
+
+  private Step.@Nullable Refused<S> refusal;
+
+  private Sequential(Model<S> model, History history, int[] ids, MemoryBudget budget) {
+    this.model = model;
+    this.history = history;
+    this.ids = ids;
+    this.budget = budget;
+  }
+
+  /** The decision; empty if the operations need a search. */
+  static <S> Optional<FastPath> decide(
+      Model<S> model, History history, int[] ids, MemoryBudget budget) {
+    Sequential<S> sequential = new Sequential<>(model, history, ids, budget);
+    return sequential.replay() ? Optional.of(sequential) : Optional.empty();
+  }
+
+  private boolean replay() {
+    Replay<S> replay = new Replay<>(model);
+    int[] placed = new int[ids.length];
+    int count = 0;
+    int lastReturn = -1;
+    boolean unanswered = false;
+    for (int id : ids) {
+      Operation operation = history.operation(id);
+      if (!Replay.counts(model, operation)) {
+        continue;
+      }
+      if (refusal != null) {
+        if (operation.invokedAt() < lastReturn) {
+          return false;
+        }
+        break;
+      }
+      if (operation.isPending()) {
+        unanswered = true;
+        continue;
+      }
+      if (operation.invokedAt() < lastReturn) {
+        return false;
+      }
+      lastReturn = operation.returnedAt();
+      placed[count++] = id;
+      refusal = replay.apply(operation).orElse(null);
+    }
+    order = Arrays.copyOf(placed, count);
+    return refusal == null || !unanswered;
+  }
+
+  @Override
+  public Conclusion conclusion() {
+    return refusal == null ? Conclusion.VALID : Conclusion.INVALID;
+  }
+
+  @Override
+  public long steps() {
+    return order.length;
+  }
+
+  @Override
+  public int[] order() {
+    return order;
+  }
+
+  @Override
+  public Evidence counterexample(long deadlineNanos) {
+    int[] good = Arrays.copyOf(order, order.length - 1);
+    Optional<Counterexample> minimal =
+        order.length <= SEARCHED_MAX
+            ? Explanations.bySearch(model, history, order, budget, deadlineNanos)
+            : amongTheLast(good, deadlineNanos);
+    if (minimal.isPresent()) {
+      return minimal.get();
+    }
+    Step.Refused<S> why = Objects.requireNonNull(refusal);
+    int decisive = Replay.lastChange(model, history, good);
+    return new Finding(why.violation(), why.reason(), order[good.length], decisive, order)
+        .counterexample(model, history, ids, good);
+  }
+
+  private Optional<Counterexample> amongTheLast(int[] good, long deadlineNanos) {
+    int from = order.length - WINDOW;
+    List<S> states = Replay.of(model, history, Arrays.copyOf(order, from)).states();
+    if (states.size() > 1) {
+      return Optional.empty();
+    }
+    int[] last = Arrays.copyOfRange(order, from, order.length);
+    Model<S> resumed = new Resumed<>(model, states.get(0));
+    return Explanations.bySearch(resumed, history, last, budget, deadlineNanos)
+        .map(why -> why.after(new GoodPrefix(good, why.prefix().state()), why.refusals()));
+  }
+
+  /** The model, beginning in another state. */
+  private record Resumed<S>(Model<S> model, S initial) implements Model<S> {
+    @Override
+    public String name() {
+      return model.name();
+    }
+
+    @Override
+    public Step<S> step(S state, Operation operation) {
+      return model.step(state, operation);
+    }
+
+    @Override
+    public boolean isReadOnly(Operation operation) {
+      return model.isReadOnly(operation);
+    }
+
+    @Override
+    public boolean isRelevant(Operation operation) {
+      return model.isRelevant(operation);
+    }
+
+    @Override
+    public Object signature(Operation operation) {
+      return model.signature(operation);
+    }
+
+    @Override
+    public String describe(Operation operation) {
+      return model.describe(operation);
+    }
+
+    @Override
+    public String describeState(S state) {
+      return model.describeState(state);
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Decides histories of locks with many unanswered requests. The arguments for its shortcuts are in
+ * {@code docs/notes/lock-sweep.md}.
+ */
+@NullMarked
+package io.holdfast.checker.sweep;
+
+import org.jspecify.annotations.NullMarked;
