@@ -2,6 +2,7 @@ package io.holdfast.checker.sweep;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 
+import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.SharedHolds;
 import io.holdfast.checker.model.Step;
@@ -318,7 +319,7 @@ final class Advance<S> {
     }
     if (request.role() == Role.GRANT
         && requests.hasTokens()
-        && requests.willClaim(client, now, LockStates.lastToken(state))
+        && requests.nextClaim(client, now, LockStates.lastToken(state)) != Operation.NEVER
         && !LockStates.holds(LockStates.holders(state), client.process)) {
       return -1;
     }

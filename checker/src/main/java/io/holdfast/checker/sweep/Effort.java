@@ -18,7 +18,7 @@ record Effort(boolean refutes, int variants, int width, int earlyGrants, long st
 
   static Effort toFindWitness(int level) {
     int scale = 1 << (2 * level);
-    return new Effort(false, 1 << level, FIRST_WIDTH * scale, level + 2, 400L * scale);
+    return new Effort(false, 1 << level, FIRST_WIDTH * scale, level + 4, 400L * scale);
   }
 
   static Effort toRefute(int variants, boolean earlyGrants, long stepsMax) {
@@ -30,9 +30,9 @@ record Effort(boolean refutes, int variants, int width, int earlyGrants, long st
     return width == FIRST_WIDTH;
   }
 
-  /** Whether it tries early grants only for processes that will claim a hold. */
-  boolean followsClaims() {
-    return width <= 4 * FIRST_WIDTH;
+  /** For how many of the clients that will claim a hold it tries early grants, if not for all. */
+  int claimants() {
+    return isGreedy() ? 1 : width <= 4 * FIRST_WIDTH ? 3 : UNLIMITED;
   }
 
   Effort withoutMerging() {

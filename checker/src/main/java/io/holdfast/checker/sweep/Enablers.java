@@ -13,7 +13,9 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import io.holdfast.checker.history.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +100,7 @@ final class Enablers<S> {
       case BUSY -> {
         if (partial.grants() == 0) {
           if (LockStates.holders(partial.configuration().state()).isEmpty()) {
-            grantToAny(partial, false, client -> true);
+            grantToAny(partial, false);
           } else {
             makeRoom(partial);
           }
@@ -136,7 +138,7 @@ final class Enablers<S> {
     }
     boolean blocked =
         request.subject() == NONE
-            ? grantToAny(partial, false, client -> true)
+            ? grantToAny(partial, false)
             : grantTo(partial, requests.client(request.subject()), false);
     if (blocked
         ? !fits || fresh || kind == LockKind.SEMAPHORE
@@ -189,8 +191,30 @@ final class Enablers<S> {
     if (!isForced && (advance.effort.refutes() ? advance.effort.earlyGrants() == 0 && request.role() != Role.HELD : fitsLater)) {
       return;
     }
-    boolean onlyClaimed = advance.effort.followsClaims() && !isForced;
-    grantToAny(partial, true, it -> !onlyClaimed || requests.willClaim(it, advance.now, last));
+    if (isForced || advance.effort.claimants() == Effort.UNLIMITED) {
+      grantToAny(partial, true);
+    } else {
+      grantToClaimants(partial, last);
+    }
+  }
+
+  /** A heuristic: tries only the clients that will need a hold soonest. */
+  private void grantToClaimants(Partial<S> partial, long last) {
+    Configuration<S> configuration = partial.configuration();
+    List<Holder> holders = LockStates.holders(configuration.state());
+    NavigableMap<Integer, Client> byClaim = new TreeMap<>();
+    for (Client client : requests.granters) {
+      int claim = requests.nextClaim(client, advance.now, last);
+      if (claim != Operation.NEVER
+          && !(advance.effort.isGreedy() && LockStates.holds(holders, client.process))
+          && client.grants.stream()
+              .anyMatch(it -> it.sample().isShared() && advance.nextOf(it, configuration) >= 0)) {
+        byClaim.put(claim, client);
+      }
+    }
+    byClaim.values().stream()
+        .limit(advance.effort.claimants())
+        .forEach(client -> grantTo(partial, client, true));
   }
 
   /** Tries the ends that bring a grant closer. Unless permits are counted, all holds must end. */
@@ -250,8 +274,8 @@ final class Enablers<S> {
     }
   }
 
-  /** Tries the unanswered grants of the wanted clients; whether one of them does not fit. */
-  private boolean grantToAny(Partial<S> partial, boolean onlyShared, Predicate<Client> wanted) {
+  /** Tries the unanswered grants of all processes; whether one of them does not fit. */
+  private boolean grantToAny(Partial<S> partial, boolean onlyShared) {
     Configuration<S> configuration = partial.configuration();
     if (requests.granters.isEmpty()) {
       return false;
@@ -262,9 +286,6 @@ final class Enablers<S> {
     for (Client client : requests.granters) {
       if (client.grants.get(0).sample().operation().invokedAt() > advance.now) {
         break;
-      }
-      if (!wanted.test(client)) {
-        continue;
       }
       if (isInterchangeable(client, configuration) && !LockStates.holds(holders, client.process)) {
         if (tried.get(client.type)) {

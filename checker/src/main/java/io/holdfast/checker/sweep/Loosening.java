@@ -53,13 +53,18 @@ final class Loosening {
       }
       if (first == null
           || operation.id() == first.operation().id()
-          || operation.invokedAt() > first.operation().returnedAt()) {
+          || operation.invokedAt() > first.operation().returnedAt()
+          || hasLaterToken(request, first)) {
         kept.add(operation);
       } else if (mayChangeAfter(request, first)) {
         kept.add(copy(operation, operation.input(), null, true));
       }
     }
     return kept;
+  }
+
+  private static boolean hasLaterToken(Request request, Request grant) {
+    return grant.token() != NONE && request.token() > grant.token() && request.role() != Role.NOT_HELD;
   }
 
   private static boolean mayChangeAfter(Request request, Request exclusive) {

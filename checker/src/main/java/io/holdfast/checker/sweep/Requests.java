@@ -43,7 +43,7 @@ final class Requests {
     final List<Pool> grants = new ArrayList<>();
     final List<Pool> ends = new ArrayList<>();
 
-    /** Its answered ends and observations that need a hold whose grant had no answer. */
+    /** Its answers that need a hold whose grant had no answer, or rule out any hold. */
     private final NavigableMap<Integer, Request> claimsByReturn = new TreeMap<>();
 
     /** Position after which no operation about it is invoked or returns. */
@@ -124,7 +124,9 @@ final class Requests {
       }
       Request proof = proven.get(request.token());
       boolean usesHold = request.role() == Role.END || request.role() == Role.HELD;
-      if (kind == LockKind.SHARED && proves && usesHold && (proof == null || proof.role() != Role.GRANT)) {
+      boolean claims = proves && usesHold && (proof == null || proof.role() != Role.GRANT);
+      boolean disclaims = request.role() == Role.NOT_HELD && request.token() == NONE;
+      if (kind == LockKind.SHARED && (claims || disclaims)) {
         client(request.subject()).claimsByReturn.put(request.operation().returnedAt(), request);
       }
     }
@@ -201,11 +203,23 @@ final class Requests {
     return Objects.requireNonNull(clients.get(process));
   }
 
-  /** Whether a shared hold granted to the client now, after this token, may serve a claim of it. */
-  boolean willClaim(Client client, int now, long token) {
-    Map.Entry<Integer, Request> claim = client.claimsByReturn.ceilingEntry(now);
-    return claim != null
-        && claim.getValue().operation().invokedAt() < nextExclusive[firstAbove(provenTokens, token)];
+  /**
+   * The return of the claim that a shared hold may serve if it is granted to the client now, after
+   * this token; {@link Operation#NEVER} if there is none.
+   */
+  int nextClaim(Client client, int now, long token) {
+    for (Request next : client.claimsByReturn.tailMap(now, true).values()) {
+      int invokedAt = next.operation().invokedAt();
+      if (next.role() != Role.NOT_HELD) {
+        return invokedAt < nextExclusive[firstAbove(provenTokens, token)]
+            ? next.operation().returnedAt()
+            : Operation.NEVER;
+      }
+      if (invokedAt > now) {
+        break;
+      }
+    }
+    return Operation.NEVER;
   }
 
   /** The distance to the next proven token. */

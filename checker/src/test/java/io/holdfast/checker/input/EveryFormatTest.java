@@ -2,6 +2,7 @@ package io.holdfast.checker.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
@@ -20,11 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 class EveryFormatTest {
-  /** Without leased-lock, which needs times that Jepsen's text formats do not have. */
-  static final String[] MODELS =
-      ("register cas-register kv queue set counter mutex owner-mutex reentrant-mutex fenced-lock"
-              + " dense-fenced-lock reentrant-fenced-lock rw-lock semaphore")
-          .split(" ", -1);
+  static final String[] MODELS = Models.NAMES.toArray(String[]::new);
 
   private static final int SEEDS = 40;
   private static final int FUZZED_INPUTS = 500;
@@ -34,7 +31,7 @@ class EveryFormatTest {
   void aHistoryHasOneVerdictInEveryFormat(String model) {
     Set<Conclusion> seen = EnumSet.noneOf(Conclusion.class);
     for (long seed = 0; seed < SEEDS; seed++) {
-      History history = RandomHistories.history(model, seed);
+      History history = Written.withDistinctTimes(RandomHistories.history(model, seed));
       Conclusion expected = judge(model, history);
       seen.add(expected);
       boolean pairs = seed % 2 == 1;
@@ -46,6 +43,11 @@ class EveryFormatTest {
             HistoryReader.readStream("h", new ByteArrayInputStream(text.getBytes(UTF_8)), options);
         assertThat(reading.format()).as(text).isEqualTo(written.format);
         assertThat(reading.history().size()).as(text).isEqualTo(history.size());
+        if (model.equals("leased-lock") && !written.hasTimes()) {
+          assertThatThrownBy(() -> judge(model, reading.history()))
+              .hasMessageContaining("the history has no times");
+          continue;
+        }
         assertThat(judge(model, reading.history()))
             .as("seed %s%n%s", seed, text)
             .isEqualTo(expected);

@@ -2,6 +2,7 @@ package io.holdfast.checker.input;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
@@ -35,8 +36,39 @@ enum Written {
     this.format = format;
   }
 
+  boolean hasTimes() {
+    return this != JEPSEN_TEXT && this != JEPSEN_LOG;
+  }
+
+  /** The history with a millisecond between its events, since records are ordered by time. */
+  static History withDistinctTimes(History history) {
+    HistoryBuilder builder = new HistoryBuilder();
+    Map<Long, Runnable> events = new TreeMap<>();
+    for (Operation it : history.operations()) {
+      long call = nanos(it.invokedAt());
+      long end = it.isPending() ? call + 1 : nanos(it.returnedAt());
+      events.put(call, () -> builder.invoke(it.process(), it.function(), it.key(), it.input(), call));
+      events.put(
+          end,
+          () -> {
+            switch (it.outcome()) {
+              case OK -> builder.ok(it.process(), it.output(), end);
+              case FAIL -> builder.fail(it.process(), it.output(), end);
+              case NOT_DONE -> builder.notDone(it.process(), end);
+              case UNKNOWN -> builder.info(it.process(), end);
+            }
+          });
+    }
+    events.values().forEach(Runnable::run);
+    return builder.build();
+  }
+
+  private static long nanos(int position) {
+    return 1_000_000L * position;
+  }
+
   /**
-   * The text of a history of one key. Times are positions, so that no two are equal.
+   * The text of a history of one key, which has {@linkplain #withDistinctTimes distinct times}.
    *
    * @param pairs whether values are written as {@code [key value]}
    */
@@ -48,17 +80,17 @@ enum Written {
       Object input = value(operation.input(), pairs);
       Object output = value(operation.output(), pairs);
       Map<String, @Nullable Object> row = row(operation, random);
-      long call = 2L * operation.invokedAt();
+      long call = operation.invokedNanos();
       if (records) {
         row.put("outcome", type(operation));
         row.put("error", error(operation));
         row.put("input", input);
         row.put("output", output);
         row.put("call", call);
-        row.put("return", operation.isPending() ? null : (Object) (2L * operation.returnedAt()));
+        row.put("return", operation.isPending() ? null : (Object) operation.returnedNanos());
         rows.add(row);
       } else {
-        long end = operation.isPending() ? call + 1 : 2L * operation.returnedAt();
+        long end = operation.isPending() ? call + 1 : operation.returnedNanos();
         events.put(call, event(row, "invoke", input, null, call));
         events.put(end, event(row, type(operation), output, error(operation), end));
       }
