@@ -156,7 +156,7 @@ public final class PartitionSearch<S> {
       // A search that looks ahead turns back long before the operation that it cannot reach.
       int blamed = minimizer.firstToContradict(operations.indexOf(accused));
       accused = operations.all[blamed].id();
-      order = minimizer.order();
+      order = minimizer.order().length == 0 ? order : minimizer.order();
       inPart = inPart(deadlineNanos);
     }
     if (inPart.isPresent()) {

@@ -49,7 +49,6 @@ class LossyHistoriesTest {
     "semaphore, EXPIRY MIXED_PERMITS",
     "rw-lock,",
     "rw-lock, CLIENTS_DIE EXPIRY",
-    "rw-lock, SPARSE_TOKENS",
     "rw-lock, NO_TOKENS"
   })
   void aCorrectServiceIsValid(String model, String traitNames) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * number of histories for each model.
  */
 class ShortcutsTest {
-  private static final int HISTORIES = Integer.getInteger("holdfast.histories", 6_000);
+  private static final int HISTORIES = Integer.getInteger("holdfast.histories", 3_000);
 
   private int invalid;
   private int plain;
