@@ -20,10 +20,7 @@ final class Explanations {
 
   /** A minimal counterexample if the search soon refutes the history too, else the finding. */
   static <S> Counterexample of(
-      Finding finding,
-      Supplier<int[]> goodPrefix,
-      Partition<S> partition,
-      long deadlineNanos) {
+      Finding finding, Supplier<int[]> goodPrefix, Partition<S> partition, long deadlineNanos) {
     Model<S> model = partition.model();
     History history = partition.history();
     int[] ids = partition.ids();

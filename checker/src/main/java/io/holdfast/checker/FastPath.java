@@ -87,7 +87,8 @@ interface FastPath {
     /** As much of an order as is soon found. */
     @Override
     public int[] order() {
-      return LockSweep.of(partition.model(), partition.history(), partition.ids(), partition.budget())
+      return LockSweep.of(
+              partition.model(), partition.history(), partition.ids(), partition.budget())
           .map(LockSweep::goodPrefix)
           .orElse(new int[0]);
     }

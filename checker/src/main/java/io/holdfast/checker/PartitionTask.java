@@ -2,12 +2,12 @@ package io.holdfast.checker;
 
 import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
-import io.holdfast.checker.model.FencedLock;
-import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.search.MemoryBudget;
 import io.holdfast.checker.search.PartitionSearch;
+import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Evidence.Cause;

@@ -101,7 +101,9 @@ final class Advance<S> {
     return new Frontier<>(from.returned() + 1, invoked, open, reached.best(effort.width()));
   }
 
-  /** Drops what another configuration can still reach, by an open operation or an unanswered end. */
+  /**
+   * Drops what another configuration can still reach, by an open operation or an unanswered end.
+   */
   private void dropReachable() {
     for (Configuration<S> source : reached.best(Effort.UNLIMITED)) {
       S state = source.state();
@@ -228,11 +230,15 @@ final class Advance<S> {
 
   /** Whether the step rules out a hold that an operation yet to be placed needs. */
   boolean losesHold(S before, Request request, S after) {
-    return lacksProvenHold(after, request, LockStates.lastToken(before), LockStates.lastToken(after)) || endsNeededHold(before, request, after);
+    return lacksProvenHold(
+            after, request, LockStates.lastToken(before), LockStates.lastToken(after))
+        || endsNeededHold(before, request, after);
   }
 
   private boolean endsNeededHold(S before, Request request, S after) {
-    if (request.role() != Role.END || !requests.hasTokens() || !(before instanceof SharedHolds lock)) {
+    if (request.role() != Role.END
+        || !requests.hasTokens()
+        || !(before instanceof SharedHolds lock)) {
       return false;
     }
     for (SharedHolds.Hold hold : lock.holds()) {
@@ -260,7 +266,8 @@ final class Advance<S> {
     int at = above < upTo ? Requests.firstAbove(proven, above) : proven.length;
     for (; at < proven.length && proven[at] <= upTo; at++) {
       Request proof = requests.proofs.get(at);
-      if (proven[at] != request.token() && !LockStates.mayHold(after, proven[at], proof.subject())) {
+      if (proven[at] != request.token()
+          && !LockStates.mayHold(after, proven[at], proof.subject())) {
         skipped = skipped == null && isReturning(request) ? proof : skipped;
         return true;
       }
@@ -287,13 +294,18 @@ final class Advance<S> {
         before.changes(),
         before.observations(),
         before.spent().with(pool.firstBit + member),
-        before.cost() + (effort.refutes() ? 1 : cost(pool, member, before.state())) + costOfExpiry(before.state(), pool.sample(), state),
+        before.cost()
+            + (effort.refutes() ? 1 : cost(pool, member, before.state()))
+            + costOfExpiry(before.state(), pool.sample(), state),
         trail(before, pool.members.get(member)));
   }
 
   /** An expiry of any hold is best used on one that nothing else will end. */
   private int costOfExpiry(S before, Request request, S after) {
-    return effort.refutes() || request.role() != Role.END || request.subject() != NONE || request.token() != NONE
+    return effort.refutes()
+            || request.role() != Role.END
+            || request.subject() != NONE
+            || request.token() != NONE
         ? 0
         : worth(before) - worth(after);
   }

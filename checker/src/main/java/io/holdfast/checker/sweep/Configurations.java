@@ -23,7 +23,7 @@ final class Configurations<S> {
 
     @Override
     public int hashCode() {
-      return state.hashCode() + (int) (changes * 0x9E3779B97F4A7C15L >>> 32);
+      return state.hashCode() + (int) ((changes * 0x9E3779B97F4A7C15L) >>> 32);
     }
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.checker.sweep;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 
+import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.sweep.LockStates.Holder;
 import io.holdfast.checker.sweep.Request.Role;
 import io.holdfast.checker.sweep.Requests.Client;
@@ -12,10 +13,9 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
-import io.holdfast.checker.history.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +76,9 @@ final class Enablers<S> {
 
   /** Whether an answered grant that is open must come first, by its token. */
   private boolean awaitsOpenGrant(S state, Request request) {
-    if (request.token() == NONE || request.role() == Role.NOT_HELD || requests.kind == LockKind.REENTRANT_FENCED) {
+    if (request.token() == NONE
+        || request.role() == Role.NOT_HELD
+        || requests.kind == LockKind.REENTRANT_FENCED) {
       return false;
     }
     long upTo = request.role() == Role.GRANT ? request.token() - 1 : request.token();
@@ -188,7 +190,10 @@ final class Enablers<S> {
     }
     boolean isForced = request.token() != NONE && requests.tokensBetween(last, request.token()) > 0;
     boolean fitsLater = requests.gapAfter(Math.max(last, request.token())) > WIDE_GAP;
-    if (!isForced && (advance.effort.refutes() ? advance.effort.earlyGrants() == 0 && request.role() != Role.HELD : fitsLater)) {
+    if (!isForced
+        && (advance.effort.refutes()
+            ? advance.effort.earlyGrants() == 0 && request.role() != Role.HELD
+            : fitsLater)) {
       return;
     }
     if (isForced || advance.effort.claimants() == Effort.UNLIMITED) {
@@ -311,7 +316,9 @@ final class Enablers<S> {
     return blocked;
   }
 
-  /** Whether the very next token belongs to an answered grant that is open or of another process. */
+  /**
+   * Whether the very next token belongs to an answered grant that is open or of another process.
+   */
   private boolean isNextTokenTaken(S state, Client client) {
     long next = LockStates.lastToken(state) + 1;
     int at = Arrays.binarySearch(requests.provenTokens, next);

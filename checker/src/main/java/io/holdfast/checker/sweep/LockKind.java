@@ -2,6 +2,7 @@ package io.holdfast.checker.sweep;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 
+import io.holdfast.checker.history.History;
 import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.LockRules;
 import io.holdfast.checker.model.Model;
@@ -9,7 +10,6 @@ import io.holdfast.checker.model.Mutex;
 import io.holdfast.checker.model.OwnerMutex;
 import io.holdfast.checker.model.Semaphore;
 import io.holdfast.checker.model.SharedLock;
-import io.holdfast.checker.history.History;
 import java.util.Optional;
 import java.util.Set;
 

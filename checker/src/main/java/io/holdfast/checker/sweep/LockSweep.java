@@ -1,18 +1,13 @@
 package io.holdfast.checker.sweep;
 
-import static io.holdfast.checker.history.LockValue.NONE;
-
 import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Semaphore;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.search.MemoryBudget;
-import io.holdfast.checker.sweep.Request.Role;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
@@ -74,7 +69,10 @@ public final class LockSweep<S> {
       return Optional.empty();
     }
     List<Operation> all =
-        Arrays.stream(ids).mapToObj(history::operation).filter(it -> Replay.counts(model, it)).toList();
+        Arrays.stream(ids)
+            .mapToObj(history::operation)
+            .filter(it -> Replay.counts(model, it))
+            .toList();
     if (mostOpen(all) > Advance.OPEN_MAX) {
       return Optional.empty();
     }
@@ -122,7 +120,8 @@ public final class LockSweep<S> {
     RefutingSweep<S> refuter = nextLocalRefuter();
     if (refuter == null && (!witnessCan || witness.failures() > 2)) {
       refuter = nextRefuter();
-      refuter = witnessCan && refuter != null && refuter.steps() > widenedSteps / 2 ? null : refuter;
+      refuter =
+          witnessCan && refuter != null && refuter.steps() > widenedSteps / 2 ? null : refuter;
     }
     if (refuter != null) {
       steps += refuter.advance();
@@ -177,7 +176,8 @@ public final class LockSweep<S> {
   }
 
   private boolean reserve(Effort effort) {
-    long needed = BYTES_PER_OPERATION * requests.operations.size() + BYTES_PER_STEP * effort.stepsMax();
+    long needed =
+        BYTES_PER_OPERATION * requests.operations.size() + BYTES_PER_STEP * effort.stepsMax();
     if (needed > reservedBytes) {
       if (!budget.tryReserve(needed - reservedBytes)) {
         return false;

@@ -64,7 +64,9 @@ final class Loosening {
   }
 
   private static boolean hasLaterToken(Request request, Request grant) {
-    return grant.token() != NONE && request.token() > grant.token() && request.role() != Role.NOT_HELD;
+    return grant.token() != NONE
+        && request.token() > grant.token()
+        && request.role() != Role.NOT_HELD;
   }
 
   private static boolean mayChangeAfter(Request request, Request exclusive) {
@@ -76,7 +78,8 @@ final class Loosening {
   /** The same order of tokens, with space for all unanswered grants between any two. */
   static List<Operation> spreadTokens(List<Operation> operations, long[] tokens) {
     return operations.stream()
-        .map(it -> copy(it, spread(it.input(), tokens), spread(it.output(), tokens), it.isPending()))
+        .map(
+            it -> copy(it, spread(it.input(), tokens), spread(it.output(), tokens), it.isPending()))
         .toList();
   }
 

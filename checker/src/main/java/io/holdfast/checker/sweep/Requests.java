@@ -135,7 +135,12 @@ final class Requests {
     proofs = proven.values().stream().sorted(Comparator.comparingLong(Request::token)).toList();
     provenTokens = proofs.stream().mapToLong(Request::token).toArray();
     tokens =
-        all.stream().mapToLong(Request::token).filter(it -> it != NONE).sorted().distinct().toArray();
+        all.stream()
+            .mapToLong(Request::token)
+            .filter(it -> it != NONE)
+            .sorted()
+            .distinct()
+            .toArray();
     types = number();
     nextExclusive = new int[proofs.size() + 1];
     nextExclusive[proofs.size()] = Operation.NEVER;
@@ -169,7 +174,8 @@ final class Requests {
             request.role(),
             request.token(),
             kind == LockKind.SEMAPHORE ? request.permits() : 1,
-            operation.function().equals("expire") && (kind != LockKind.SEMAPHORE || request.takesAll()),
+            operation.function().equals("expire")
+                && (kind != LockKind.SEMAPHORE || request.takesAll()),
             request.isShared());
     Pool pool = client.pools.get(effect);
     if (pool == null) {
@@ -194,7 +200,8 @@ final class Requests {
         bits += entry.getValue().members.size();
         sizes.put(entry.getKey(), entry.getValue().members.size());
       }
-      client.type = Objects.requireNonNullElse(known.putIfAbsent(sizes, known.size()), known.size() - 1);
+      client.type =
+          Objects.requireNonNullElse(known.putIfAbsent(sizes, known.size()), known.size() - 1);
     }
     return known.size();
   }

@@ -87,7 +87,10 @@ public final class SequentialHistories {
 
   private void lockPair(String model, long round, boolean isWrong) {
     LockValue token = model.endsWith("mutex") ? null : LockValue.lease(round, 1_000);
-    done("acquire", model.equals("semaphore") ? new LockValue(NONE, NONE, NONE, null, 1, 3) : null, token);
+    done(
+        "acquire",
+        model.equals("semaphore") ? new LockValue(NONE, NONE, NONE, null, 1, 3) : null,
+        token);
     builder.invoke(0, "release", "", token == null ? null : LockValue.token(round), now++);
     if (isWrong) {
       builder.fail(0, null, now++);

@@ -20,7 +20,9 @@ public final class LossyLock {
 
   /** How service and clients differ from the plainest ones. */
   public enum Trait {
-    /** A client without an answer is replaced by a new process; otherwise it releases and goes on. */
+    /**
+     * A client without an answer is replaced by a new process; otherwise it releases and goes on.
+     */
     CLIENTS_DIE,
     /** The service ends holds with {@code expire}. */
     EXPIRY,
@@ -239,7 +241,9 @@ public final class LossyLock {
     boolean reentrant = setup.model().startsWith("reentrant");
     return holds.stream()
         .allMatch(
-            it -> (wanted.shared() && it.shared()) || (reentrant && it.process() == wanted.process()));
+            it ->
+                (wanted.shared() && it.shared())
+                    || (reentrant && it.process() == wanted.process()));
   }
 
   private void grant(Call call) {

@@ -63,7 +63,8 @@ public final class RandomHistories<S> {
   /** An invocation if there is a request, the news of an unknown outcome if there is no answer. */
   private record Event(long process, @Nullable Request request, @Nullable Answer answer) {}
 
-  private RandomHistories(String model, Definition<S> definition, SplittableRandom random, boolean lossy) {
+  private RandomHistories(
+      String model, Definition<S> definition, SplittableRandom random, boolean lossy) {
     this.lossy = lossy;
     this.model = model;
     this.definition = definition;

@@ -79,7 +79,10 @@ public final class ReaderFuzzer {
 
   private static String text(Written target, int sample) {
     String model = EveryFormatTest.MODELS[sample % EveryFormatTest.MODELS.length];
-    return target.text(Written.withDistinctTimes(RandomHistories.history(model, sample)), sample % 3 == 0, new Random(sample));
+    return target.text(
+        Written.withDistinctTimes(RandomHistories.history(model, sample)),
+        sample % 3 == 0,
+        new Random(sample));
   }
 
   private static void damage(StringBuilder text, SplittableRandom random) {

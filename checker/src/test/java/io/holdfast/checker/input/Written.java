@@ -47,7 +47,8 @@ enum Written {
     for (Operation it : history.operations()) {
       long call = nanos(it.invokedAt());
       long end = it.isPending() ? call + 1 : nanos(it.returnedAt());
-      events.put(call, () -> builder.invoke(it.process(), it.function(), it.key(), it.input(), call));
+      events.put(
+          call, () -> builder.invoke(it.process(), it.function(), it.key(), it.input(), call));
       events.put(
           end,
           () -> {

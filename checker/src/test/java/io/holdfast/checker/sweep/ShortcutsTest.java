@@ -82,7 +82,7 @@ class ShortcutsTest {
     }
     int operations = 6 + random.nextInt(model.endsWith("lock") ? 4 : 9);
     Setup setup = new Setup(model, traits, 2 + random.nextInt(3), operations, 40);
-    return setup.history(Fault.values()[random.nextInt(Fault.values().length)], seed);
+    return setup.history(List.of(Fault.values()).get(random.nextInt(Fault.values().length)), seed);
   }
 
   private <S> void compare(Model<S> model, History history, long seed) {
@@ -129,7 +129,8 @@ class ShortcutsTest {
       List<RefutingSweep<S>> refuters = new ArrayList<>(RefutingSweep.allOf(model, requests));
       int position = new SplittableRandom(seed).nextInt(history.events());
       refuters.addAll(
-          RefutingSweep.allOf(model, new Requests(requests.kind, Loosening.from(requests, position))));
+          RefutingSweep.allOf(
+              model, new Requests(requests.kind, Loosening.from(requests, position))));
       for (RefutingSweep<S> refuter : refuters) {
         while (!refuter.hasGivenUp() && refuter.effort().variants() <= 4) {
           refuter.advance();
@@ -145,7 +146,8 @@ class ShortcutsTest {
         return;
       }
       boolean fits =
-          EveryOrder.exists(model.name(), history, id -> Arrays.binarySearch(why.minimal(), id) < 0);
+          EveryOrder.exists(
+              model.name(), history, id -> Arrays.binarySearch(why.minimal(), id) < 0);
       demand(!fits, "a counterexample that is possible: " + why.summary());
     }
 
