@@ -27,6 +27,7 @@
     <module>dist</module>
     <module>bench</module>
     <module>integrations</module>
+    <module>compatibility</module>
   </modules>
 
   <profiles>

@@ -1,0 +1,161 @@
+package io.holdfast.compatibility;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.cluster.ClusterPlan;
+import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/** A {@code holdfast server} process of any release, reached by HTTP. */
+final class Peer implements AutoCloseable {
+  static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+  static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /** No request of these tests may depend on how fast the machine is. */
+  private static final List<String> SETTINGS =
+      List.of(
+          "client.request-timeout-millis = 60000",
+          "client.long-poll-millis = 200",
+          "client.drain-millis = 200");
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final long POLL_MILLIS = 50;
+
+  private final PeerPlan plan;
+  private final Process process;
+
+  record Answer(int status, String text) {
+    JsonNode json() throws IOException {
+      return JSON.readTree(text);
+    }
+  }
+
+  /** Starts a peer that {@link #configure} has prepared. */
+  Peer(PeerPlan plan, String classPath) throws IOException {
+    this.plan = plan;
+    this.process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                "io.holdfast.cli.Main",
+                "server",
+                "--config",
+                plan.configurationFile().toString())
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(plan.logFile().toFile()))
+            .start();
+  }
+
+  /** Writes the configuration files of a cluster on free ports. */
+  static List<PeerPlan> configure(String clusterId, Path folder, int peers, String... settings)
+      throws IOException {
+    ClusterPlan cluster =
+        ClusterPlan.onFreePorts(clusterId, folder, peers).with(SETTINGS).with(List.of(settings));
+    for (PeerPlan peer : cluster.peers()) {
+      Files.createDirectories(peer.directory());
+      Files.writeString(peer.configurationFile(), cluster.configurationOf(peer));
+    }
+    return cluster.peers();
+  }
+
+  String address() {
+    return plan.clientAddress();
+  }
+
+  void awaitReady() throws Exception {
+    await("it is ready", () -> get("/health/ready").status() == 200);
+  }
+
+  /** Polls until the condition holds; fails with the peer's log if it ends or time runs out. */
+  void await(String what, Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    IOException failure = null;
+    do {
+      try {
+        if (condition.call()) {
+          return;
+        }
+      } catch (IOException notListening) {
+        failure = notListening;
+      }
+    } while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
+        && System.nanoTime() - deadline < 0);
+    throw new AssertionError(
+        "peer %d: waited until %s%n%s".formatted(plan.id(), what, Files.readString(plan.logFile())),
+        failure);
+  }
+
+  Answer get(String path) throws IOException, InterruptedException {
+    return send(request(path).GET());
+  }
+
+  Answer delete(String path) throws IOException, InterruptedException {
+    return send(request(path).DELETE());
+  }
+
+  /**
+   * @param body JSON with single quotes
+   */
+  Answer post(String path, String body) throws IOException, InterruptedException {
+    return send(
+        request(path)
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(body.replace('\'', '"'))));
+  }
+
+  /** Posts {@code fields} to an operation of a lock, for a session. */
+  Answer on(String lock, String operation, long session, String fields)
+      throws IOException, InterruptedException {
+    String body = "{'session':" + session + (fields.isEmpty() ? "" : ",") + fields + "}";
+    return post("/v1/locks/" + lock + "/" + operation, body);
+  }
+
+  long openSession() throws IOException, InterruptedException {
+    return post("/v1/sessions", "{'ttlMillis':86400000,'owner':'tests'}")
+        .json()
+        .required("session")
+        .asLong();
+  }
+
+  private HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("http://" + address() + path)).timeout(TIMEOUT);
+  }
+
+  private static Answer send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
+    return new Answer(response.statusCode(), response.body());
+  }
+
+  /** Stops it with SIGTERM. */
+  void stop() throws InterruptedException {
+    process.destroy();
+    if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      throw new AssertionError("peer " + plan.id() + " does not stop");
+    }
+  }
+
+  /** Kills it with SIGKILL. */
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}

@@ -1,0 +1,42 @@
+package io.holdfast.compatibility;
+
+import io.holdfast.cli.cluster.Folders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * Records a release for the tests of later builds; see docs/releasing.md. It records the Holdfast
+ * that is on its class path.
+ */
+public final class Recorder {
+  private Recorder() {}
+
+  /**
+   * @param arguments the release's tag, and optionally its built checkout if that is not this one
+   */
+  public static void main(String[] arguments) throws Exception {
+    if (arguments.length < 1 || arguments.length > 2) {
+      throw new IllegalArgumentException("usage: Recorder TAG [CHECKOUT]");
+    }
+    Release release = new Release(arguments[0]);
+    Path checkout = arguments.length == 2 ? Path.of(arguments[1]) : Release.CHECKOUT;
+    Files.createDirectory(release.file("")); // A recording is never replaced.
+    Files.createDirectory(release.file("api"));
+    for (Map.Entry<String, Path> jar : Signatures.published(checkout).entrySet()) {
+      Files.write(release.file("api/" + jar.getKey() + ".txt"), Signatures.list(jar.getValue()));
+    }
+    Path scratch = Files.createTempDirectory("holdfast-recorder");
+    try {
+      Files.write(
+          release.file("interfaces.txt"),
+          Interfaces.observe(scratch.resolve("calls"), checkout).all());
+      Path stored = Files.createDirectory(scratch.resolve("stored"));
+      StoredData.write(stored, scratch.resolve("writer"));
+      Archives.pack(stored, release.file("stored.zip"));
+      Files.write(release.file("stored.txt"), StoredData.read(stored, scratch).all());
+    } finally {
+      Folders.delete(scratch);
+    }
+  }
+}

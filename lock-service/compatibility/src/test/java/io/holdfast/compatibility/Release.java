@@ -1,0 +1,70 @@
+package io.holdfast.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A release, and the folder with what {@link Recorder} recorded of it.
+ *
+ * @param name its tag or commit
+ */
+record Release(String name) {
+  static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+  static final Path FOLDERS = Path.of("releases");
+
+  static List<Release> all() throws IOException {
+    try (Stream<Path> entries = Files.list(FOLDERS)) {
+      return entries
+          .filter(Files::isDirectory)
+          .sorted()
+          .map(folder -> new Release(folder.getFileName().toString()))
+          .toList();
+    }
+  }
+
+  Path file(String name) {
+    return FOLDERS.resolve(this.name).resolve(name);
+  }
+
+  /** The lines of a file without blank ones and comments; none if it does not exist. */
+  static List<String> lines(Path file) throws IOException {
+    return Files.exists(file)
+        ? Files.readAllLines(file).stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .toList()
+        : List.of();
+  }
+
+  /** Fails unless the recorded facts that do not hold today are exactly the known breaks. */
+  void assertHolds(String recording, Facts today) throws IOException {
+    List<String> recorded = lines(file(recording + ".txt"));
+    assertThat(recorded).as("the recording %s of release %s", recording, name).isNotEmpty();
+    Set<String> facts = today.all();
+    List<String> broken = recorded.stream().filter(fact -> !facts.contains(fact)).toList();
+    assertBreaks(broken, file(recording + "-breaks.txt"));
+  }
+
+  void assertBreaks(List<String> broken, Path knownFile) throws IOException {
+    List<String> known = lines(knownFile);
+    List<String> fresh = broken.stream().filter(it -> !known.contains(it)).toList();
+    assertThat(fresh)
+        .withFailMessage(
+            "This build breaks release %s; see docs/releasing.md#compatibility:%n  %s",
+            name, String.join("\n  ", fresh))
+        .isEmpty();
+    assertThat(known.stream().filter(it -> !broken.contains(it)))
+        .as("lines of %s that are no breaks; delete them", knownFile)
+        .isEmpty();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

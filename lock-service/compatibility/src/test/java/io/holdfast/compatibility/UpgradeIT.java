@@ -1,0 +1,120 @@
+package io.holdfast.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A rolling upgrade from each release, under that release's own client. */
+class UpgradeIT {
+  private static final Release FIRST = new Release("c5b9ff6");
+
+  @TempDir private Path folder;
+  private final List<Peer> peers = new ArrayList<>();
+  private List<PeerPlan> plans = List.of();
+
+  @AfterEach
+  void killPeers() {
+    peers.forEach(Peer::close);
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.holdfast.compatibility.Release#all")
+  void locksPassBetweenOldAndNewLeadersAndALeaseOutlivesTheUpgrade(Release release)
+      throws Exception {
+    ReleaseBuild old = new ReleaseBuild(release);
+    plans =
+        Peer.configure(
+            "upgrade",
+            folder,
+            3,
+            "raft.election-timeout-min-millis = 1000",
+            "raft.election-timeout-max-millis = 1500");
+    for (PeerPlan plan : plans) {
+      peers.add(new Peer(plan, old.classPath()));
+    }
+    Path program = Files.createDirectory(folder.resolve("program"));
+    old.compileProgram("Holder", program);
+    for (Peer peer : peers) {
+      peer.awaitReady();
+    }
+    String[] endpoints = peers.stream().map(Peer::address).toArray(String[]::new);
+    try (URLClassLoader loader = old.loader(program);
+        AutoCloseable holder =
+            (AutoCloseable)
+                loader
+                    .loadClass("Holder")
+                    .getConstructor(String[].class)
+                    .newInstance((Object) endpoints)) {
+      @SuppressWarnings("unchecked")
+      ToLongBiFunction<String, String> client = (ToLongBiFunction<String, String>) holder;
+      assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(1);
+      assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(1);
+
+      upgrade(1);
+      lead(1);
+      assertThat(client.applyAsLong("release", "passed")).isEqualTo(1);
+      assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(2);
+
+      lead(3);
+      assertThat(client.applyAsLong("release", "passed")).isEqualTo(2);
+      assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(3);
+
+      upgrade(2);
+      upgrade(3);
+      assertThat(client.applyAsLong("release", "passed")).isEqualTo(3);
+      assertThat(client.applyAsLong("release", "throughout")).isEqualTo(1);
+      assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(2);
+      peers.get(0).await("all peers have the same state", this::digestsAreEqual);
+    }
+  }
+
+  private void upgrade(int id) throws Exception {
+    peers.get(id - 1).stop();
+    peers.set(id - 1, new Peer(plans.get(id - 1), Peer.OWN_CLASS_PATH));
+    peers.get(id - 1).awaitReady();
+  }
+
+  private void lead(int id) throws Exception {
+    Peer peer = peers.get(id - 1);
+    String name = "peer-" + id;
+    peer.await(
+        "it leads",
+        () -> {
+          peer.post("/v1/cluster/transfer", "{'peer':'" + name + "'}");
+          return peer.get("/v1/cluster").json().at("/leader/peer").asText().equals(name);
+        });
+  }
+
+  private boolean digestsAreEqual() throws Exception {
+    List<String> digests = new ArrayList<>();
+    for (Peer peer : peers) {
+      digests.add(peer.get("/v1/digest").json().path("digest").asText());
+    }
+    return !digests.contains("") && digests.stream().distinct().count() == 1;
+  }
+
+  @Test
+  void aProgramCompiledAgainstTheFirstReleaseRunsOnTodaysJars() throws Exception {
+    new ReleaseBuild(FIRST).compileProgram("FirstListener", folder);
+    try (URLClassLoader today =
+        new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+      Supplier<?> program =
+          (Supplier<?>) today.loadClass("FirstListener").getConstructor().newInstance();
+
+      assertThat(program.get()).isEqualTo(List.of("GRANTED", "RELEASED"));
+    }
+  }
+}
