@@ -211,7 +211,9 @@ final class Cluster {
     service = tenancy.applyTo(service);
     boolean wrong = plan.faults().contains(Fault.CLOCK_RATE);
     long rate = SeededRandom.between(random, -plan.clockMillionths(), plan.clockMillionths());
-    DiskBackend disk = plan.volume() ? new VolumeDisk(world, member.id()) : new ModelDisk(world);
+    boolean fills = plan.faults().contains(Fault.FULL_SEGMENT) && peers.isEmpty();
+    DiskBackend disk =
+        plan.volume() ? new VolumeDisk(world, member.id(), fills) : new ModelDisk(world);
     ServicePeer peer =
         new ServicePeer(
             world,

@@ -99,11 +99,13 @@ public enum Fault {
   /** Turns of the event loops end before their work is done, as on an overloaded machine. */
   LONG_TURNS,
   /** One more client sends unusual requests whose answers it knows. */
-  CORNER_CASES;
+  CORNER_CASES,
+  /** One disk gets so many large records that a segment of production size fills up. */
+  FULL_SEGMENT;
 
-  /** Faults that are drawn last, each in a tenth of the runs. They come beside the others. */
+  /** Faults that are drawn last, each with its own share. They come beside the others. */
   static final Set<Fault> RARE =
-      EnumSet.of(SIGTERM, CLIENT_CLOSE, CLIENT_SUSPEND, LONG_TURNS, CORNER_CASES);
+      EnumSet.of(SIGTERM, CLIENT_CLOSE, CLIENT_SUSPEND, LONG_TURNS, CORNER_CASES, FULL_SEGMENT);
 
   /** Faults that happen once in a run. */
   static final Set<Fault> ONCE = EnumSet.of(LARGE_STATE, RESTORE, BOOTSTRAP, FOUND, CORNER_CASES);
@@ -132,7 +134,8 @@ public enum Fault {
   static final Set<Fault> OF_HOLDS = EnumSet.of(REVOKE, HIDDEN_GRANT, LATE_REQUEST, ELECTIONS);
 
   /** What only the real storage can notice. */
-  static final Set<Fault> OF_VOLUMES = EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES, DAMAGED_FILE);
+  static final Set<Fault> OF_VOLUMES =
+      EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES, DAMAGED_FILE, FULL_SEGMENT);
 
   /** The name in options and traces: lower case, words joined by hyphens. */
   public String title() {

@@ -5,6 +5,7 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.DiskImage;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.spi.LogStorage;
+import io.holdfast.server.storage.StorageLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -26,22 +27,30 @@ final class FillerRecords {
   /** Bounds the time that copies of the disk take. */
   private static final long TOTAL_BYTES_MAX = 3 << 20;
 
+  /** A disk that fills a production segment has fillers of this many times the size, more often. */
+  private static final int FILLING_FACTOR = 8;
+
+  private static final long FILLING_BYTES = StorageLimits.DEFAULT.segmentBytes() * 5 / 4;
+
   private final SimWorld world;
   private final RandomGenerator random;
+  private final int factor;
   private long bytesLeft;
 
-  FillerRecords(SimWorld world, RandomGenerator random) {
+  FillerRecords(SimWorld world, RandomGenerator random, boolean fillsSegment) {
     this.world = world;
     this.random = random;
-    this.bytesLeft = random.nextInt(ONE_OF_DISKS) == 0 ? TOTAL_BYTES_MAX : 0;
+    this.factor = fillsSegment ? FILLING_FACTOR : 1;
+    long usualBytes = random.nextInt(ONE_OF_DISKS) == 0 ? TOTAL_BYTES_MAX : 0;
+    this.bytesLeft = fillsSegment ? FILLING_BYTES : usualBytes;
   }
 
   /** The batches of a commit, sometimes behind a filler. */
   List<LogStorage.Batch> pad(List<LogStorage.Batch> group, DiskImage before) {
-    if (bytesLeft <= 0 || group.isEmpty() || random.nextInt(ONE_OF_COMMITS) != 0) {
+    if (bytesLeft <= 0 || group.isEmpty() || random.nextInt(ONE_OF_COMMITS / factor) != 0) {
       return group;
     }
-    int least = BYTES_MIN << random.nextInt(DOUBLINGS);
+    int least = (BYTES_MIN * factor) << random.nextInt(DOUBLINGS);
     byte[] payload = new byte[least + random.nextInt(least)];
     bytesLeft -= payload.length;
     world.coverage().mark("disk: large record");

@@ -213,7 +213,7 @@ final class Nemesis {
       case CLIENT_CLOSE -> cluster.clients().close(choices, lastsNanos);
       case CLIENT_SUSPEND -> cluster.clients().suspend(choices, lastsNanos);
       case CORNER_CASES -> new CornerCases(world, cluster, choices).start();
-      case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK, LONG_TURNS ->
+      case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK, LONG_TURNS, FULL_SEGMENT ->
           throw new IllegalStateException(action + " is no event");
     }
   }

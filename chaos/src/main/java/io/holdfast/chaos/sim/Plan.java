@@ -187,7 +187,7 @@ record Plan(
 
   private static void addRare(RandomGenerator random, Set<Fault> faults) {
     for (Fault fault : Fault.RARE) {
-      if (SeededRandom.chance(random, 0.1)) {
+      if (SeededRandom.chance(random, fault == Fault.FULL_SEGMENT ? 0.01 : 0.1)) {
         faults.add(fault);
       }
     }

@@ -49,6 +49,7 @@ final class VolumeDisk implements DiskBackend {
   private final SimWorld world;
   private final PeerId peer;
   private final StorageLimits limits;
+  private final boolean fillsSegment;
   private final FillerRecords fillers;
   private DiskImage image = new DiskImage();
   private SimulatedDisk volume = new SimulatedDisk();
@@ -57,12 +58,17 @@ final class VolumeDisk implements DiskBackend {
   private boolean flipped;
   private boolean foreign;
 
-  VolumeDisk(SimWorld world, PeerId peer) {
+  /**
+   * @param fillsSegment whether it has a server's limits and enough filler to reach them
+   */
+  VolumeDisk(SimWorld world, PeerId peer, boolean fillsSegment) {
     this.world = world;
     this.peer = peer;
-    this.fillers = new FillerRecords(world, world.random().of("fillers", peer.value()));
+    this.fillsSegment = fillsSegment;
+    this.fillers =
+        new FillerRecords(world, world.random().of("fillers", peer.value()), fillsSegment);
     RandomGenerator sizes = world.random().of("segments", peer.value());
-    this.limits = sizes.nextInt(3) == 0 ? StorageLimits.DEFAULT : SMALL_SEGMENTS;
+    this.limits = sizes.nextInt(3) == 0 || fillsSegment ? StorageLimits.DEFAULT : SMALL_SEGMENTS;
   }
 
   private StorageCore core() {
@@ -170,9 +176,21 @@ final class VolumeDisk implements DiskBackend {
 
   @Override
   public void commit(List<LogStorage.Batch> group) {
+    Optional<String> before = fillsSegment ? newestSegment() : Optional.empty();
     core().commit(fillers.pad(group, image));
+    if (before.isPresent()
+        && !before.equals(newestSegment())
+        && volume.bytes(before.get()).length > limits.segmentBytes() * 3 / 4) {
+      world.coverage().mark("disk: production segment full");
+    }
     core().tidy();
     follow(group);
+  }
+
+  private Optional<String> newestSegment() {
+    return volume.list().stream()
+        .filter(it -> it.matches("seg-.*db"))
+        .max(Comparator.naturalOrder());
   }
 
   private void follow(List<LogStorage.Batch> group) {
@@ -350,8 +368,7 @@ final class VolumeDisk implements DiskBackend {
       return false;
     }
     // The record written last is the only one that looks like one that a crash tore.
-    Optional<String> newest =
-        names.stream().filter(it -> it.matches("seg-.*db")).max(Comparator.naturalOrder());
+    Optional<String> newest = newestSegment();
     boolean atEnd = newest.isPresent() && random.nextInt(4) == 0;
     String name = atEnd ? newest.get() : names.get(random.nextInt(names.size()));
     byte[] bytes = volume.bytes(name);
