@@ -78,7 +78,7 @@ final class Cluster {
             world, new TimingRules(world, plan.node().timing().electionTimeoutMaxNanos()));
     network = new PeerNetwork(world, plan.identities(), plan.conditions(), invariants);
     bootstrap = new BootstrapCheck(world, peers);
-    // A single founder asks nobody, and after an upgrade a leader draws the identity.
+    // A single founder asks no peer, and after an upgrade a leader draws the identity.
     if (plan.peers() > 1 && !plan.faults().contains(Fault.FORMER_VERSION)) {
       network.watch(bootstrap);
     }
