@@ -10,6 +10,7 @@ import io.holdfast.checker.fuzz.LossyLock.Setup;
 import io.holdfast.checker.fuzz.LossyLock.Trait;
 import io.holdfast.checker.fuzz.RandomHistories;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -67,6 +68,31 @@ class ShortcutsTest {
       compare(Models.named(model), RandomHistories.lossy(model, seed), seed);
     }
     assertThat(plain).isPositive();
+  }
+
+  /** Either lost hold explains the refusal, but only one of them can be spared. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void mergingKeepsWhatEitherOrderHasLeft(long claimant) {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (long process = 0; process < 2; process++) {
+      for (String function : List.of("acquire", "release")) {
+        builder.invoke(process, function, "", null, 0);
+        builder.info(process, 0);
+      }
+    }
+    builder.invoke(2, "tryAcquire", "", null, 0);
+    builder.fail(2, null, 0);
+    for (String function : List.of("acquire", "release")) {
+      builder.invoke(2, function, "", null, 0);
+      builder.ok(2, null, 0);
+    }
+    builder.invoke(claimant, "release", "", null, 0);
+    builder.ok(claimant, null, 0);
+
+    compare(Models.named("owner-mutex"), builder.build(), claimant);
+
+    assertThat(invalid).isZero();
   }
 
   private static History ofService(String model, long seed) {
