@@ -431,6 +431,18 @@ class RetryTest {
   }
 
   @Test
+  void releaseWhoseIdHasBecomeTooOldIsSentAgainUnderANewOne() {
+    CompletableFuture<Void> releasing = held("x", 1).releaseAsync();
+    RequestMessage first = script.line().last(Request.Release.class);
+    script.line().answer(first, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "forgotten"));
+    RequestMessage second = script.line().last(Request.Release.class);
+
+    assertThat(second.request().requestId()).isNotEqualTo(first.request().requestId());
+    script.line().answer(second, new Reply.Released("x"));
+    assertThat(releasing).isCompleted();
+  }
+
+  @Test
   void acquireTheServiceHasForgottenIsAskedAnewForTheSameOwner() {
     CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
     Request.Acquire first = (Request.Acquire) script.line().last(Request.Acquire.class).request();

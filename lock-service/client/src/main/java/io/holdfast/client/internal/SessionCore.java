@@ -452,7 +452,9 @@ public final class SessionCore {
       long keepMillis,
       Completion<Reply> completion) {
     Completion<Reply> freeing = leases.names().freeing(grant.lock(), owner, completion);
-    Completion<Reply> renamed = new RenamedHold(this, grant, owner, keepMillis, freeing);
+    Completion<Reply> repeating =
+        new ForgottenRelease(this, next -> release(grant, owner, waiter, keepMillis, next), freeing);
+    Completion<Reply> renamed = new RenamedHold(this, grant, owner, keepMillis, repeating);
     long number = sequence.next();
     sendRelease(grant, owner, keepMillis, renamed);
     sequence.leftBehind(number, waiter);
