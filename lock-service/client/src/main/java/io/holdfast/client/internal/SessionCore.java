@@ -453,7 +453,8 @@ public final class SessionCore {
       Completion<Reply> completion) {
     Completion<Reply> freeing = leases.names().freeing(grant.lock(), owner, completion);
     Completion<Reply> repeating =
-        new ForgottenRelease(this, next -> release(grant, owner, waiter, keepMillis, next), freeing);
+        new ForgottenRelease(
+            this, next -> release(grant, owner, waiter, keepMillis, next), freeing);
     Completion<Reply> renamed = new RenamedHold(this, grant, owner, keepMillis, repeating);
     long number = sequence.next();
     sendRelease(grant, owner, keepMillis, renamed);
