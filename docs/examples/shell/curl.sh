@@ -13,18 +13,21 @@ step=${HOLDFAST_STEP_SECONDS:-3}
 call() { # path, options of curl
   path=$1
   shift
-  curl -sS --max-time "$step" -H 'content-type: application/json' "http://$peer/v1/$path" "$@"
+  curl -sS --max-time "$step" -H 'content-type: application/json' -H "Holdfast-Cluster:$cluster" "http://$peer/v1/$path" "$@"
 }
 number() { # field, answer
-  printf '%s' "$2" | sed "s/.*\"$1\":\([0-9]*\).*/\1/"
+  printf '%s' "$2" | sed -n "s/.*\"$1\":\([0-9]*\).*/\1/p"
+}
+identity() { # answer with its headers
+  printf '%s' "$1" | tr -d '\r' | sed -n 's/^[Hh]oldfast-[Cc]luster://p'
 }
 renew_until_lost() {
   failures=0
   while [ "$failures" -lt 3 ]; do
     sleep "$step"
-    kill -0 $$ 2>/dev/null || { signal_job KILL; exit; } # This script was killed.
+    kill -0 $$ 2>/dev/null || exit # This script was killed.
     case $(call "sessions/$session/keepalive" -d '{}' || true) in
-      *'"lost":'* | *'"session-expired"'*) return ;;
+      *'"lost":'* | *'"session-expired"'* | *'"Holdfast-Cluster"'*) return ;;
       *'"keptAlive"'*) failures=0 ;;
       *) failures=$((failures + 1)) ;;
     esac
@@ -44,7 +47,10 @@ finish() {
   call "sessions/$session" -X DELETE >/dev/null || true
 }
 
-opened=$(call sessions -f -d "{\"ttlMillis\":$((step * 10000))}")
+# The cluster's identity goes into every later request: another cluster at this address has other sessions.
+cluster=''
+opened=$(call sessions -f -i -d "{\"ttlMillis\":$((step * 10000))}")
+cluster=$(identity "$opened")
 session=$(number session "$opened") job='' renewer=''
 trap finish EXIT
 trap 'echo "$0: lost the lock $lock; stopping the job" >&2; exit 76' USR1
@@ -52,16 +58,21 @@ trap 'exit 129' HUP
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-granted=$(call "locks/$lock/acquire" -f -d "{\"session\":$session}")
+granted=$(call "locks/$lock/acquire" -f -i -d "{\"session\":$session}")
+cluster=$(identity "$granted") # The first answer of a new cluster may lack it.
 
-# With setsid the job is a process group, so that its children are stopped too. It keeps our standard input.
+# With setsid the job is a process group, so that its children are stopped too. A watchdog in that group kills it if
+# this script is killed. The job keeps our standard input.
 exec 3<&0
-# shellcheck disable=SC2046
-HOLDFAST_TOKEN=$(number token "$granted") $(command -v setsid || true) "$@" <&3 3<&- &
+# shellcheck disable=SC2046,SC2016
+HOLDFAST_TOKEN=$(number token "$granted") $(command -v setsid || true) sh -c '
+  ( { trap "" TERM; while kill -0 "$0"; do sleep 1; done; kill -KILL -$$ || kill -KILL $$; } >/dev/null 2>&1 & )
+  exec "$@"' $$ "$@" <&3 3<&- &
 job=$!
 { renew_until_lost; kill -USR1 $$; } >/dev/null &
 renewer=$!
 status=0
 wait "$job" || status=$?
+kill -KILL "-$job" 2>/dev/null || true # Nothing that it left behind may outlive the lock.
 job=''
 exit "$status"

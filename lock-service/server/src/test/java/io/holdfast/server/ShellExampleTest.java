@@ -3,6 +3,8 @@ package io.holdfast.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.condition.OS;
+import java.util.concurrent.locks.LockSupport;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.server.config.Config;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShellExampleTest {
   /** Its child ignores SIGTERM and keeps the output open until it is killed. */
   private static final String STUBBORN_JOB =
-      "(trap '' TERM; echo token $HOLDFAST_TOKEN; sleep 60; echo finished) & wait";
+      "(trap '' TERM; echo token $HOLDFAST_TOKEN; sleep 600; echo finished) & wait";
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Process> scripts = new ArrayList<>();
@@ -41,21 +43,26 @@ class ShellExampleTest {
   private String address;
   private boolean closed;
 
-  @BeforeEach
-  void start(@TempDir Path folder) throws Exception {
+  private void startServer(Path folder, int clientPort) throws Exception {
     List<String> flags =
         List.of(
-            "cluster.peers=1=127.0.0.1:" + freePort() + ":" + freePort(),
+            "cluster.peers=1=127.0.0.1:" + freePort() + ":" + clientPort,
             "peer.id=1",
             "data.dir=" + folder);
     server =
         HoldfastServer.start(Config.load(new ConfigSources(Optional.empty(), Map.of(), flags)));
+    closed = false;
     address = "127.0.0.1:" + server.clientPort();
     // Until the peer leads and holdMillis shows that the feature level is in force.
     JsonNode answer;
     do {
       answer = call("POST", "locks/taken/acquire", "{\"ttlMillis\":600000,\"holdMillis\":600000}");
     } while (answer.has("error"));
+  }
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws Exception {
+    startServer(folder, freePort());
   }
 
   @AfterEach
@@ -88,8 +95,10 @@ class ShellExampleTest {
 
   private Process script(String lock, String job) throws IOException {
     assumeTrue(hasCurl(), "curl (apt install curl)");
+    assumeTrue(OS.LINUX.isCurrentOs(), "setsid (Linux)");
     ProcessBuilder builder =
         new ProcessBuilder(
+            "setsid",
             "sh",
             "-c",
             DocumentedPage.read("examples/shell/curl.sh"),
@@ -123,9 +132,7 @@ class ShellExampleTest {
     List<ProcessHandle> started = script.descendants().toList();
     loss.execute();
     assertThat(script.waitFor()).isEqualTo(76);
-    assertThat(started).isNotEmpty();
-    // A killed process has no command line any more, even before it is reaped.
-    assertThat(started).noneMatch(one -> one.info().commandLine().orElse("").contains("sleep 60"));
+    awaitEnd(started);
   }
 
   @Test
@@ -155,6 +162,55 @@ class ShellExampleTest {
   @Test
   void anUnreachableServiceStopsTheJob() throws Throwable {
     assertStopsItsJob(running("job"), this::closeServer);
+  }
+
+  @Test
+  void anotherClusterWithASessionOfTheSameNumberStopsTheJob(@TempDir Path empty) throws Throwable {
+    Process script = running("job");
+    long session = call("GET", "locks/job", "").at("/holders/0/session").asLong();
+    int port = server.clientPort();
+    assertStopsItsJob(
+        script,
+        () -> {
+          signal("STOP", -script.pid());
+          closeServer();
+          startServer(empty, port);
+          long opened;
+          do {
+            opened = call("POST", "sessions", "{\"ttlMillis\":600000}").path("session").asLong();
+          } while (opened < session);
+          signal("CONT", -script.pid());
+        });
+  }
+
+  @Test
+  void theJobEndsWhenTheWholeScriptIsKilled() throws Exception {
+    Process script = running("job");
+    List<ProcessHandle> started = script.descendants().toList();
+    signal("KILL", -script.pid());
+    awaitEnd(started);
+  }
+
+  @Test
+  void aChildThatTheJobLeavesBehindEndsWithIt() throws Exception {
+    Process script = script("job", "sleep 600 & echo $!; read word");
+    ProcessHandle child = ProcessHandle.of(Long.parseLong(output(script).readLine())).orElseThrow();
+    script.getOutputStream().close();
+    script.waitFor();
+    awaitEnd(List.of(child));
+  }
+
+  private static void signal(String name, long target) throws Exception {
+    assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + target).start().waitFor()).isZero();
+  }
+
+  /** A killed process has no command line any more, even before it is reaped. */
+  private static void awaitEnd(List<ProcessHandle> processes) {
+    assertThat(processes).isNotEmpty();
+    while (processes.stream().anyMatch(one -> one.info().commandLine().orElse("").contains("sleep 600"))) {
+      assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
+      LockSupport.parkNanos(10_000_000);
+    }
   }
 
   @Test
