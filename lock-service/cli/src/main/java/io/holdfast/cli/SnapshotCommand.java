@@ -82,6 +82,9 @@ final class SnapshotCommand {
         throw new FileAlreadyExistsException(file + " exists; name a new file");
       }
       Path absolute = file.toAbsolutePath();
+      if (!Files.isDirectory(absolute.resolveSibling("."))) {
+        throw new IOException("directory " + absolute.getParent() + " does not exist");
+      }
       Path partial = absolute.resolveSibling(absolute.getFileName() + ".partial");
       Content content;
       try {

@@ -73,6 +73,12 @@ class CommandLineTest {
   }
 
   @Test
+  void aBackupIntoAMissingDirectoryNamesIt() {
+    assertThat(run("snapshot", "save", "no-such-directory/backup")).isNotEqualTo(ExitCodes.OK);
+    assertThat(err.toString()).contains("no-such-directory does not exist");
+  }
+
+  @Test
   void unknownOptionSuggestsTheNearest() {
     assertThat(run("lock", "a", "--wiat", "1s", "--", "true")).isEqualTo(ExitCodes.USAGE);
     assertThat(err.toString()).contains("--wait");

@@ -3,8 +3,6 @@ package io.holdfast.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.api.condition.OS;
-import java.util.concurrent.locks.LockSupport;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.server.config.Config;
@@ -23,10 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -201,13 +201,15 @@ class ShellExampleTest {
   }
 
   private static void signal(String name, long target) throws Exception {
-    assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + target).start().waitFor()).isZero();
+    assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + target).start().waitFor())
+        .isZero();
   }
 
   /** A killed process has no command line any more, even before it is reaped. */
   private static void awaitEnd(List<ProcessHandle> processes) {
     assertThat(processes).isNotEmpty();
-    while (processes.stream().anyMatch(one -> one.info().commandLine().orElse("").contains("sleep 600"))) {
+    while (processes.stream()
+        .anyMatch(one -> one.info().commandLine().orElse("").contains("sleep 600"))) {
       assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
       LockSupport.parkNanos(10_000_000);
     }

@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -139,11 +140,15 @@ public final class BackupRestore {
       return;
     }
     try (Stream<Path> content = Files.list(directory)) {
-      if (content.findAny().isPresent()) {
+      // The root of a new file system has lost+found.
+      Optional<Path> entry = content.filter(it -> !it.endsWith("lost+found")).findAny();
+      if (entry.isPresent()) {
         throw new BackupException(
             "data directory "
                 + directory
-                + " is not empty; a restore overwrites nothing, name a new directory");
+                + " is not empty ("
+                + entry.get().getFileName()
+                + "); a restore overwrites nothing, name a new directory");
       }
     } catch (IOException e) {
       throw new BackupException("data directory " + directory + " cannot be read: " + e, e);

@@ -40,7 +40,7 @@ final class ConfigChecks {
         report(
             ConfigKeys.CLUSTER_JOIN,
             "needs the members of the cluster to join in cluster.peers, which names this peer"
-                + " alone");
+                + " alone; remove this setting");
       }
     }
   }

@@ -440,8 +440,8 @@ final class StoreFile implements Closeable {
             + what
             + ". Stored data is damaged and was left as it is; this peer must not take part."
             + " Next step: check the disk, move the data directory aside, and start this peer"
-            + " with an empty one: the leader brings it up to date. If the other peers are no"
-            + " majority, restore a backup instead";
+            + " with an empty one: the leader brings it up to date. If there are no other peers, or"
+            + " they are no majority, restore a backup instead";
     return cause == null ? new StorageException(message) : new StorageException(message, cause);
   }
 

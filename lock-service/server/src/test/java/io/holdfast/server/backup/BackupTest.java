@@ -140,11 +140,22 @@ class BackupTest {
   }
 
   @Test
+  void theRootOfANewFileSystemCountsAsEmpty() throws Exception {
+    Files.createDirectories(folder.resolve("mount/lost+found"));
+
+    BackupRestore.Outcome outcome =
+        BackupRestore.restore(file, target("mount", 1), MEMBERS, Instant.now());
+
+    assertThat(MapDbLogStorage.inspect(target("mount", 1)).head()).isEqualTo(outcome.last());
+  }
+
+  @Test
   void aRestoreOverwritesNothingAndNeedsANewClusterAndAMember() throws Exception {
     Path taken = Files.createDirectory(folder.resolve("taken"));
     Files.writeString(taken.resolve("something"), "of another program");
 
-    assertRestoreRefused(new StorageSettings(taken, "new", new PeerId(1)), "is not empty");
+    assertRestoreRefused(
+        new StorageSettings(taken, "new", new PeerId(1)), "is not empty (something)");
     assertThat(Files.list(taken)).hasSize(1);
     assertRestoreRefused(
         new StorageSettings(folder.resolve("x"), "old", new PeerId(1)), "another cluster id");
