@@ -17,7 +17,7 @@ public enum ErrorCode implements WireNamed {
   UNAUTHORIZED(401, true, false),
   /** Valid credentials without the permission. */
   FORBIDDEN(403, true, false),
-  /** There is no such path or lock. */
+  /** There is no such path, member or watch. */
   NOT_FOUND(404, true, false),
   /** Session, owner and token name no current hold. */
   NOT_HOLDER(409, true, false),

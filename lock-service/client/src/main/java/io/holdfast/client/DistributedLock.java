@@ -86,7 +86,7 @@ public final class DistributedLock implements PlainLockSource {
    *
    * @param limit permits in all; the first user of the name sets it. Ignored after {@link
    *     HoldfastClient#resize}
-   * @param permits permits to acquire, 1 to {@code limit}
+   * @param permits permits to acquire, 1 to {@code limit}, also after a resize
    */
   public DistributedLock semaphore(int limit, int permits) {
     if (limit < 1) {
@@ -94,7 +94,11 @@ public final class DistributedLock implements PlainLockSource {
     }
     if (permits < 1 || permits > limit) {
       throw new IllegalArgumentException(
-          "permits must be from 1 to the limit " + limit + "; it is " + permits);
+          "permits must be from 1 to the limit "
+              + limit
+              + "; it is "
+              + permits
+              + ". After a resize, name the new limit");
     }
     return with(terms.in(AcquireMode.semaphore(limit, permits)));
   }
@@ -163,6 +167,9 @@ public final class DistributedLock implements PlainLockSource {
    * Acquires the lock, runs the work on this thread, and releases the lock however the work ends.
    * During the work the lease is also the {@link CurrentLease}.
    *
+   * <p>Java discards the value of a lambda here, so {@code lease -> startsFuture()} compiles, and
+   * the lock is released while that future runs. Use {@link #call} or {@link #callAsync} for it.
+   *
    * <p>Work whose lease is lost is not interrupted; it can ask {@link Lease#isValid()} or listen
    * with {@link Lease#onLost}. The release waits as {@link Lease#close()} does.
    *
@@ -180,7 +187,10 @@ public final class DistributedLock implements PlainLockSource {
 
   /**
    * As {@link #run}, with a result. If that is a {@code Future} or {@code CompletionStage}, this
-   * method keeps the lock and waits until it is complete; {@link #callAsync} does not block.
+   * method keeps the lock and waits until it is complete; {@link #callAsync} does not block. The
+   * same holds for futures inside a future, an array, or a collection, map or optional of the JDK.
+   *
+   * @throws IllegalStateException if the result is a publisher, which would run after the release
    */
   public <T extends @Nullable Object, E extends Exception> T call(
       Duration wait, LockedFunction<? super Lease, T, E> work) throws E, InterruptedException {

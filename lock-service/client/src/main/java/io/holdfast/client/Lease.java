@@ -70,6 +70,11 @@ public final class Lease implements AutoCloseable {
     return !released && core.isValid();
   }
 
+  /** Whether this lease was released before any loss. Never waits. */
+  public boolean isReleased() {
+    return released;
+  }
+
   /** For how long the lock is certainly held without a further keep-alive. Never waits. */
   public Duration remaining() {
     return released ? Duration.ZERO : Duration.ofNanos(core.remainingNanos());

@@ -1,17 +1,18 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.work.ReturnedWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,34 @@ import org.jspecify.annotations.Nullable;
  * before the work has ended.
  */
 final class LockedWork {
+  private static final Set<String> PUBLISHERS =
+      Set.of(
+          Flow.Publisher.class.getName(),
+          "org.reactivestreams.Publisher",
+          "kotlinx.coroutines.flow.Flow");
+
+  private static final ClassValue<Boolean> IS_PUBLISHER =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return PUBLISHERS.contains(type.getName())
+              || Stream.concat(
+                      Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                  .anyMatch(this::get);
+        }
+      };
+
+  private static final ReturnedWork RETURNED =
+      new ReturnedWork(
+          value -> IS_PUBLISHER.get(value.getClass()),
+          value ->
+              new IllegalStateException(
+                  "the work returned a "
+                      + value.getClass().getName()
+                      + ", which the lock cannot cover. Wait for it inside the work, or return a"
+                      + " CompletableFuture of its end, such as mono.toFuture()"),
+          future -> {});
+
   private LockedWork() {}
 
   /** The same work as a function, whose result means nothing. */
@@ -47,7 +76,7 @@ final class LockedWork {
     try {
       try {
         result = begin(held, leases, work);
-        awaitEnd(result);
+        RETURNED.await(result);
       } finally {
         beforeRelease.run();
       }
@@ -104,29 +133,6 @@ final class LockedWork {
     }
   }
 
-  /** A future as the result stands for work that goes on. Its outcome is for the caller to read. */
-  private static void awaitEnd(@Nullable Object result) {
-    if (result instanceof CompletionStage<?> stage) {
-      CompletableFuture<Boolean> ended = new CompletableFuture<>();
-      CompletionStage<?> unused = stage.whenComplete((value, failure) -> ended.complete(true));
-      ended.join();
-    } else if (result instanceof Future<?> future) {
-      boolean interrupted = false;
-      while (!future.isDone()) {
-        try {
-          future.get();
-        } catch (InterruptedException later) {
-          interrupted = true;
-        } catch (ExecutionException | CancellationException ended) {
-          break;
-        }
-      }
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
   /**
    * Starts the work as a callback of the grant.
    *
@@ -170,9 +176,11 @@ final class LockedWork {
       stage = CompletableFuture.failedFuture(thrown);
     }
     CompletionStage<T> unused =
-        stage.whenComplete(
-            (value, failure) ->
-                new FinalRelease(leases).then(lost -> complete(result, value, failure, lost)));
+        stage
+            .thenCompose(RETURNED::after)
+            .whenComplete(
+                (value, failure) ->
+                    new FinalRelease(leases).then(lost -> complete(result, value, failure, lost)));
   }
 
   private static <T extends @Nullable Object> void complete(

@@ -18,9 +18,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -199,6 +203,64 @@ class LockedWorkTest {
     lock.run(WAIT, lease -> Thread.currentThread().interrupt());
     assertThatThrownBy(() -> lock.run(WAIT, begun::add)).isInstanceOf(InterruptedException.class);
     assertThat(begun).isEmpty();
+    assertReleased(Form.EXCLUSIVE);
+  }
+
+  @Test
+  @Promise("So it does for futures inside")
+  void futuresInsideTheResultKeepTheLock() throws Exception {
+    List<Function<Object, Object>> wrappers =
+        List.of(
+            it -> it,
+            List::of,
+            Optional::of,
+            it -> Map.of("key", Set.of(it)),
+            it -> new Object[] {null, it},
+            CompletableFuture::completedStage);
+    for (Function<Object, Object> wrapper : wrappers) {
+      CompletableFuture<String> inner = new CompletableFuture<>();
+      Object value = wrapper.apply(inner);
+      CompletableFuture<Object> result =
+          lock.callAsync(WAIT, lease -> CompletableFuture.completedFuture(value));
+      assertThat(isFree(other.lock("x"))).isFalse();
+      inner.complete("done");
+      assertThat(result.get()).isSameAs(value);
+      assertReleased(Form.ASYNC);
+    }
+    AtomicBoolean heldWhileAwaited = new AtomicBoolean();
+    FutureTask<String> task =
+        new FutureTask<>(() -> "unused") {
+          @Override
+          public String get() throws InterruptedException {
+            heldWhileAwaited.set(!isFree(other.lock("x")));
+            return "done";
+          }
+        };
+    assertThat(lock.<List<?>, RuntimeException>call(WAIT, lease -> List.of(task))).hasSize(1);
+    assertThat(heldWhileAwaited).isTrue();
+  }
+
+  @Test
+  @Promise("A publisher as the result")
+  void aPublisherIsRefused() throws Exception {
+    Flow.Publisher<String> publisher = subscriber -> {};
+    for (Object value : List.of(publisher, List.of(publisher))) {
+      assertThatThrownBy(() -> lock.call(WAIT, lease -> value))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContaining("toFuture()");
+      assertThatThrownBy(
+              () -> lock.callAsync(WAIT, lease -> CompletableFuture.completedFuture(value)).get())
+          .hasCauseInstanceOf(IllegalStateException.class);
+      assertReleased(Form.EXCLUSIVE);
+    }
+  }
+
+  @Test
+  @Promise("`run` cannot see the value of its lambda")
+  @SuppressWarnings("FutureReturnValueIgnored")
+  void runDoesNotCoverAFuture() throws Exception {
+    lock.run(WAIT, this::begin);
+    assertThat(pending).isNotDone();
     assertReleased(Form.EXCLUSIVE);
   }
 

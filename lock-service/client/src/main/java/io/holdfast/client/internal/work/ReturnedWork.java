@@ -1,0 +1,118 @@
+package io.holdfast.client.internal.work;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the end of the work that a result stands for: futures, also inside other futures, arrays
+ * and the JDK's containers. The outcomes of the futures are for the caller to read.
+ *
+ * @param lazy whether a value that is no future stands for work that runs later
+ * @param refusal makes the exception for a value whose end cannot be observed
+ * @param awaited receives each future before the wait for it
+ */
+public record ReturnedWork(
+    Predicate<Object> lazy,
+    Function<Object, RuntimeException> refusal,
+    Consumer<Future<?>> awaited) {
+  private static final int NESTING_MAX = 4;
+
+  /** Waits for all futures despite interrupts, then throws the refusal if there is one. */
+  public void await(@Nullable Object result) {
+    try {
+      end(result, 0, true).join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeException refused ? refused : failed;
+    }
+  }
+
+  /** Completes with the result after all its futures. Refuses those that have no callback. */
+  public <T extends @Nullable Object> CompletableFuture<T> after(T result) {
+    return end(result, 0, false).thenApply(ended -> result);
+  }
+
+  private CompletableFuture<Void> end(@Nullable Object result, int depth, boolean mayBlock) {
+    if (result == null || depth > NESTING_MAX) {
+      return CompletableFuture.allOf();
+    }
+    if (result instanceof CompletionStage<?> stage) {
+      if (stage instanceof Future<?> future) {
+        awaited.accept(future);
+      }
+      CompletableFuture<@Nullable Object> ended = new CompletableFuture<>();
+      CompletionStage<?> unused = stage.whenComplete((value, failure) -> ended.complete(value));
+      return ended.thenCompose(value -> end(value, depth + 1, false));
+    }
+    if (result instanceof Future<?> future && mayBlock) {
+      awaited.accept(future);
+      return end(valueOf(future), depth + 1, true);
+    }
+    if (result instanceof Future<?> || lazy.test(result)) {
+      return CompletableFuture.failedFuture(refusal.apply(result));
+    }
+    List<CompletableFuture<Void>> open = new ArrayList<>();
+    for (Object part : parts(result)) {
+      CompletableFuture<Void> end = end(part, depth + 1, mayBlock);
+      if (!end.isDone() || end.isCompletedExceptionally()) {
+        open.add(end);
+      }
+    }
+    return CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Containers of other libraries are left alone: reading one may query a database. */
+  private static @Nullable Object[] parts(Object result) {
+    if (result instanceof Object[] array) {
+      return array;
+    }
+    if (result instanceof Optional<?> optional) {
+      return optional.stream().toArray();
+    }
+    try {
+      if (result.getClass().getName().startsWith("java.")) {
+        if (result instanceof Collection<?> collection) {
+          return collection.toArray();
+        }
+        if (result instanceof Map<?, ?> map) {
+          return map.values().toArray();
+        }
+      }
+    } catch (RuntimeException ignored) {
+      // A view of a container that cannot be read at the moment counts as a value.
+    }
+    return new Object[0];
+  }
+
+  /** Null if the future failed. */
+  private static @Nullable Object valueOf(Future<?> future) {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          return future.get();
+        } catch (InterruptedException later) {
+          interrupted = true;
+        } catch (ExecutionException | CancellationException ended) {
+          return null;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}
