@@ -1,6 +1,7 @@
 package io.holdfast.jdbc;
 
 import io.holdfast.api.Names;
+import io.holdfast.client.HoldMode;
 import io.holdfast.client.Lease;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * class, {@code schema-mysql.sql} for MySQL and MariaDB). {@link #admit} raises it and so locks its
  * row until the transaction ends: two transactions under one lock run one after the other, and the
  * second sees what the first has done.
+ *
+ * <p>It is for exclusive locks. Holders of a shared lock or a semaphore have different tokens, and
+ * only the newest is admitted.
  *
  * <p>Three rules make it safe:
  *
@@ -64,7 +68,11 @@ public final class FencingGuard {
 
   /** Shuts out all older holders for good; see {@link #fence(Connection, String, long)}. */
   public long fence(Connection connection, Lease lease) throws SQLException {
-    return fence(connection, lease.lock(), lease.token());
+    try {
+      return fence(connection, lease.lock(), lease.token());
+    } catch (StaleTokenException stale) {
+      throw lease.mode() == HoldMode.EXCLUSIVE ? stale : stale.ofSharedHold();
+    }
   }
 
   /**
@@ -100,7 +108,11 @@ public final class FencingGuard {
    * lease.
    */
   public long admit(Connection connection, Lease lease) throws SQLException {
-    return admit(connection, lease.lock(), lease.token());
+    try {
+      return admit(connection, lease.lock(), lease.token());
+    } catch (StaleTokenException stale) {
+      throw lease.mode() == HoldMode.EXCLUSIVE ? stale : stale.ofSharedHold();
+    }
   }
 
   /**

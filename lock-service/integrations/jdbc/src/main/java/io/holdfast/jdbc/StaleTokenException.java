@@ -12,12 +12,25 @@ public final class StaleTokenException extends RuntimeException {
   private final long newest;
 
   StaleTokenException(String lock, long token, long newest) {
+    this(lock, token, newest, "was lost");
+  }
+
+  private StaleTokenException(String lock, long token, long newest, String why) {
     super(
-        "the lock '%s' was lost: this transaction came with token %d, and the database has seen %d; roll back"
-            .formatted(lock, token, newest));
+        "the lock '%s' %s: this transaction came with token %d, and the database has seen %d; roll back"
+            .formatted(lock, why, token, newest));
     this.lock = lock;
     this.token = token;
     this.newest = newest;
+  }
+
+  /** The same refusal for a holder that need not have lost anything. */
+  StaleTokenException ofSharedHold() {
+    return new StaleTokenException(
+        lock,
+        token,
+        newest,
+        "is not held exclusively, and the guard admits only the newest holder; write under an exclusive lock");
   }
 
   /** The lock's name. */

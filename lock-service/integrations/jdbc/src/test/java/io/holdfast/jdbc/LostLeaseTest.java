@@ -75,6 +75,16 @@ class LostLeaseTest {
   }
 
   @Test
+  void anOlderSharedHolderLearnsThatTheGuardIsForExclusiveLocks() throws Exception {
+    Lease older = paused.lock("accounts/7").shared().acquire();
+    pay(next.lock("accounts/7").shared().acquire(), 20);
+    assertThatThrownBy(() -> pay(older, 10))
+        .isInstanceOf(StaleTokenException.class)
+        .hasMessageContaining("write under an exclusive lock")
+        .hasMessageNotContaining("lost");
+  }
+
+  @Test
   void outsideOfATransactionTheGuardSaysSo() throws Exception {
     Lease lease = next.lock("accounts/7").acquire();
     assertThatThrownBy(
