@@ -80,13 +80,27 @@ enum Ending {
     return ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
   }
 
-  private static boolean containsLate(ResolvableType type, int depth) {
+  private static Stream<ResolvableType> parts(ResolvableType type, int depth) {
     Class<?> raw = type.toClass();
     if (depth == NESTING_MAX || !(type.isArray() || isLate(raw) || isAny(raw, CONTAINERS))) {
-      return false;
+      return Stream.empty();
     }
-    return (type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics()))
+    return type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
+  }
+
+  private static boolean containsLate(ResolvableType type, int depth) {
+    return parts(type, depth)
         .anyMatch(part -> isLate(part.toClass()) || containsLate(part, depth + 1));
+  }
+
+  /** Whether only the returned value shows if it stands for later work. */
+  static boolean isOpen(ResolvableType type) {
+    return isOpen(type, 0);
+  }
+
+  private static boolean isOpen(ResolvableType type, int depth) {
+    return type.toClass() == Object.class
+        || parts(type, depth).anyMatch(part -> isOpen(part, depth + 1));
   }
 
   static boolean isPresent(String type) {

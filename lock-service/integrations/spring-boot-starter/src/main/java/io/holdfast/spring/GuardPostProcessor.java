@@ -3,6 +3,8 @@ package io.holdfast.spring;
 import io.holdfast.client.HoldfastClient;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,9 +30,12 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.Pointcuts;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.core.MethodIntrospector;
@@ -58,6 +63,15 @@ public final class GuardPostProcessor<A extends Annotation>
           "jakarta.annotation.PreDestroy",
           "javax.annotation.PostConstruct",
           "javax.annotation.PreDestroy");
+
+  private static final List<String> INJECTION =
+      List.of(
+          Autowired.class.getName(),
+          Value.class.getName(),
+          "jakarta.inject.Inject",
+          "jakarta.annotation.Resource",
+          "javax.inject.Inject",
+          "javax.annotation.Resource");
 
   private final Class<A> annotation;
   private final transient Guard<A> guard;
@@ -117,9 +131,40 @@ public final class GuardPostProcessor<A extends Annotation>
         : Map.of();
   }
 
+  /** Refuses injection methods before they run. */
+  @Override
+  public boolean postProcessAfterInstantiation(Object bean, String beanName) {
+    for (Method method : annotatedMethods(bean).keySet()) {
+      if (INJECTION.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
+          || isAwareCallback(method, bean.getClass())) {
+        throw GuardedMethod.refusal(
+            method,
+            annotation,
+            "Spring calls injection methods without the proxy. Move the work to an @EventListener"
+                + " of ContextRefreshedEvent, or call a guarded method of another bean");
+      }
+    }
+    return true;
+  }
+
+  private static boolean isAwareCallback(Method method, Class<?> type) {
+    return ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+        .flatMap(implemented -> Stream.of(implemented.getMethods()))
+        .filter(declared -> declared.getName().equals(method.getName()))
+        .filter(declared -> Arrays.equals(declared.getParameterTypes(), method.getParameterTypes()))
+        .map(Method::getDeclaringClass)
+        .anyMatch(
+            it ->
+                Aware.class.isAssignableFrom(it)
+                    && it.getName().startsWith("org.springframework."));
+  }
+
   /** Refuses lifecycle methods before they run. */
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
+    if (GuardedMethod.TRANSACTIONS) {
+      InnerTransactions.watch(bean);
+    }
     for (Method method : annotatedMethods(bean).keySet()) {
       if (LIFECYCLE.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
           || (method.getParameterCount() == 0
@@ -169,6 +214,16 @@ public final class GuardPostProcessor<A extends Annotation>
         || bean instanceof TaskScheduler
         || bean instanceof ExecutorConfigurationSupport) {
       endBeforeTheClient(beanName);
+    }
+    if (!guarded.isEmpty()
+        && !(bean instanceof Advised)
+        && !Proxy.isProxyClass(bean.getClass())
+        && !ClassUtils.isLambdaClass(bean.getClass())
+        && Modifier.isFinal(bean.getClass().getModifiers())) {
+      throw GuardedMethod.refusal(
+          guarded.keySet().iterator().next(),
+          annotation,
+          "Spring cannot make a proxy of a final class or a record. Use a class that is not final");
     }
     Object advised = super.postProcessAfterInitialization(bean, beanName);
     if (!guarded.isEmpty() && advised instanceof Advised proxy && proxy.indexOf(outside) >= 0) {

@@ -30,6 +30,7 @@ final class GuardedMethod {
   private final Class<? extends Annotation> annotation;
   private final Ending ending;
   private final Class<?> resultType;
+  private final boolean openResult;
   private final Guard.Plan plan;
   private final RunningCalls running;
 
@@ -48,10 +49,13 @@ final class GuardedMethod {
       throw refusal(
           method,
           annotation,
-          "Spring's proxies do not see calls of " + Modifier.toString(modifiers) + " methods");
+          "Spring's proxies do not see calls of "
+              + Modifier.toString(modifiers)
+              + " methods. Make it a public instance method that is not final, and call it from another bean");
     }
     this.ending = Ending.of(method, isAsync(method), why -> refusal(method, annotation, why));
     this.resultType = new MethodParameter(method, -1).getParameterType();
+    this.openResult = Ending.isOpen(ResolvableType.forMethodReturnType(method));
     this.plan = plan.get();
     this.running = running;
   }
@@ -83,6 +87,11 @@ final class GuardedMethod {
 
   boolean canReturnFuture() {
     return resultType.isAssignableFrom(CompletableFuture.class);
+  }
+
+  /** Whether the declared type, such as {@code T} or {@code List<?>}, may hide later work. */
+  boolean hasOpenResult() {
+    return openResult;
   }
 
   Guard.Plan plan() {
@@ -125,9 +134,11 @@ final class GuardedMethod {
   private static @Nullable Object proceedUnder(Hold hold, MethodInvocation invocation)
       throws Throwable {
     List<CurrentLease.Scope> scopes = hold.leases().stream().map(CurrentLease::enter).toList();
+    ThreadHolds.enter(hold);
     try {
       return invocation.proceed();
     } finally {
+      ThreadHolds.leave();
       scopes.forEach(CurrentLease.Scope::close);
     }
   }

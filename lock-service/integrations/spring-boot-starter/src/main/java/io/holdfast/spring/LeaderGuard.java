@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Gets the lease for methods with {@link LeaderOnly}. */
 final class LeaderGuard implements Guard<LeaderOnly> {
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
+
   private record LeaderPlan(HoldfastElections elections, String election, boolean interruptOnLoss)
       implements Plan {
     @Override
@@ -36,6 +39,12 @@ final class LeaderGuard implements Guard<LeaderOnly> {
     GuardedMethod.requireSkippable(method);
     LeaderPlan plan =
         new LeaderPlan(elections.get(), placeholders.apply(wish.value()), wish.interruptOnLoss());
+    if (plan.election.contains("{") || LockName.hasVariable(plan.election)) {
+      LOG.log(
+          Level.WARNING,
+          "the election '%s' of %s is literal text: @LeaderOnly takes no expressions. For a lock per value use @HoldfastLock"
+              .formatted(plan.election, method));
+    }
     plan.elections.standFor(plan.election);
     return plan;
   }

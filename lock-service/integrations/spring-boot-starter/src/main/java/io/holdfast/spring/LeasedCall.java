@@ -1,13 +1,14 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.internal.work.ReturnedWork;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -74,15 +75,10 @@ final class LeasedCall {
       result = method.proceed(invocation, hold);
       if (result instanceof CompletionStage<?> stage && method.canReturnFuture()) {
         interruption.end();
-        return after(stage, hold);
+        return after(method, stage, hold);
       }
-      if (result instanceof Future<?> pending) {
-        awaitEnd(pending, hold);
-      } else if (result != null && Ending.isLate(result.getClass())) {
-        throw method.refusal(
-            "it returned a "
-                + result.getClass().getName()
-                + ", whose work would run after the release. Declare the return type");
+      if (method.hasOpenResult() || (result != null && Ending.isLate(result.getClass()))) {
+        returned(method, hold).await(result);
       }
     } catch (Throwable thrown) {
       interruption.end();
@@ -98,29 +94,24 @@ final class LeasedCall {
     return result;
   }
 
-  /** A plain {@code Future} has no callback. Its outcome is for the caller to read. */
-  private static void awaitEnd(Future<?> pending, Hold hold) {
-    hold.onLost(() -> pending.cancel(true));
-    boolean interrupted = false;
-    while (!pending.isDone()) {
-      try {
-        pending.get();
-      } catch (InterruptedException later) {
-        interrupted = true;
-      } catch (ExecutionException | CancellationException ended) {
-        break;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+  private static ReturnedWork returned(GuardedMethod method, Hold hold) {
+    return new ReturnedWork(
+        value -> value instanceof Callable<?> || Ending.isLate(value.getClass()),
+        value ->
+            method.refusal(
+                "it returned a "
+                    + value.getClass().getName()
+                    + ", whose work would run after the release. Declare the return type, or move"
+                    + " the annotation to the method that does the work"),
+        future -> hold.onLost(() -> future.cancel(true)));
   }
 
   /**
    * Completes after the work and the release. A cancellation by the caller is not passed on: it
    * would complete the method's future without stopping the work behind it.
    */
-  private static CompletableFuture<@Nullable Object> after(CompletionStage<?> stage, Hold hold) {
+  private static CompletableFuture<@Nullable Object> after(
+      GuardedMethod method, CompletionStage<?> stage, Hold hold) {
     CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
     CompletableFuture<?> work = stage.toCompletableFuture();
     AtomicBoolean lost = new AtomicBoolean();
@@ -129,8 +120,10 @@ final class LeasedCall {
           lost.set(true);
           work.cancel(true);
         });
+    CompletableFuture<?> all =
+        method.hasOpenResult() ? work.thenCompose(returned(method, hold)::after) : work;
     CompletableFuture<?> unused =
-        work.whenComplete(
+        all.whenComplete(
             (value, failure) -> {
               CompletableFuture<?> unusedRelease =
                   hold.finishAsync()

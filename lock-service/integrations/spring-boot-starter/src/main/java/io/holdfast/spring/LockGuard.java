@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -28,6 +30,9 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 final class LockGuard implements Guard<HoldfastLock> {
   private final Supplier<HoldfastClient> client;
   private final UnaryOperator<String> placeholders;
+
+  /** The holds of calls whose work is tied to no thread. */
+  private final Set<Hold> asynchronous = ConcurrentHashMap.newKeySet();
 
   LockGuard(Supplier<HoldfastClient> client, UnaryOperator<String> placeholders) {
     this.client = client;
@@ -52,6 +57,7 @@ final class LockGuard implements Guard<HoldfastLock> {
     }
     return new LockPlan(
         client,
+        asynchronous,
         new LockName(placeholders.apply(wish.value()), method),
         waitFor,
         skip,
@@ -65,6 +71,7 @@ final class LockGuard implements Guard<HoldfastLock> {
 
   private record LockPlan(
       Supplier<HoldfastClient> client,
+      Set<Hold> asynchronous,
       LockName name,
       Duration waitFor,
       boolean skip,
@@ -79,6 +86,7 @@ final class LockGuard implements Guard<HoldfastLock> {
         return claim.settle(acquire(claim.shareHeld()));
       } catch (InterruptedException | RuntimeException failed) {
         claim.giveUp();
+        claim.explain(failed);
         throw failed;
       }
     }
@@ -178,7 +186,11 @@ final class LockGuard implements Guard<HoldfastLock> {
           request.whenComplete(
               (granted, failure) -> {
                 if (failure == null) {
-                  if (!admission.complete(settle(Optional.of(leases.apply(granted))))) {
+                  Hold hold = settle(Optional.of(leases.apply(granted))).orElseThrow();
+                  plan.asynchronous.add(hold);
+                  hold.onFinished(() -> plan.asynchronous.remove(hold));
+                  if (!admission.complete(Optional.of(hold))) {
+                    plan.asynchronous.remove(hold);
                     giveUp();
                   }
                   return;
@@ -187,12 +199,32 @@ final class LockGuard implements Guard<HoldfastLock> {
                 if (plan.skip && Hold.cause(failure) instanceof AcquireTimeoutException) {
                   admission.complete(Optional.empty());
                 } else {
+                  explain(Hold.cause(failure));
                   admission.completeExceptionally(Hold.cause(failure));
                 }
               });
       CompletableFuture<?> unusedWithdrawal =
           admission.whenComplete((hold, failure) -> request.cancel(false));
       return admission;
+    }
+
+    /** Adds a hint to the timeout of a call that may have waited for its own caller. */
+    void explain(Throwable failure) {
+      if (failure instanceof AcquireTimeoutException) {
+        plan.asynchronous.stream()
+            .flatMap(hold -> hold.leases().stream())
+            .map(Lease::lock)
+            .filter(name -> names.contains(name) && !parts.containsKey(name))
+            .findAny()
+            .ifPresent(
+                name ->
+                    failure.addSuppressed(
+                        new IllegalStateException(
+                            "a future or publisher of this application holds '"
+                                + name
+                                + "'. If this call is part of its work, it cannot re-enter the lock:"
+                                + " call a method without @HoldfastLock, or chain a guarded Mono")));
+      }
     }
 
     void giveUp() {

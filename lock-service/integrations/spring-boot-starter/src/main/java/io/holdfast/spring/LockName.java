@@ -2,12 +2,14 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockNames;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.expression.EvaluationContext;
@@ -21,6 +23,11 @@ import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.common.LiteralExpression;
 import org.springframework.expression.common.TemplateAwareExpressionParser;
 import org.springframework.expression.common.TemplateParserContext;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.PropertyOrFieldReference;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.util.CollectionUtils;
@@ -31,6 +38,8 @@ import org.springframework.util.CollectionUtils;
  */
 final class LockName {
   private static final TemplateParserContext BRACES = new TemplateParserContext("{", "}");
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
+  private static final Pattern VARIABLE = Pattern.compile("#\\p{Alpha}");
 
   private final String template;
   private final Method method;
@@ -49,6 +58,15 @@ final class LockName {
     this.method = method;
     this.parts = parts(template, method);
     this.parameters = parameters();
+    parts.forEach(this::requireParameter);
+    if (parts.stream()
+        .anyMatch(
+            part -> part instanceof LiteralExpression && hasVariable(part.getExpressionString()))) {
+      LOG.log(
+          Level.WARNING,
+          "the lock name '%s' of %s is literal text outside braces, '#' included. For a lock per value write, for instance, \"orders/{id}\""
+              .formatted(template, method));
+    }
     if (starred.size() > 1) {
       throw new IllegalArgumentException(
           "the lock name '" + template + "' of " + method + " may have only one {*...}");
@@ -60,6 +78,27 @@ final class LockName {
               + "' names several locks; give "
               + method
               + " a List<Lease> instead of the Lease");
+    }
+  }
+
+  /** Whether a text looks like the SpEL that other annotations take. */
+  static boolean hasVariable(String text) {
+    return VARIABLE.matcher(text).find();
+  }
+
+  /** Refuses an expression that begins with an unknown name, which would fail each call. */
+  private void requireParameter(Expression part) {
+    if (part instanceof SpelExpression expression) {
+      SpelNode first = expression.getAST();
+      while (first instanceof CompoundExpression) {
+        first = first.getChild(0);
+      }
+      String name = first.toStringAST().replace("#", "");
+      if ((first instanceof PropertyOrFieldReference || first instanceof VariableReference)
+          && !List.of(parameters).contains(name)
+          && !List.of("#root", "#this").contains(first.toStringAST())) {
+        throw new IllegalArgumentException(problem(part, "there is no parameter " + name));
+      }
     }
   }
 

@@ -22,6 +22,11 @@ public class HoldfastShedLockAutoConfiguration {
   }
 
   @Bean
+  static SchedulerLockOrder holdfastSchedulerLockOrder() {
+    return new SchedulerLockOrder();
+  }
+
+  @Bean
   SchedulerLockCheck holdfastSchedulerLockCheck(ConfigurableListableBeanFactory beans) {
     return new SchedulerLockCheck(beans);
   }
