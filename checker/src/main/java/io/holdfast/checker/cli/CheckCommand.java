@@ -25,8 +25,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -87,16 +89,21 @@ public final class CheckCommand {
     }
     command = "holdfast check " + String.join(" ", words);
     List<Path> files = new ArrayList<>();
+    Set<Path> runs = new HashSet<>();
     for (Path path : arguments.paths) {
       try {
-        files.addAll(isStandardInput(path) ? List.of(path) : HistoryFiles.of(path));
+        List<Path> found = isStandardInput(path) ? List.of(path) : HistoryFiles.of(path);
+        files.addAll(found);
+        found.stream().filter(file -> !file.equals(path)).forEach(runs::add);
       } catch (InputException e) {
         fail(path, String.valueOf(e.getMessage()));
       }
     }
     List<Path> reports =
-        arguments.report == null ? List.of() : ReportNames.of(arguments.report, files);
-    if (wouldOverwrite(files, arguments.report) || wouldOverwrite(files, arguments.junit)) {
+        arguments.report == null ? List.of() : ReportNames.of(arguments.report, files, runs);
+    if (wouldOverwrite("--report", arguments.report, files)
+        || reports.stream().anyMatch(report -> wouldOverwrite("--report", report, files))
+        || wouldOverwrite("--junit", arguments.junit, files)) {
       return ERROR;
     }
     for (int i = 0; i < files.size(); i++) {
@@ -105,22 +112,11 @@ public final class CheckCommand {
     return finish();
   }
 
-  private boolean wouldOverwrite(List<Path> files, @Nullable Path output) {
-    for (Path file : files) {
-      if (output != null && isSameFile(file, output)) {
-        err.println("holdfast check: " + output + " is a history; expected a new file to write");
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean isSameFile(Path one, Path other) {
-    try {
-      return Files.isSameFile(one, other);
-    } catch (IOException oneIsMissing) {
-      return false;
-    }
+  private boolean wouldOverwrite(String option, @Nullable Path output, List<Path> files) {
+    Optional<String> objection =
+        output == null ? Optional.empty() : OutputFiles.objection(option, output, files);
+    objection.ifPresent(text -> err.println("holdfast check: " + text));
+    return objection.isPresent();
   }
 
   /** Whatever goes wrong with one file, the others are still judged. */
@@ -149,7 +145,14 @@ public final class CheckCommand {
             : HistoryReader.readFile(file, arguments.readOptions());
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     History history = reading.history();
-    Model<?> model = Models.named(arguments.model == null ? guess(file, reading) : arguments.model);
+    List<Note> notes = new ArrayList<>(reading.notes());
+    String name = arguments.model;
+    if (name == null) {
+      ModelGuess guess = ModelGuess.of(file.toString(), reading);
+      name = guess.name();
+      notes.addAll(guess.notes());
+    }
+    Model<?> model = Models.named(name);
     announce(file, reading, model);
     Verdict verdict = check(file, model, history);
     Checked.Basis basis =
@@ -158,7 +161,7 @@ public final class CheckCommand {
             arguments.format == null,
             arguments.model == null,
             Checked.Counts.of(history, model),
-            reading.notes().stream()
+            notes.stream()
                 // A refusal alone can prove a history invalid.
                 .filter(
                     note ->
@@ -181,33 +184,6 @@ public final class CheckCommand {
 
   private static boolean isStandardInput(Path file) {
     return file.toString().equals(STANDARD_INPUT);
-  }
-
-  private static String guess(Path file, HistoryReader.Reading reading) {
-    History history = reading.history();
-    Optional<String> guess = Models.guess(history);
-    if (guess.isEmpty()) {
-      throw new InputException(
-          file.toString(),
-          history.invokedLine(0),
-          0,
-          "no model fits the operations "
-              + String.join(", ", history.functions())
-              + "; expected one to be named with --model");
-    }
-    for (Note note : reading.notes()) {
-      if (note.kind() == Note.Kind.POSSIBLE_TOKENS && guess.get().endsWith("mutex")) {
-        throw new InputException(
-            file.toString(),
-            0,
-            0,
-            "the values of acquire are not understood: "
-                + note.text()
-                + ", otherwise use --model "
-                + guess.get());
-      }
-    }
-    return guess.get();
   }
 
   /** Says what was guessed, before a check that may take long. */

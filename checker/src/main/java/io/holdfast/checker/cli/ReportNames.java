@@ -18,8 +18,10 @@ final class ReportNames {
   /**
    * For {@code why.html}, {@code runs/etcd.log} gets {@code why-etcd.log.html}. Histories of equal
    * names get their folders too, as {@code why-run1-history.edn.html}, and failing that a number.
+   *
+   * @param runs the histories that were found in folders, which always get their folder's name
    */
-  static List<Path> of(Path report, List<Path> histories) {
+  static List<Path> of(Path report, List<Path> histories, Set<Path> runs) {
     if (histories.size() == 1) {
       return List.of(report);
     }
@@ -38,7 +40,7 @@ final class ReportNames {
     Set<String> taken = new HashSet<>();
     List<Path> reports = new ArrayList<>();
     for (Path history : histories) {
-      int parts = 1;
+      int parts = runs.contains(history) ? 2 : 1;
       while (parts < PARTS_MAX && uses.getOrDefault(folded(tail(history, parts)), 0) > 1) {
         parts++;
       }

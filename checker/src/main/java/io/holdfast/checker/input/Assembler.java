@@ -7,17 +7,12 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Makes a history of the rows of one file. All formats share it, so that a field means the same in
  * each. The first row of a client decides whether rows are events or records of whole operations.
  */
 final class Assembler {
-  /** Functions whose failure observes something in some model. */
-  private static final Set<String> OBSERVING_FAILURES =
-      Set.of("cas", "tryAcquire", "release", "keepAlive", "dequeue");
-
   private enum Layout {
     UNDECIDED,
     EVENTS,
@@ -32,7 +27,8 @@ final class Assembler {
   private final Draft draft = builder.draft();
   private final LockValues lockValues = new LockValues(builder, notes);
   private final Events events;
-  private final Records records = new Records(builder, notes, lockValues);
+  private final Outputs outputs = new Outputs(notes);
+  private final Records records;
   private Layout layout = Layout.UNDECIDED;
   private Rules rules;
 
@@ -45,7 +41,9 @@ final class Assembler {
           case EDN, KV_LOG, JEPSEN_LOG, JEPSEN_TEXT, JSON_ARRAY -> true;
         };
     rules = jepsen ? Rules.KNOSSOS : Rules.STRICT;
-    events = new Events(builder, notes, lockValues, jepsen);
+    Failures failures = new Failures(notes, options.strict().orElse(false));
+    events = new Events(builder, notes, lockValues, failures, jepsen);
+    records = new Records(builder, notes, lockValues, outputs, failures);
   }
 
   /** Sets the rules that hold unless the options say otherwise. */
@@ -55,6 +53,11 @@ final class Assembler {
 
   void skipLine(int line) {
     notes.add(Kind.OTHER_LINES, line);
+  }
+
+  /** Notes that the file does not end with a line break. */
+  void unterminated() {
+    notes.add(Kind.UNTERMINATED, 0);
   }
 
   InputException problem(int line, int column, String text) {
@@ -88,6 +91,7 @@ final class Assembler {
             "no operations; expected " + format.explanation() + " (" + format.title() + ")");
       }
       new IndependentKeys(draft, notes).apply(options.independent(), jepsen);
+      outputs.review(draft);
       lockValues.finish();
       review(options.strict().map(is -> is ? Rules.STRICT : Rules.KNOSSOS).orElse(rules));
     } catch (HistoryException e) {
@@ -112,7 +116,7 @@ final class Assembler {
         reviewSuccess(id, function, chosen);
       } else if (draft.outcome(id) == Outcome.FAIL && !chosen.judgesFailureOf(function)) {
         draft.dismiss(id);
-        if (OBSERVING_FAILURES.contains(function)) {
+        if (Failures.OBSERVING.contains(function)) {
           notes.add(Kind.FAILURES, draft.returnedLine(id), function);
         }
       }
@@ -138,13 +142,7 @@ final class Assembler {
           notes.add(Kind.MISSING_VALUES, draft.invokedLine(id));
         }
       }
-      default -> {
-        if (Records.REFUSABLE.contains(function) && Boolean.FALSE.equals(draft.output(id))) {
-          throw new HistoryException(
-              function + " is ok but returned false; expected type fail for a refusal",
-              draft.returnedLine(id));
-        }
-      }
+      default -> {}
     }
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a table whose header names the fields. A cell holds a text, or a value in JSON or EDN. */
 final class CsvReader {
   private static final int TITLE_LINES_MAX = 50;
-  private static final Set<String> NULLS = Set.of("", "null", "nil", "none");
+  private static final Set<String> NULLS = Set.of("", "null", "nil", "<nil>", "none");
   private static final Set<String> TEXT_FUNCTIONS = Set.of("get", "put", "append");
   private static final Pattern NUMBER =
       Pattern.compile("[+-]?(0|[1-9]\\d{0,99})(\\.\\d{1,99})?([eE][+-]?\\d{1,3})?");

@@ -2,6 +2,7 @@ package io.holdfast.checker.input;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 
+import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
@@ -18,8 +19,10 @@ final class Events {
   private static final int ERRORS_MAX = 10_000;
 
   private final HistoryBuilder builder;
+  private final Draft draft;
   private final Notes notes;
   private final LockValues lockValues;
+  private final Failures failures;
   private final boolean jepsen;
   private final Fields fields = new Fields(Field::ofEvent);
   private final ValueSlot slot = new ValueSlot();
@@ -35,10 +38,17 @@ final class Events {
    * @param jepsen whether Jepsen recorded it, which stamps an event before it appends it, and
    *     writes -1 for a missing time or index
    */
-  Events(HistoryBuilder builder, Notes notes, LockValues lockValues, boolean jepsen) {
+  Events(
+      HistoryBuilder builder,
+      Notes notes,
+      LockValues lockValues,
+      Failures failures,
+      boolean jepsen) {
     this.builder = builder;
+    draft = builder.draft();
     this.notes = notes;
     this.lockValues = lockValues;
+    this.failures = failures;
     this.jepsen = jepsen;
     if (jepsen) {
       builder.tolerateDisorder();
@@ -73,13 +83,16 @@ final class Events {
           case "info" -> complete(client, Outcome.UNKNOWN, time, row.line);
           default ->
               throw new HistoryException(
-                  "an event without type; expected \"type\" invoke, ok, fail or info, or a whole"
+                  "an event without type (its fields: "
+                      + fields.names()
+                      + "); expected \"type\" invoke, ok, fail or info, or a whole"
                       + " operation with \"call\" and \"return\" times");
         };
     lockValues.attachDetails(id);
     String further = fields.further(notes);
     if (further != null) {
       builder.detail(id, further);
+      lockValues.keepBeside(id, lockValues.readBeside(draft.function(id), fields, row.line));
     }
   }
 
@@ -106,7 +119,10 @@ final class Events {
     Object value = fields.get(Field.VALUE);
     String open = builder.openFunction(process);
     slot.set(told == Outcome.OK && open != null ? lockValues.early(open, value) : value);
-    Outcome outcome = told == Outcome.FAIL && error != null ? Outcome.NOT_DONE : told;
+    Outcome outcome =
+        told == Outcome.FAIL && error != null && open != null
+            ? failures.withError(open, error, line)
+            : told;
     int named = function == null ? -1 : builder.functionId(function);
     int id = builder.complete(process, outcome, named, slot, time);
     if (error != null) {

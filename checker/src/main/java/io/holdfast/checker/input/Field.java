@@ -19,8 +19,19 @@ enum Field {
   INPUT("", "input", "arg", "args", "argument"),
   OUTPUT("", "output", "result"),
   OUTCOME("", "outcome", "status", "ok", "success"),
-  CALL("", "call", "invoke", "invoked", "invocation", "start", "begin"),
-  RETURN("", "return", "returned", "ret", "end", "finish", "complete", "completed", "response");
+  CALL("", "call", "invoke", "invoked", "invocation", "start", "begin", "started"),
+  RETURN(
+      "",
+      "return",
+      "returned",
+      "ret",
+      "end",
+      "finish",
+      "complete",
+      "completed",
+      "finished",
+      "ended",
+      "response");
 
   private static final Pattern SEPARATORS = Pattern.compile("[\\s\\h_()\\[\\]-]");
   private static final Pattern TIME_NAME =

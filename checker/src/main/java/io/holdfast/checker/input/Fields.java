@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +103,16 @@ final class Fields {
       }
     }
     return text.isEmpty() ? null : text.toString();
+  }
+
+  /** Passes each further field that has a value. */
+  void forEachFurther(BiConsumer<String, Object> action) {
+    for (int place : further) {
+      Object value = row.values.get(place);
+      if (value != null) {
+        action.accept(row.names.get(place), value);
+      }
+    }
   }
 
   /** The refusal of a field's value. */

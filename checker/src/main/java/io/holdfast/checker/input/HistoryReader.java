@@ -87,6 +87,12 @@ public final class HistoryReader {
         case JEPSEN_TEXT -> JepsenLogReader.readText(text.reader(), assembler);
         case CSV -> CsvReader.read(text.reader(), assembler);
       }
+      // JSON and EDN close each operation with a bracket, so a cut is a syntax error there.
+      boolean lines =
+          format == Format.CSV || format == Format.JEPSEN_LOG || format == Format.JEPSEN_TEXT;
+      if (lines && !text.ending().isLineBreak()) {
+        assembler.unterminated();
+      }
       return assembler.finish(format);
     } catch (IOException e) {
       throw refusal(name, e);

@@ -8,6 +8,7 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +32,9 @@ final class LockValues {
   private static final Pattern TOKEN_LIKE =
       Pattern.compile("(?i)token|fenc|revision|epoch|zxid|sequence|generation");
 
+  private static final Pattern TOKEN_NAME = Pattern.compile("(?i)fence|(fenc(e|ing).?)?token");
+  private static final Set<String> SETTINGS = Set.of("ttl", "mode", "permits", "limit");
+
   private final HistoryBuilder builder;
   private final Draft draft;
   private final Notes notes;
@@ -40,6 +44,9 @@ final class LockValues {
 
   /** For each key, the last grant with a number that may be a token. */
   private final Map<String, Grant> lastGrants = new HashMap<>();
+
+  /** By id, the tokens found beside the values; as long as the last such id requires. */
+  private long[] tokensBeside = {};
 
   private record Grant(int id, long number) {}
 
@@ -54,6 +61,40 @@ final class LockValues {
     return value instanceof Map<?, ?> map && FUNCTIONS.contains(function) && hasLockField(map)
         ? convert(function, map)
         : value;
+  }
+
+  static boolean isGrant(String function) {
+    return function.equals("acquire") || function.equals("tryAcquire");
+  }
+
+  /** Notes further fields that belong into the value; the token among them, or {@code NONE}. */
+  long readBeside(String function, Fields fields, int line) {
+    if (!FUNCTIONS.contains(function)) {
+      return NONE;
+    }
+    long[] token = {NONE};
+    fields.forEachFurther(
+        (name, value) -> {
+          boolean isToken = TOKEN_NAME.matcher(name).matches();
+          if (isToken || SETTINGS.contains(name.toLowerCase(Locale.ROOT))) {
+            notes.add(Kind.MISPLACED_FIELDS, line, name);
+            token[0] = isToken ? integer(value) : token[0];
+          }
+        });
+    return token[0];
+  }
+
+  /** Keeps what {@link #readBeside} returned, so that {@link #finish} sees whether tokens fall. */
+  void keepBeside(int id, long token) {
+    if (token == NONE) {
+      return;
+    }
+    int length = tokensBeside.length;
+    if (id >= length) {
+      tokensBeside = Arrays.copyOf(tokensBeside, 2 * id + 1);
+      Arrays.fill(tokensBeside, length, tokensBeside.length, NONE);
+    }
+    tokensBeside[id] = token;
   }
 
   /** Gives the operation the further fields of the values just read. */
@@ -86,6 +127,12 @@ final class LockValues {
       if (output != null && !(output instanceof LockValue) && (lock || function.equals("read"))) {
         readOutput(id, function, input, output);
       }
+      if (id < tokensBeside.length
+          && isGrant(function)
+          && draft.outcome(id) == Outcome.OK
+          && LockValue.tokenOf(draft.output(id)) == NONE) {
+        compareWithLastGrant(id, tokensBeside[id]);
+      }
       attachDetails(id);
     }
   }
@@ -110,16 +157,20 @@ final class LockValues {
       read = convertAt(line, function, map);
       draft.setOutput(id, read == null ? map : read);
     }
-    boolean grant = function.equals("acquire") || function.equals("tryAcquire");
     boolean understood = read instanceof LockValue || read instanceof Boolean;
-    if (!grant || understood || output.equals(input)) {
+    if (!isGrant(function) || understood || output.equals(input)) {
       return;
     }
     notes.add(Kind.UNREAD_VALUES, line, function + " returned " + Values.shown(output));
-    long number = possibleToken(output);
+    if (id >= tokensBeside.length || tokensBeside[id] == NONE) {
+      compareWithLastGrant(id, possibleToken(output));
+    }
+  }
+
+  private void compareWithLastGrant(int id, long number) {
     Grant last = number == NONE ? null : lastGrants.put(draft.key(id), new Grant(id, number));
     if (last != null && number < last.number() && draft.precedes(last.id(), id)) {
-      notes.add(Kind.POSSIBLE_TOKENS, line, number + " after " + last.number());
+      notes.add(Kind.POSSIBLE_TOKENS, draft.returnedLine(id), number + " after " + last.number());
     }
   }
 
@@ -171,6 +222,9 @@ final class LockValues {
         detail(written, value);
       } else if (value != null) {
         checkType(function, name, value);
+        if (name.equals("fence")) {
+          notes.add(Kind.FENCES, 0);
+        }
         known.put(name.equals("fence") ? "token" : name, value);
       }
     }

@@ -22,6 +22,24 @@ public record Note(Kind kind, long count, String text) {
     NIL_READS,
     /** Failures without an error were not judged. */
     FAILURES,
+    /** Failures with an error were not judged. */
+    FAILURES_WITH_ERROR,
+    /** Failures whose error names a refusal, such as an empty queue, were not judged. */
+    REFUSALS,
+    /** An error made the outcome of records unknown. */
+    ERRORS,
+    /** Outputs such as 0 were taken for success or failure. */
+    ASSUMED_OUTPUTS,
+    /** Outputs of successful operations were not understood. */
+    UNREAD_OUTPUTS,
+    /** The last line has no line break, so its last value may be cut. */
+    UNTERMINATED,
+    /** Fields named fence were read as tokens. */
+    FENCES,
+    /** A process acquired a lock that it held, and the model was guessed. */
+    REENTRY,
+    /** Fields of a lock's value were found beside the value. */
+    MISPLACED_FIELDS,
     /** Values of lock operations were not understood. */
     UNREAD_VALUES,
     /** Grants carry falling numbers that were not read as tokens. */

@@ -40,19 +40,26 @@ final class Notes {
     }
   }
 
+  /** The unknown fields so far, as the end of a message about a missing one. */
+  String unknownFields() {
+    Tally tally = tallies.get(Kind.UNKNOWN_FIELDS);
+    return tally == null ? "" : " (unknown fields: " + String.join(", ", tally.examples) + ")";
+  }
+
   List<Note> all() {
     List<Note> all = new ArrayList<>();
     tallies.forEach((kind, tally) -> all.add(new Note(kind, tally.count, text(kind, tally))));
     return all;
   }
 
-  private static String text(Kind kind, Tally tally) {
+  private String text(Kind kind, Tally tally) {
     String examples = String.join(", ", tally.examples) + (tally.more ? ", ..." : "");
     String first = (tally.count == 1 ? " (line " : " (the first at line ") + tally.line + ")";
     return switch (kind) {
       case NO_EFFECT ->
           "no operation took effect as far as the history shows, so the verdict says little about"
-              + " the service";
+              + " the service"
+              + (tallies.containsKey(Kind.ERRORS) ? "; check the error field" : "");
       case INDEPENDENT_KEYS ->
           "values are read as Jepsen's independent [key value] pairs; --no-independent reads them"
               + " as values of one object";
@@ -67,6 +74,51 @@ final class Notes {
               + " not judged ("
               + examples
               + "); with --strict, a failure is an observation";
+      case FAILURES_WITH_ERROR ->
+          counted(tally, "failure with an error was", "failures with an error were")
+              + " not judged"
+              + first
+              + ": "
+              + examples
+              + "; record a refusal by the service without an error";
+      case REFUSALS ->
+          counted(tally, "failure with an error was", "failures with an error were")
+              + " not judged"
+              + first
+              + ": "
+              + examples
+              + "; with --strict, these errors are observations";
+      case ERRORS ->
+          counted(tally, "operation is", "operations are")
+              + " of unknown outcome because of the error field"
+              + first
+              + ": "
+              + examples
+              + "; leave it empty if there was no error, or add an \"outcome\" field";
+      case ASSUMED_OUTPUTS ->
+          counted(tally, "outcome was", "outcomes were")
+              + " taken from the output"
+              + first
+              + ": "
+              + examples
+              + "; an \"outcome\" field overrides this";
+      case UNREAD_OUTPUTS ->
+          counted(tally, "output was", "outputs were")
+              + " not understood and not judged"
+              + first
+              + ": "
+              + examples
+              + "; the operation counts as successful unless it is recorded as fail or info";
+      case UNTERMINATED ->
+          "the last line has no line break; if the file was cut there, its last value may be"
+              + " incomplete and the verdict wrong: remove that line";
+      case FENCES -> "\"fence\" in a value is read as the fencing token";
+      case MISPLACED_FIELDS ->
+          "fields beside the value of a lock operation were not judged"
+              + first
+              + ": "
+              + examples
+              + "; they count only inside the value, input or output, as {\"token\": n}";
       case UNREAD_VALUES ->
           counted(tally, "value of a lock operation was", "values of lock operations were")
               + " not understood and not judged"
@@ -79,7 +131,8 @@ final class Notes {
               + first
               + ": "
               + examples
-              + "; if these are fencing tokens, write them as {\"token\": n}";
+              + "; if these are fencing tokens, write them as the value {\"token\": n}; if a number"
+              + " means a refusal, record the operation as fail";
       case UNKNOWN_FIELDS -> "unknown fields were ignored: " + examples;
       case MARKS ->
           counted(tally, "event", "events")
@@ -103,7 +156,7 @@ final class Notes {
           counted(tally, "ok with an error is", "oks with an error are")
               + " judged as successful"
               + first;
-      case TIMES -> examples;
+      case REENTRY, TIMES -> examples;
     };
   }
 

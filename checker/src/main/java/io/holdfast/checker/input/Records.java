@@ -23,15 +23,13 @@ import org.jspecify.annotations.Nullable;
  * is concurrent with it, because a coarse clock does not tell which came first.
  */
 final class Records {
-  /** Functions whose answer {@code false} is a refusal. */
-  static final Set<String> REFUSABLE =
-      Set.of("cas", "acquire", "tryAcquire", "release", "keepAlive");
-
   private static final Set<String> OBSERVERS = Set.of("read", "get", "dequeue");
 
   private final HistoryBuilder builder;
   private final Notes notes;
   private final LockValues lockValues;
+  private final Outputs outputs;
+  private final Failures failures;
   private final Fields fields = new Fields(Field::ofRecord);
   private final Row flat = new Row();
   private final RecordTimes times = new RecordTimes();
@@ -45,6 +43,7 @@ final class Records {
   private static final class Entry {
     private int line;
     private int id;
+    private long tokenBeside;
     private @Nullable Object process;
     private String function = "";
     private String key = "";
@@ -57,10 +56,17 @@ final class Records {
     private @Nullable BigDecimal returned;
   }
 
-  Records(HistoryBuilder builder, Notes notes, LockValues lockValues) {
+  Records(
+      HistoryBuilder builder,
+      Notes notes,
+      LockValues lockValues,
+      Outputs outputs,
+      Failures failures) {
     this.builder = builder;
     this.notes = notes;
     this.lockValues = lockValues;
+    this.outputs = outputs;
+    this.failures = failures;
   }
 
   /** Whether the row is a record. Events begin with an invocation or a mark, and have no call. */
@@ -81,6 +87,8 @@ final class Records {
     Entry entry = new Entry();
     entry.line = row.line;
     entry.function = shared(function());
+    String further = fields.further(notes);
+    entry.tokenBeside = lockValues.readBeside(entry.function, fields, row.line);
     entry.key = shared(Objects.toString(fields.get(Field.KEY), ""));
     entry.process = process(entry.function);
     String error = Values.error(fields.get(Field.ERROR));
@@ -92,7 +100,6 @@ final class Records {
     entry.output =
         entry.outcome == Outcome.OK ? lockValues.early(entry.function, entry.output) : null;
     String inValues = lockValues.takeDetails();
-    String further = fields.further(notes);
     String details =
         inValues == null || further == null
             ? Objects.requireNonNullElse(further, Objects.toString(inValues, ""))
@@ -150,7 +157,8 @@ final class Records {
     if (process == null && LockValues.FUNCTIONS.contains(function) && !function.equals("expire")) {
       throw new HistoryException(
           function
-              + " without a client; expected \"process\" or \"client\", since locks have owners");
+              + " without a client; expected \"process\" or \"client\", since locks have owners"
+              + notes.unknownFields());
     }
     if (process instanceof String name) {
       return name.matches("-?\\d{1,18}") ? (Object) Long.valueOf(name) : shared(name);
@@ -217,7 +225,8 @@ final class Records {
     BigDecimal call = times.read(fields, Field.CALL);
     if (call == null) {
       throw new HistoryException(
-          "an operation without a call time; expected \"call\", as the first operation has it");
+          "an operation without a call time; expected \"call\", as the first operation has it"
+              + notes.unknownFields());
     }
     hasReturns |= fields.has(Field.RETURN);
     entry.call = call;
@@ -231,7 +240,7 @@ final class Records {
   private Outcome settle(Entry entry, @Nullable Outcome told) {
     if (told == Outcome.FAIL && entry.error != null) {
       entry.returned = Objects.requireNonNullElse(entry.returned, entry.call);
-      return Outcome.NOT_DONE;
+      return failures.withError(entry.function, entry.error, entry.line);
     }
     if (entry.returned == null) {
       boolean answered =
@@ -244,20 +253,27 @@ final class Records {
       if (answered) {
         throw new HistoryException(
             "an operation with a result but no return time; expected \"return\", or the outcome"
-                + " info");
+                + " info"
+                + notes.unknownFields());
       }
       return Outcome.UNKNOWN;
     }
-    if (told == null && entry.error != null) {
+    if (entry.error != null && told == Outcome.OK) {
+      notes.add(Note.Kind.OK_WITH_ERROR, entry.line);
+    } else if (entry.error != null
+        && (told == null || fields.get(Field.OUTCOME) instanceof Boolean)) {
+      if (failures.isRefusal(entry.function, entry.error)) {
+        return Outcome.FAIL;
+      }
+      notes.add(Note.Kind.ERRORS, entry.line, Values.shown(entry.error));
       return Outcome.UNKNOWN;
     }
-    boolean refused =
-        (REFUSABLE.contains(entry.function) && Boolean.FALSE.equals(entry.output))
-            || (told == null && entry.function.equals("dequeue") && entry.output == null);
-    if (told == Outcome.OK && entry.error != null) {
-      notes.add(Note.Kind.OK_WITH_ERROR, entry.line);
+    if (told == null) {
+      return outputs.outcome(entry.function, entry.input, entry.output, entry.line);
     }
-    return told == null || told == Outcome.OK ? (refused ? Outcome.FAIL : Outcome.OK) : told;
+    return told == Outcome.OK && Outputs.isRefusal(entry.function, entry.output)
+        ? Outcome.FAIL
+        : told;
   }
 
   private String shared(String text) {
@@ -267,12 +283,15 @@ final class Records {
   /** Adds the calls and returns of all records in the order of their times. */
   void finish() {
     if (!hasReturns) {
-      throw new HistoryException("no operation has a return time; expected a field \"return\"");
+      throw new HistoryException(
+          "no operation has a return time; expected a field \"return\"" + notes.unknownFields());
     }
     if (!hasOutputs && entries.stream().anyMatch(entry -> OBSERVERS.contains(entry.function))) {
       throw new HistoryException(
-          "no operation has a result; expected a field \"output\" or \"value\"");
+          "no operation has a result; expected a field \"output\" or \"value\""
+              + notes.unknownFields());
     }
+    outputs.checkNumbers();
     times.note(notes);
     Comparator<Entry> byReturn =
         Comparator.comparing(entry -> entry.returned, Comparator.nullsLast(BigDecimal::compareTo));
@@ -352,6 +371,7 @@ final class Records {
             builder.keyId(entry.key),
             slot,
             times.nanos(entry.call, entry.line));
+    lockValues.keepBeside(entry.id, entry.tokenBeside);
     if (entry.process instanceof String name) {
       builder.detail(entry.id, "client " + name);
     }
@@ -365,7 +385,7 @@ final class Records {
 
   private void end(Entry entry) {
     builder.atLine(entry.line);
-    slot.set(entry.output);
+    slot.set(outputs.normalized(entry.function, entry.output));
     builder.end(entry.id, entry.outcome, slot, times.nanos(returnOf(entry), entry.line));
   }
 

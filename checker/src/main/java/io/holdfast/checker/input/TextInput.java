@@ -6,6 +6,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -17,8 +18,9 @@ import java.util.zip.GZIPInputStream;
  *
  * @param start its beginning, from which the format is recognized
  * @param reader all of it
+ * @param ending how it ends, once the reader is exhausted
  */
-record TextInput(String start, BufferedReader reader) {
+record TextInput(String start, BufferedReader reader, Ending ending) {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int MAGIC_BYTES = 4;
 
@@ -52,8 +54,8 @@ record TextInput(String start, BufferedReader reader) {
     in.reset();
     rejectNonText(name, start);
     // A decoder reports malformed input, which a charset would replace.
-    return new TextInput(
-        start, new BufferedReader(new InputStreamReader(in, charset.newDecoder())));
+    Ending ending = new Ending(new InputStreamReader(in, charset.newDecoder()));
+    return new TextInput(start, new BufferedReader(ending), ending);
   }
 
   private static String magic(InputStream in) throws IOException {
@@ -82,6 +84,34 @@ record TextInput(String start, BufferedReader reader) {
                 + (int) one
                 + ", as binary files have; expected a text file in UTF-8");
       }
+    }
+  }
+
+  /** Remembers the last character that was read. */
+  static final class Ending extends Reader {
+    private final Reader in;
+    private char last;
+
+    private Ending(Reader in) {
+      this.in = in;
+    }
+
+    boolean isLineBreak() {
+      return last == '\n' || last == '\r';
+    }
+
+    @Override
+    public int read(char[] buffer, int offset, int length) throws IOException {
+      int count = in.read(buffer, offset, length);
+      if (count > 0) {
+        last = buffer[offset + count - 1];
+      }
+      return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+      in.close();
     }
   }
 

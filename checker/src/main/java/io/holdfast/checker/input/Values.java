@@ -6,6 +6,7 @@ import io.holdfast.checker.history.LockValue;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,22 @@ import org.jspecify.annotations.Nullable;
 final class Values {
   private static final Set<String> LOCK_FIELDS =
       Set.of("token", "owner", "ttl", "mode", "permits", "limit");
+
+  /** What programs print for the absence of an error, such as Go's {@code <nil>}. */
+  private static final Set<String> NO_ERROR =
+      Set.of(
+          "",
+          "<nil>",
+          "nil",
+          "<null>",
+          "null",
+          "none",
+          "undefined",
+          "ok",
+          "success",
+          "no error",
+          "false",
+          "0");
 
   private static final int DIGITS_MAX = 400;
   private static final int SHOWN_MAX = 80;
@@ -40,7 +57,8 @@ final class Values {
         value == null
             || value.equals(false)
             || value.equals(0L)
-            || (value instanceof String text && text.isBlank())
+            || (value instanceof String text
+                && NO_ERROR.contains(text.strip().toLowerCase(Locale.ROOT)))
             || (value instanceof Collection<?> list && list.isEmpty())
             || (value instanceof Map<?, ?> map && map.isEmpty());
     return none ? null : String.valueOf(value);

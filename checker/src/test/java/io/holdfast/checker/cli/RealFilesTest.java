@@ -68,6 +68,44 @@ class RealFilesTest {
   }
 
   @Test
+  void aFileWithoutAFinalLineBreakIsJudgedWithANote() {
+    String log = VALID.replaceAll("(?m)^", "INFO [worker] jepsen.print: ");
+    String csv = "client,op,call,return,value\n0,write,1,2,12\n";
+    for (String whole : List.of(VALID, log, log + "INFO [worker] jep\n", csv)) {
+      assertThat(run(stream(whole), "-")).isZero();
+      assertThat(out.toString(UTF_8)).doesNotContain("line break");
+      assertThat(run(stream(whole.strip()), "-")).isZero();
+      assertThat(out.toString(UTF_8)).contains("the last line has no line break");
+    }
+  }
+
+  @Test
+  void anOutputOptionReplacesItsOwnOutputButNoHistory() throws IOException {
+    String first = write("h1.txt", VALID).toString();
+    String second = write("h2.txt", VALID).toString();
+    for (String option : List.of("--report", "--junit")) {
+      assertThat(run(stream(""), option, first, second)).isEqualTo(2);
+      assertThat(err.toString(UTF_8)).contains("h1.txt exists", "after " + option);
+      assertThat(run(stream(""), option, first, second, second)).isEqualTo(2);
+      assertThat(Path.of(first)).hasContent(VALID);
+      assertThat(run(stream(""), option, at("out" + option), second)).isZero();
+      assertThat(run(stream(""), option, at("out" + option), second)).isZero();
+    }
+    Path derived = write("r-h1.txt", VALID);
+    assertThat(run(stream(""), "--report", at("r"), first, second)).isEqualTo(2);
+    assertThat(derived).hasContent(VALID);
+  }
+
+  @Test
+  void aReportIsNamedAfterItsRunEvenIfTheFileNameIsUnique() throws IOException {
+    write("store/run1/history.txt", VALID);
+    write("store/run2/history.csv", "op,value,call,return\nwrite,1,1,2\n");
+    assertThat(run(stream(""), "--report", at("r.html"), at("store"))).isZero();
+    assertThat(folder.resolve("r-run1-history.txt.html")).exists();
+    assertThat(folder.resolve("r-run2-history.csv.html")).exists();
+  }
+
+  @Test
   void tagsCountAsNesting() {
     assertThat(run(stream("{:value " + "#t ".repeat(20_000) + "1}"), "-")).isEqualTo(2);
     assertThat(err.toString(UTF_8)).contains("nested too deep");

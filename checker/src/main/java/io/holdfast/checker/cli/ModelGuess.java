@@ -1,0 +1,101 @@
+package io.holdfast.checker.cli;
+
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.input.HistoryReader;
+import io.holdfast.checker.input.InputException;
+import io.holdfast.checker.input.Note;
+import io.holdfast.checker.model.Models;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The model for a history when none is named.
+ *
+ * @param name the model
+ * @param notes what the choice assumes
+ */
+record ModelGuess(String name, List<Note> notes) {
+  private static final Map<String, String> REENTRANT =
+      Map.of("owner-mutex", "reentrant-mutex", "fenced-lock", "reentrant-fenced-lock");
+
+  /**
+   * Guesses from the history and from how it was written.
+   *
+   * @throws InputException if no model fits, or the one that fits would miss falling tokens
+   */
+  static ModelGuess of(String file, HistoryReader.Reading reading) {
+    History history = reading.history();
+    Optional<String> guess = Models.guess(history);
+    if (guess.isEmpty()) {
+      throw new InputException(
+          file,
+          history.invokedLine(0),
+          0,
+          "no model fits the operations "
+              + String.join(", ", history.functions())
+              + "; expected one to be named with --model");
+    }
+    String name = guess.get();
+    for (Note note : reading.notes()) {
+      if (note.kind() == Note.Kind.POSSIBLE_TOKENS && name.endsWith("mutex")) {
+        throw new InputException(
+            file,
+            0,
+            0,
+            "the values of acquire are not understood: "
+                + note.text()
+                + "; otherwise use --model "
+                + name);
+      }
+    }
+    String reentrant = REENTRANT.get(name);
+    int again = reentrant == null ? -1 : firstReentry(history);
+    if (reentrant == null || again < 0) {
+      return new ModelGuess(name, List.of());
+    }
+    // A token that is granted again may be the answer to a retry. Hazelcast's fence is a re-entry.
+    boolean fences =
+        name.equals("fenced-lock")
+            && reading.notes().stream().anyMatch(note -> note.kind() == Note.Kind.FENCES);
+    String text =
+        "process %s acquires a lock that it holds (line %s); if the lock is %s, use --model %s"
+            .formatted(
+                history.process(again),
+                history.returnedLine(again),
+                fences ? "not reentrant" : "reentrant",
+                fences ? name : reentrant);
+    return new ModelGuess(fences ? reentrant : name, List.of(new Note(Note.Kind.REENTRY, 1, text)));
+  }
+
+  /** The first grant to a process that holds the lock under the same token or none; or -1. */
+  private static int firstReentry(History history) {
+    Map<Integer, Map<Long, Long>> tokensByKey = new HashMap<>();
+    List<String> functions = history.functions();
+    for (int id = 0; id < history.size(); id++) {
+      Outcome outcome = history.outcome(id);
+      String function = functions.get(history.functionId(id));
+      int key = history.keyId(id);
+      if (outcome == Outcome.OK && (function.equals("acquire") || function.equals("tryAcquire"))) {
+        long token = history.outputToken(id);
+        Long held =
+            tokensByKey
+                .computeIfAbsent(key, first -> new HashMap<>())
+                .put(history.process(id), token);
+        if (held != null && held == token) {
+          return id;
+        }
+      } else if (outcome != Outcome.NOT_DONE && function.equals("expire")) {
+        tokensByKey.remove(key);
+      } else if (function.equals("release")) {
+        Map<Long, Long> tokens = tokensByKey.get(key);
+        if (tokens != null && tokens.remove(history.process(id)) != null && tokens.isEmpty()) {
+          tokensByKey.remove(key);
+        }
+      }
+    }
+    return -1;
+  }
+}
