@@ -33,6 +33,7 @@ record Page(Path file, String text) {
             "docs/generated",
             "docs/integrations",
             "docs/notes",
+            "docs/proofs",
             "docs/spec")) {
       try (Stream<Path> files = Files.list(ROOT.resolve(folder))) {
         files

@@ -27,10 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The checker against every order of the second definitions, on many small histories of every
- * model. {@code -Dholdfast.histories=1000000} tries as many of each.
+ * model. {@code -Dholdfast.randomHistories=1000000} tries as many of each.
  */
 class DifferentialTest {
-  private static final int HISTORIES_PER_MODEL = Integer.getInteger("holdfast.histories", 20_000);
+  private static final int HISTORIES_PER_MODEL = Integer.getInteger("holdfast.randomHistories", 20_000);
   private static final long MEMORY_BYTES = 1L << 30;
 
   private static final CheckOptions VERDICT_ONLY =

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The proof of the fast path (docs/notes/lock-fast-path.md), tried out: every history of up to so
+ * The proof of the fast path (docs/proofs/lock-fast-path.md), tried out: every history of up to so
  * many operations, with all their intervals, processes and answers. {@code -Dholdfast.exhaustive=4}
  * tries those of four operations too, eight million, in a minute.
  */

@@ -30,11 +30,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Each shortcut by itself against every order of the second definitions. In the checker a witness
- * is usually found before an unsound refutation could show. {@code -Dholdfast.histories} sets the
+ * is usually found before an unsound refutation could show. {@code -Dholdfast.randomHistories} sets the
  * number of histories for each model.
  */
 class ShortcutsTest {
-  private static final int HISTORIES = Integer.getInteger("holdfast.histories", 3_000);
+  private static final int HISTORIES = Integer.getInteger("holdfast.randomHistories", 3_000);
 
   private int invalid;
   private int plain;
