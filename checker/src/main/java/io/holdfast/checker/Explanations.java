@@ -1,6 +1,7 @@
 package io.holdfast.checker;
 
 import io.holdfast.checker.explain.Finding;
+import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.search.MemoryBudget;
@@ -20,7 +21,10 @@ final class Explanations {
 
   /** A minimal counterexample if the search soon refutes the history too, else the finding. */
   static <S> Counterexample of(
-      Finding finding, Supplier<int[]> goodPrefix, Partition<S> partition, long deadlineNanos) {
+      Finding finding,
+      Supplier<Replay.Route> goodPrefix,
+      Partition<S> partition,
+      long deadlineNanos) {
     Model<S> model = partition.model();
     History history = partition.history();
     int[] ids = partition.ids();

@@ -1,6 +1,7 @@
 package io.holdfast.checker;
 
 import io.holdfast.checker.explain.Finding;
+import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.locks.ForcedOrder;
 import io.holdfast.checker.locks.LockExplanation;
@@ -87,15 +88,19 @@ interface FastPath {
     /** As much of an order as is soon found. */
     @Override
     public int[] order() {
+      return goodPrefix().order();
+    }
+
+    private Replay.Route goodPrefix() {
       return LockSweep.of(
               partition.model(), partition.history(), partition.ids(), partition.budget())
           .map(LockSweep::goodPrefix)
-          .orElse(new int[0]);
+          .orElse(new Replay.Route(new int[0], Replay.Guide.NONE));
     }
 
     @Override
     public Evidence counterexample(long deadlineNanos) {
-      return Explanations.of(finding, this::order, partition, deadlineNanos);
+      return Explanations.of(finding, this::goodPrefix, partition, deadlineNanos);
     }
   }
 

@@ -47,7 +47,7 @@ final class PartitionTask<S> {
   private long sweepSteps;
 
   /** What the sweep found: a witness, or a good prefix and why nothing can follow. */
-  private int @Nullable [] sweptOrder;
+  private Replay.@Nullable Route swept;
 
   private @Nullable Finding finding;
   private @Nullable Conclusion conclusion;
@@ -149,7 +149,7 @@ final class PartitionTask<S> {
       sweep = null;
     } else if (found != null) {
       finding = found == Conclusion.INVALID ? running.finding() : null;
-      sweptOrder = found == Conclusion.INVALID ? running.goodPrefix() : running.order();
+      swept = found == Conclusion.INVALID ? running.goodPrefix() : running.route();
       conclusion = found;
       releaseMemory();
     }
@@ -214,19 +214,20 @@ final class PartitionTask<S> {
   }
 
   private Evidence witness() {
-    int[] order = fastPath != null ? fastPath.order() : sweptOrder;
-    if (order == null) {
+    Replay.Route route =
+        fastPath != null ? new Replay.Route(fastPath.order(), Replay.Guide.NONE) : swept;
+    if (route == null) {
       return search.witness();
     }
-    Replay.verify(partition.model(), partition.history(), partition.ids(), order);
-    return new Evidence.Witness(order);
+    Replay.verify(partition.model(), partition.history(), partition.ids(), route);
+    return new Evidence.Witness(route.order());
   }
 
   private Evidence counterexample(long deadlineNanos) {
     if (fastPath != null) {
       return fastPath.counterexample(deadlineNanos);
     }
-    int[] prefix = sweptOrder;
+    Replay.Route prefix = swept;
     return finding == null || prefix == null
         ? search.counterexample(deadlineNanos)
         : Explanations.of(finding, () -> prefix, partition, deadlineNanos);

@@ -30,6 +30,9 @@ final class Sequential<S> implements FastPath {
 
   private static final int WINDOW = 256;
 
+  /** More possible states are left to the searches, which obey the limits of time and memory. */
+  private static final int STATES_MAX = 1024;
+
   private final Model<S> model;
   private final History history;
   private final int[] ids;
@@ -81,6 +84,9 @@ final class Sequential<S> implements FastPath {
       lastReturn = operation.returnedAt();
       placed[count++] = id;
       refusal = replay.apply(operation).orElse(null);
+      if (replay.stateCount() > STATES_MAX) {
+        return false;
+      }
     }
     order = Arrays.copyOf(placed, count);
     return refusal == null || !unanswered;
@@ -114,7 +120,7 @@ final class Sequential<S> implements FastPath {
     Step.Refused<S> why = Objects.requireNonNull(refusal);
     int decisive = Replay.lastChange(model, history, good);
     return new Finding(why.violation(), why.reason(), order[good.length], decisive, order)
-        .counterexample(model, history, ids, good);
+        .counterexample(model, history, ids, new Replay.Route(good, Replay.Guide.NONE));
   }
 
   private Optional<Counterexample> amongTheLast(int[] good, long deadlineNanos) {

@@ -37,11 +37,12 @@ public final class Finding {
    * The finding in words.
    *
    * @param ids all operations of the partition
-   * @param prefix an order of a beginning of them that the model allows
+   * @param route an order of a beginning of them that the model allows
    */
   public <S> Counterexample counterexample(
-      Model<S> model, History history, int[] ids, int[] prefix) {
-    Replay<S> replay = Replay.of(model, history, prefix);
+      Model<S> model, History history, int[] ids, Replay.Route route) {
+    int[] prefix = route.order();
+    Replay<S> replay = Replay.of(model, history, route);
     Narrator narrator = new Narrator(model, history);
     IntStream told = core.length <= STORY_MAX ? Arrays.stream(core) : IntStream.empty();
     int[] story =

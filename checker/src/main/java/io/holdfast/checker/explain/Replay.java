@@ -30,6 +30,32 @@ public final class Replay<S> {
   /** All possible states, if the model allows several; else empty. */
   private Set<S> states = Set.of();
 
+  /** Picks one of the possible states. Their number can grow exponentially if all are followed. */
+  public interface Guide {
+    /** Picks none, so that all are followed. */
+    Guide NONE = (id, state) -> false;
+
+    /** Whether to follow only this state after the operation with this id. */
+    boolean picks(int id, Object state);
+  }
+
+  /** Ids of operations in an order, and the way through the states that it allows. */
+  public static final class Route {
+    private final int[] order;
+    private final Guide guide;
+
+    /** Keeps the array. */
+    public Route(int[] order, Guide guide) {
+      this.order = order;
+      this.guide = guide;
+    }
+
+    /** The ids. */
+    public int[] order() {
+      return order;
+    }
+  }
+
   /** Starts at the model's initial state. */
   public Replay(Model<S> model) {
     this.model = model;
@@ -38,9 +64,15 @@ public final class Replay<S> {
 
   /** The replay of the operations with these ids, in this order. */
   public static <S> Replay<S> of(Model<S> model, History history, int[] order) {
+    return of(model, history, new Route(order, Guide.NONE));
+  }
+
+  /** The replay of this route. */
+  public static <S> Replay<S> of(Model<S> model, History history, Route route) {
     Replay<S> replay = new Replay<>(model);
-    for (int id : order) {
+    for (int id : route.order) {
       replay.apply(history.operation(id));
+      replay.follow(route.guide, id);
     }
     return replay;
   }
@@ -95,6 +127,16 @@ public final class Replay<S> {
     return Optional.empty();
   }
 
+  private void follow(Guide guide, int id) {
+    for (S each : states) {
+      if (guide.picks(id, each)) {
+        state = each;
+        states = Set.of();
+        return;
+      }
+    }
+  }
+
   private Set<S> possible() {
     return states.isEmpty() ? Set.of(state) : states;
   }
@@ -112,6 +154,11 @@ public final class Replay<S> {
   /** One of the states the object may be in. */
   public S state() {
     return state;
+  }
+
+  /** How many states the object may be in. */
+  public int stateCount() {
+    return Math.max(1, states.size());
   }
 
   /** All states the object may be in. */
@@ -163,10 +210,15 @@ public final class Replay<S> {
    * @throws IllegalStateException when the order is no witness, which is a bug in the search
    */
   public static <S> void verify(Model<S> model, History history, int[] ids, int[] order) {
+    verify(model, history, ids, new Route(order, Guide.NONE));
+  }
+
+  /** The same, along a route. A wrong guide cannot make an order pass. */
+  public static <S> void verify(Model<S> model, History history, int[] ids, Route route) {
     boolean[] seen = new boolean[history.size()];
     Replay<S> replay = new Replay<>(model);
     int latestInvocation = -1;
-    for (int id : order) {
+    for (int id : route.order) {
       if (seen[id]) {
         throw noWitness("operation " + id + " twice");
       }
@@ -178,6 +230,7 @@ public final class Replay<S> {
       if (replay.apply(history.operation(id)).isPresent()) {
         throw noWitness("operation " + id + " where the model refuses it");
       }
+      replay.follow(route.guide, id);
     }
     for (int id : ids) {
       if (!seen[id]

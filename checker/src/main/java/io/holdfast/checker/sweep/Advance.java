@@ -78,20 +78,21 @@ final class Advance<S> {
   Frontier<S> run() {
     from.configurations().forEach(configuration -> offer(observe(configuration)));
     Enablers<S> enablers = new Enablers<>(this);
-    while (!queue.isEmpty() && !isCutShort()) {
+    Deque<Configuration<S>> detours = new ArrayDeque<>();
+    while (!(queue.isEmpty() && detours.isEmpty()) && !isCutShort()) {
+      if (queue.isEmpty()) {
+        placeOthers(enablers, detours.remove());
+        continue;
+      }
       Configuration<S> configuration = queue.remove();
       boolean fits = enablers.place(configuration, returning, returningSlot);
       if (fits && goesFirst(configuration)) {
         continue;
       }
-      for (int slot = 0; slot < open.size(); slot++) {
-        Request request = open.get(slot);
-        if (request != null
-            && slot != returningSlot
-            && !configuration.has(slot)
-            && !canWait(configuration, request)) {
-          enablers.place(configuration, request, slot);
-        }
+      if (!followsTokens() || !(fits || placeNeeded(enablers, configuration))) {
+        placeOthers(enablers, configuration);
+      } else if (fits || !effort.isGreedy()) {
+        detours.add(configuration);
       }
     }
     open.set(returningSlot, null);
@@ -99,6 +100,58 @@ final class Advance<S> {
       dropReachable();
     }
     return new Frontier<>(from.returned() + 1, invoked, open, reached.best(effort.width()));
+  }
+
+  private void placeOthers(Enablers<S> enablers, Configuration<S> configuration) {
+    for (int slot = 0; slot < open.size(); slot++) {
+      Request request = open.get(slot);
+      if (request != null
+          && slot != returningSlot
+          && !configuration.has(slot)
+          && !canWait(configuration, request)) {
+        enablers.place(configuration, request, slot);
+      }
+    }
+  }
+
+  /**
+   * Whether it takes the way that tokens show before all others. Shared holds commute, so their
+   * orders would otherwise use up the steps before any reaches the returning operation.
+   */
+  private boolean followsTokens() {
+    return !effort.refutes() && requests.kind == LockKind.SHARED && requests.hasTokens();
+  }
+
+  /** Places an open operation that the returning one plainly waits for; whether one fits. */
+  private boolean placeNeeded(Enablers<S> enablers, Configuration<S> configuration) {
+    Request grant = returning;
+    int grantSlot = returningSlot;
+    for (int slot = 0; slot < open.size(); slot++) {
+      Request other = open.get(slot);
+      if (other != null
+          && other.role() == Role.GRANT
+          && !configuration.has(slot)
+          && other.token() != NONE
+          && other.token() <= grant.token()) {
+        grant = other;
+        grantSlot = slot;
+      }
+    }
+    if (grantSlot != returningSlot && enablers.place(configuration, grant, grantSlot)) {
+      return true;
+    }
+    for (int slot = 0; grant.role() == Role.GRANT && slot < open.size(); slot++) {
+      Request other = open.get(slot);
+      if (other != null
+          && other.role() == Role.END
+          && !configuration.has(slot)
+          && other.token() != NONE
+          && other.token() < grant.token()
+          && enablers.place(configuration, other, slot)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -250,7 +303,7 @@ final class Advance<S> {
       } else if (request.token() == NONE) {
         Request proof = requests.lastProofs.get(hold.least());
         if (proof != null
-            && proof.operation().invokedAt() > now
+            && (proof.role() == Role.END || proof.operation().invokedAt() > now)
             && !LockStates.mayHold(after, hold.least(), NONE)) {
           skipped = skipped == null && isReturning(request) ? proof : skipped;
           return true;
@@ -260,14 +313,18 @@ final class Advance<S> {
     return false;
   }
 
-  /** Whether a proven token above the one and up to the other can be no hold's. */
+  /** Whether the proven tokens above the one and up to the other cannot each have a hold. */
   private boolean lacksProvenHold(S after, Request request, long above, long upTo) {
     long[] proven = requests.provenTokens;
     int at = above < upTo ? Requests.firstAbove(proven, above) : proven.length;
+    int place = -1;
     for (; at < proven.length && proven[at] <= upTo; at++) {
+      if (proven[at] == request.token()) {
+        continue;
+      }
       Request proof = requests.proofs.get(at);
-      if (proven[at] != request.token()
-          && !LockStates.mayHold(after, proven[at], proof.subject())) {
+      place = LockStates.placeOf(after, proven[at], proof.subject(), place + 1);
+      if (place < 0) {
         skipped = skipped == null && isReturning(request) ? proof : skipped;
         return true;
       }
@@ -284,7 +341,7 @@ final class Advance<S> {
         before.observations() | (request.isReadOnly() ? bit : 0),
         before.spent(),
         before.cost() + costOfExpiry(before.state(), request, state),
-        trail(before, request));
+        trail(before, request, state));
   }
 
   /** The configuration with this member of the pool spent. */
@@ -297,7 +354,7 @@ final class Advance<S> {
         before.cost()
             + (effort.refutes() ? 1 : cost(pool, member, before.state()))
             + costOfExpiry(before.state(), pool.sample(), state),
-        trail(before, pool.members.get(member)));
+        trail(before, pool.members.get(member), state));
   }
 
   /** An expiry of any hold is best used on one that nothing else will end. */
@@ -344,8 +401,11 @@ final class Advance<S> {
     return 1 << (3 - spare);
   }
 
-  private @Nullable Trail trail(Configuration<S> before, Request request) {
-    return effort.refutes() ? null : new Trail(request.operation().id(), before.trail());
+  private @Nullable Trail trail(Configuration<S> before, Request request, S after) {
+    boolean choosesHold = request.role() == Role.END && request.token() == NONE;
+    return effort.refutes()
+        ? null
+        : new Trail(request.operation().id(), choosesHold ? after : null, before.trail());
   }
 
   /** Places the open read-only operations that fit without narrowing the state. */

@@ -1,5 +1,7 @@
 package io.holdfast.checker.sweep;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +17,15 @@ record Configuration<S>(
   /** An order of operations, by their ids, from its end. */
   static final class Trail {
     private final int id;
+
+    /** The state after it, if it could have ended one of several holds. */
+    private final @Nullable Object chosen;
+
     private final @Nullable Trail before;
 
-    Trail(int id, @Nullable Trail before) {
+    Trail(int id, @Nullable Object chosen, @Nullable Trail before) {
       this.id = id;
+      this.chosen = chosen;
       this.before = before;
     }
   }
@@ -47,6 +54,17 @@ record Configuration<S>(
   Configuration<S> without(int slot) {
     long kept = ~(1L << slot);
     return new Configuration<>(state, changes & kept, observations & kept, spent, cost, trail);
+  }
+
+  /** By id, the state after each operation that could have ended one of several holds. */
+  Map<Integer, Object> choices() {
+    Map<Integer, Object> choices = new HashMap<>();
+    for (Trail at = trail; at != null; at = at.before) {
+      if (at.chosen != null) {
+        choices.put(at.id, at.chosen);
+      }
+    }
+    return choices;
   }
 
   int[] order() {

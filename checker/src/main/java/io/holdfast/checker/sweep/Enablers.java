@@ -138,10 +138,16 @@ final class Enablers<S> {
     if (fits && (grantsMax == 0 || partial.grants() >= grantsMax + earlier)) {
       return;
     }
+    boolean hasEnough =
+        kind == LockKind.SHARED
+            && fits
+            && !advance.effort.refutes()
+            && partial.grants() >= grantsMax;
     boolean blocked =
-        request.subject() == NONE
-            ? grantToAny(partial, false)
-            : grantTo(partial, requests.client(request.subject()), false);
+        !hasEnough
+            && (request.subject() == NONE
+                ? grantToAny(partial, false)
+                : grantTo(partial, requests.client(request.subject()), false));
     if (blocked
         ? !fits || fresh || kind == LockKind.SEMAPHORE
         : fresh && kind == LockKind.REENTRANT_FENCED) {

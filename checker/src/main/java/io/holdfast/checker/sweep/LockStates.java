@@ -58,21 +58,30 @@ final class LockStates {
 
   /** Whether a hold in force may have this token and this process, or any for {@code NONE}. */
   static boolean mayHold(Object state, long token, long process) {
+    return placeOf(state, token, process, 0) >= 0;
+  }
+
+  /** The place of the first such hold from this one on, in the order of tokens; -1 for none. */
+  static int placeOf(Object state, long token, long process, int from) {
     if (state instanceof SharedHolds lock) {
-      for (SharedHolds.Hold hold : lock.holds()) {
+      for (int place = from; place < lock.holds().size(); place++) {
+        SharedHolds.Hold hold = lock.holds().get(place);
         if (hold.least() <= token
             && token <= hold.most()
             && (process == NONE || process == hold.process())) {
-          return true;
+          return place;
         }
       }
-      return false;
+      return -1;
     }
-    return state instanceof FencedLock.State lock
-        && lock.releases() > 0
-        && lock.last() <= token
-        && token <= lock.most()
-        && (process == NONE || process == lock.holder());
+    boolean matches =
+        from == 0
+            && state instanceof FencedLock.State lock
+            && lock.releases() > 0
+            && lock.last() <= token
+            && token <= lock.most()
+            && (process == NONE || process == lock.holder());
+    return matches ? 0 : -1;
   }
 
   /** The state without the order of its grants, which only tokens could reveal. */

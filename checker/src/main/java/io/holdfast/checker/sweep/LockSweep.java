@@ -13,6 +13,7 @@ import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -144,6 +145,13 @@ public final class LockSweep<S> {
   private void suspect() {
     int back = witness.furthest().returned() - (1 << (2 * witness.failures() - 1));
     int position = back < 0 ? 0 : requests.byReturn.get(back).operation().returnedAt();
+    if (requests.kind == LockKind.SHARED && witness.failures() == 2) {
+      refuteFrom(stuckAt().invokedAt());
+    }
+    refuteFrom(position);
+  }
+
+  private void refuteFrom(int position) {
     Requests recent = new Requests(requests.kind, Loosening.from(requests, position));
     localRefuters.addAll(RefutingSweep.allOf(model, recent));
   }
@@ -198,28 +206,34 @@ public final class LockSweep<S> {
     reservedBytes = 0;
   }
 
-  /** Ids in the longest order found: after a valid conclusion, the witness. */
-  public int[] order() {
-    return witness.furthest().configurations().get(0).order();
+  /** The longest order found: after a valid conclusion, the witness. */
+  public Replay.Route route() {
+    Configuration<S> best = witness.furthest().configurations().get(0);
+    Map<Integer, Object> choices = best.choices();
+    boolean hasTokens = requests.hasTokens();
+    return new Replay.Route(
+        best.order(),
+        (id, state) ->
+            (hasTokens ? state : LockStates.withoutTokens(state)).equals(choices.get(id)));
   }
 
-  /** Ids in an order of a beginning of the history, as far as one narrow pass comes. */
-  public int[] goodPrefix() {
+  /** An order of a beginning of the history, as far as one narrow pass comes. */
+  public Replay.Route goodPrefix() {
     while (!onlyRefutes && !witness.isComplete() && witness.failures() < 2) {
       steps += witness.advance();
     }
-    return onlyRefutes ? new int[0] : order();
+    return onlyRefutes ? new Replay.Route(new int[0], Replay.Guide.NONE) : route();
   }
 
   /** After an invalid conclusion: the operation that cannot be placed, and why. */
   public Finding finding() {
     Operation stuck = history.operation(Objects.requireNonNull(accused).operation().id());
-    int[] order = order();
+    Replay.Route route = route();
     Operation blamed = stuck;
     Optional<Step.Refused<S>> refused = Optional.empty();
     int decisive = -1;
     if (stuckAt().id() == stuck.id()) {
-      Replay<S> replay = Replay.of(model, history, order);
+      Replay<S> replay = Replay.of(model, history, route);
       refused = replay.apply(stuck);
       Request skipped = witness.skipped();
       if (refused.isEmpty() && skipped != null) {
@@ -227,7 +241,7 @@ public final class LockSweep<S> {
         refused = replay.refusal(blamed);
         decisive = stuck.id();
       } else {
-        decisive = Replay.lastChange(model, history, order);
+        decisive = Replay.lastChange(model, history, route.order());
       }
     }
     // Tokens that later answers prove take part in the refutation.

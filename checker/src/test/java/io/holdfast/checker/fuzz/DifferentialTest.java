@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * model. {@code -Dholdfast.randomHistories=1000000} tries as many of each.
  */
 class DifferentialTest {
-  private static final int HISTORIES_PER_MODEL = Integer.getInteger("holdfast.randomHistories", 20_000);
+  private static final int HISTORIES_PER_MODEL =
+      Integer.getInteger("holdfast.randomHistories", 20_000);
   private static final long MEMORY_BYTES = 1L << 30;
 
   private static final CheckOptions VERDICT_ONLY =

@@ -8,6 +8,8 @@ import io.holdfast.checker.fuzz.LossyLock.Fault;
 import io.holdfast.checker.fuzz.LossyLock.Setup;
 import io.holdfast.checker.fuzz.LossyLock.Trait;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.report.HtmlReport;
@@ -49,6 +51,8 @@ class LossyHistoriesTest {
     "semaphore, EXPIRY MIXED_PERMITS",
     "rw-lock,",
     "rw-lock, CLIENTS_DIE EXPIRY",
+    "rw-lock, SPARSE_TOKENS",
+    "rw-lock, CLIENTS_DIE EXPIRY SPARSE_TOKENS",
     "rw-lock, NO_TOKENS"
   })
   void aCorrectServiceIsValid(String model, String traitNames) {
@@ -104,6 +108,30 @@ class LossyHistoriesTest {
       }
     }
     assertThat(subtle).isPositive();
+  }
+
+  /** The expiries can have ended any of 10^11 sets of holds; a replay must follow only one. */
+  @ParameterizedTest
+  @CsvSource({"true, VALID", "false, INVALID"})
+  void expiriesThatNameNoHoldAreReplayedAlongOneWay(boolean isFresh, Conclusion expected) {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (long process = 1; process <= 40; process++) {
+      builder.invoke(process, "acquire", "", LockValue.mode("shared"), 0);
+      builder.ok(process, LockValue.token(process), 0);
+    }
+    for (int i = 0; i < 20; i++) {
+      builder.invoke(-1, "expire", "", null, 0);
+      builder.ok(-1, null, 0);
+    }
+    for (long process = 1; process <= 20; process++) {
+      builder.invoke(process, "release", "", LockValue.token(process), 0);
+      builder.ok(process, null, 0);
+    }
+    builder.invoke(0, "acquire", "", null, 0);
+    builder.ok(0, LockValue.token(isFresh ? 41 : 40), 0);
+
+    assertThat(CHECKER.check(Models.named("rw-lock"), builder.build()).conclusion())
+        .isEqualTo(expected);
   }
 
   private static History history(String model, Set<Trait> traits, Fault fault, long seed) {

@@ -11,6 +11,7 @@ import io.holdfast.checker.fuzz.LossyLock.Trait;
 import io.holdfast.checker.fuzz.RandomHistories;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -30,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Each shortcut by itself against every order of the second definitions. In the checker a witness
- * is usually found before an unsound refutation could show. {@code -Dholdfast.randomHistories} sets the
- * number of histories for each model.
+ * is usually found before an unsound refutation could show. {@code -Dholdfast.randomHistories} sets
+ * the number of histories for each model.
  */
 class ShortcutsTest {
   private static final int HISTORIES = Integer.getInteger("holdfast.randomHistories", 3_000);
@@ -95,6 +96,23 @@ class ShortcutsTest {
     assertThat(invalid).isZero();
   }
 
+  /** The hold with which the shortened history begins has expired before its grant returns. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void cuttingThePastKeepsWhatOverlapsTheFirstGrant(boolean namesToken) {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.invoke(0, "acquire", "", null, 0);
+    builder.invoke(-1, "expire", "", namesToken ? LockValue.token(1) : null, 0);
+    builder.ok(-1, null, 0);
+    builder.ok(0, LockValue.token(1), 0);
+    builder.invoke(1, "acquire", "", null, 0);
+    builder.ok(1, LockValue.token(2), 0);
+
+    compare(Models.named("rw-lock"), builder.build(), 0);
+
+    assertThat(invalid).isZero();
+  }
+
   private static History ofService(String model, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Set<Trait> traits = EnumSet.allOf(Trait.class);
@@ -119,7 +137,7 @@ class ShortcutsTest {
     if (contradiction.isPresent()) {
       plain++;
       it.demand(!valid, "a plain contradiction in a valid history");
-      it.demandContradictory(contradiction.get(), new int[0]);
+      it.demandContradictory(contradiction.get(), new Replay.Route(new int[0], Replay.Guide.NONE));
     }
     LockSweep<S> sweep =
         LockSweep.of(model, history, it.ids(), new MemoryBudget(Long.MAX_VALUE / 2)).orElse(null);
@@ -129,7 +147,7 @@ class ShortcutsTest {
     switch (sweep.run(Long.MAX_VALUE / 2).orElseThrow()) {
       case VALID -> {
         it.demand(valid, "a witness of an invalid history");
-        Replay.verify(model, history, it.ids(), sweep.order());
+        Replay.verify(model, history, it.ids(), sweep.route());
       }
       case INVALID -> {
         it.demand(!valid, "a refutation of a valid history");
@@ -153,10 +171,11 @@ class ShortcutsTest {
           history.operations().stream().filter(it -> Replay.counts(model, it)).toList();
       Requests requests = new Requests(LockKind.of(model, history, ids()).orElseThrow(), counting);
       List<RefutingSweep<S>> refuters = new ArrayList<>(RefutingSweep.allOf(model, requests));
-      int position = new SplittableRandom(seed).nextInt(history.events());
-      refuters.addAll(
-          RefutingSweep.allOf(
-              model, new Requests(requests.kind, Loosening.from(requests, position))));
+      for (int position : cuts(requests)) {
+        refuters.addAll(
+            RefutingSweep.allOf(
+                model, new Requests(requests.kind, Loosening.from(requests, position))));
+      }
       for (RefutingSweep<S> refuter : refuters) {
         while (!refuter.hasGivenUp() && refuter.effort().variants() <= 4) {
           refuter.advance();
@@ -165,7 +184,17 @@ class ShortcutsTest {
       }
     }
 
-    void demandContradictory(Finding finding, int[] prefix) {
+    /** A random position, and in a read-write lock the one after each grant. */
+    private int[] cuts(Requests requests) {
+      return IntStream.concat(
+              IntStream.of(new SplittableRandom(seed).nextInt(history.events())),
+              requests.answered.stream()
+                  .filter(it -> requests.kind == LockKind.SHARED && it.role() == Request.Role.GRANT)
+                  .mapToInt(it -> it.operation().returnedAt() + 1))
+          .toArray();
+    }
+
+    void demandContradictory(Finding finding, Replay.Route prefix) {
       Counterexample why = finding.counterexample(model, history, ids(), prefix);
       if (seed % 4 > 0) {
         // With most answers in doubt there are many more orders to try.
