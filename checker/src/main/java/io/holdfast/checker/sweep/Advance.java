@@ -84,7 +84,9 @@ final class Advance<S> {
         placeOthers(enablers, detours.remove());
         continue;
       }
-      Configuration<S> configuration = queue.remove();
+      // Late, any order that gets through is better than none.
+      boolean dives = followsTokens() && reached.isEmpty() && steps > effort.stepsMax() / 2;
+      Configuration<S> configuration = dives ? queue.removeLast() : queue.remove();
       boolean fits = enablers.place(configuration, returning, returningSlot);
       if (fits && goesFirst(configuration)) {
         continue;
@@ -184,7 +186,7 @@ final class Advance<S> {
   }
 
   boolean isCutShort() {
-    return steps > effort.stepsMax();
+    return steps > effort.stepsMax() * (followsTokens() && reached.isEmpty() ? 2 : 1);
   }
 
   /** A request whose token the returning operation left behind in some order. */

@@ -70,6 +70,10 @@ final class Configurations<S> {
     return added;
   }
 
+  boolean isEmpty() {
+    return variants.isEmpty();
+  }
+
   void dropDominatedBy(Configuration<S> better) {
     Key key = new Key(better.state(), better.changes());
     List<Configuration<S>> known = variants.get(key);

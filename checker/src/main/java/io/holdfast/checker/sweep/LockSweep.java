@@ -12,6 +12,7 @@ import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -119,6 +120,9 @@ public final class LockSweep<S> {
   private boolean takeTurn() {
     boolean witnessCan = !witness.hasGivenUp() && reserve(witness.effort());
     RefutingSweep<S> refuter = nextLocalRefuter();
+    if (refuter != null && witnessCan && isOftenStuck() && refuter.steps() > witness.stuckSteps()) {
+      refuter = null;
+    }
     if (refuter == null && (!witnessCan || witness.failures() > 2)) {
       refuter = nextRefuter();
       refuter =
@@ -141,6 +145,11 @@ public final class LockSweep<S> {
     return witnessCan;
   }
 
+  /** Whether the witness sweep gets stuck in valid histories too, and must not wait for long. */
+  private boolean isOftenStuck() {
+    return requests.kind == LockKind.SHARED && requests.hasTokens();
+  }
+
   /** Where the witness sweep stays stuck, the latest operations probably contradict each other. */
   private void suspect() {
     int back = witness.furthest().returned() - (1 << (2 * witness.failures() - 1));
@@ -160,9 +169,12 @@ public final class LockSweep<S> {
     long stepsMax = 100L * requests.byReturn.size() + witness.effort().stepsMax();
     localRefuters.removeIf(
         it ->
-            !it.isFirstBefore(stuckAt().returnedAt())
+            witness.failures() == 0 || !it.isFirstBefore(stuckAt().returnedAt())
                 || it.steps() > stepsMax
                 || !reserve(it.effort()));
+    if (isOftenStuck()) {
+      return localRefuters.stream().min(Comparator.comparingLong(RefutingSweep::steps)).orElse(null);
+    }
     return localRefuters.isEmpty() ? null : localRefuters.get(0);
   }
 

@@ -25,6 +25,7 @@ final class WitnessSweep<S> {
   private Frontier<S> furthest;
   private @Nullable Request skipped;
   private int failures;
+  private long stuckSteps;
 
   WitnessSweep(Model<S> model, Requests requests) {
     this.model = model;
@@ -47,6 +48,11 @@ final class WitnessSweep<S> {
     return failures;
   }
 
+  /** Its steps since it last came further than ever. */
+  long stuckSteps() {
+    return stuckSteps;
+  }
+
   Effort effort() {
     return Effort.toFindWitness(failures);
   }
@@ -64,6 +70,7 @@ final class WitnessSweep<S> {
   long advance() {
     Advance<S> advance = new Advance<>(model, requests, frontier, effort());
     Frontier<S> next = advance.run();
+    stuckSteps += advance.steps();
     if (next.configurations().isEmpty()) {
       if (frontier.returned() == furthest.returned()) {
         skipped = advance.skipped();
@@ -79,6 +86,7 @@ final class WitnessSweep<S> {
         furthest = next;
         skipped = null;
         failures = 0;
+        stuckSteps = 0;
       }
     }
     return advance.steps();
