@@ -390,8 +390,7 @@ final class Advance<S> {
     }
     if (request.role() == Role.GRANT
         && requests.hasTokens()
-        && requests.nextClaim(client, now, LockStates.lastToken(state)) != Operation.NEVER
-        && !LockStates.holds(LockStates.holders(state), client.process)) {
+        && requests.nextClaim(client, now, state) != Operation.NEVER) {
       return -1;
     }
     int spare = 0;

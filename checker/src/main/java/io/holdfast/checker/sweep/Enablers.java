@@ -206,19 +206,17 @@ final class Enablers<S> {
     if (isForced || advance.effort.claimants() == Effort.UNLIMITED) {
       grantToAny(partial, true);
     } else {
-      grantToClaimants(partial, last);
+      grantToClaimants(partial);
     }
   }
 
   /** A heuristic: tries only the clients that will need a hold soonest. */
-  private void grantToClaimants(Partial<S> partial, long last) {
+  private void grantToClaimants(Partial<S> partial) {
     Configuration<S> configuration = partial.configuration();
-    List<Holder> holders = LockStates.holders(configuration.state());
     NavigableMap<Integer, Client> byClaim = new TreeMap<>();
     for (Client client : requests.granters) {
-      int claim = requests.nextClaim(client, advance.now, last);
+      int claim = requests.nextClaim(client, advance.now, configuration.state());
       if (claim != Operation.NEVER
-          && !(advance.effort.isGreedy() && LockStates.holds(holders, client.process))
           && client.grants.stream()
               .anyMatch(it -> it.sample().isShared() && advance.nextOf(it, configuration) >= 0)) {
         byClaim.put(claim, client);

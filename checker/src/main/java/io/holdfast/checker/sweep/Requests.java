@@ -3,6 +3,7 @@ package io.holdfast.checker.sweep;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.model.SharedHolds;
 import io.holdfast.checker.sweep.Request.Role;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,13 +212,19 @@ final class Requests {
   }
 
   /**
-   * The return of the claim that a shared hold may serve if it is granted to the client now, after
-   * this token; {@link Operation#NEVER} if there is none.
+   * The return of the claim that a shared hold may serve if it is granted to the client now, in
+   * this state; {@link Operation#NEVER} if there is none.
    */
-  int nextClaim(Client client, int now, long token) {
+  int nextClaim(Client client, int now, Object state) {
+    long token = LockStates.lastToken(state);
+    int served = unclaimedHolds(client, state);
     for (Request next : client.claimsByReturn.tailMap(now, true).values()) {
       int invokedAt = next.operation().invokedAt();
       if (next.role() != Role.NOT_HELD) {
+        if (served > 0) {
+          served -= next.role() == Role.END ? 1 : 0;
+          continue;
+        }
         return invokedAt < nextExclusive[firstAbove(provenTokens, token)]
             ? next.operation().returnedAt()
             : Operation.NEVER;
@@ -227,6 +234,20 @@ final class Requests {
       }
     }
     return Operation.NEVER;
+  }
+
+  /** How many holds the client has whose grants had no answer. */
+  private int unclaimedHolds(Client client, Object state) {
+    int count = 0;
+    if (state instanceof SharedHolds lock) {
+      for (SharedHolds.Hold hold : lock.holds()) {
+        if (hold.process() == client.process) {
+          int at = hold.least() < hold.most() ? -1 : Arrays.binarySearch(provenTokens, hold.least());
+          count += at < 0 || proofs.get(at).role() != Role.GRANT ? 1 : 0;
+        }
+      }
+    }
+    return count;
   }
 
   /** The distance to the next proven token. */
