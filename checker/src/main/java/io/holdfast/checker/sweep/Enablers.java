@@ -186,7 +186,8 @@ final class Enablers<S> {
       return request.role() == Role.HELD ? Effort.UNLIMITED : advance.effort.earlyGrants();
     }
     boolean fitLater = !advance.effort.refutes() && requests.gapAfter(request.token()) > WIDE_GAP;
-    return requests.tokensBetween(last, request.token()) + (fitLater ? 0 : advance.effort.earlyGrants());
+    return requests.tokensBetween(last, request.token())
+        + (fitLater ? 0 : advance.effort.earlyGrants());
   }
 
   /** Tries the shared grants that would get a smaller token than the request's hold. */

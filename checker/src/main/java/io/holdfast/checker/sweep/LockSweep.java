@@ -169,11 +169,14 @@ public final class LockSweep<S> {
     long stepsMax = 100L * requests.byReturn.size() + witness.effort().stepsMax();
     localRefuters.removeIf(
         it ->
-            witness.failures() == 0 || !it.isFirstBefore(stuckAt().returnedAt())
+            witness.failures() == 0
+                || !it.isFirstBefore(stuckAt().returnedAt())
                 || it.steps() > stepsMax
                 || !reserve(it.effort()));
     if (isOftenStuck()) {
-      return localRefuters.stream().min(Comparator.comparingLong(RefutingSweep::steps)).orElse(null);
+      return localRefuters.stream()
+          .min(Comparator.comparingLong(RefutingSweep::steps))
+          .orElse(null);
     }
     return localRefuters.isEmpty() ? null : localRefuters.get(0);
   }

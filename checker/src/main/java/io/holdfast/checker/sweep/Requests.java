@@ -242,7 +242,8 @@ final class Requests {
     if (state instanceof SharedHolds lock) {
       for (SharedHolds.Hold hold : lock.holds()) {
         if (hold.process() == client.process) {
-          int at = hold.least() < hold.most() ? -1 : Arrays.binarySearch(provenTokens, hold.least());
+          int at =
+              hold.least() < hold.most() ? -1 : Arrays.binarySearch(provenTokens, hold.least());
           count += at < 0 || proofs.get(at).role() != Role.GRANT ? 1 : 0;
         }
       }
