@@ -44,6 +44,9 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   private final Set<Report> reported = new HashSet<>();
 
+  /** Holds whose release has left the client. */
+  private final Set<Grant> givenBack = new HashSet<>();
+
   /** A client was told that a hold has ended. */
   private record Report(ClientHost host, String lock, long token) {}
 
@@ -97,9 +100,22 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       if (other != stake
           && other.lock.equals(stake.lock)
           && other.session.equals(stake.session)
-          && other.asked.name().equals(claim.owner)) {
+          && other.asked.name().equals(claim.owner)
+          && !isReplaced(claim, other)) {
         world.violate("retry", claim + " has " + stake + " besides " + other);
       }
+    }
+  }
+
+  /** The client gives back a grant that came too late, and its next acquire may overtake that. */
+  private boolean isReplaced(Claim claim, Stake hold) {
+    return claim.leases.isEmpty() && givenBack.contains(new Grant(hold.lock.value(), hold.token));
+  }
+
+  @Override
+  public void sent(ClientNetwork.Exchange exchange) {
+    if (exchange.request() instanceof Request.Release release) {
+      givenBack.add(new Grant(release.lock(), release.token()));
     }
   }
 
