@@ -19,6 +19,10 @@ public final class ChaosMain {
    * @param args the command and its options
    */
   public static void main(String[] args) {
-    System.exit(new CommandLine(new ChaosMain()).execute(args));
+    System.exit(
+        new CommandLine(new ChaosMain())
+            // An unexpected exception is no verdict, and picocli's 1 would mean "invalid".
+            .setExitCodeExceptionMapper(e -> e instanceof CommandLine.ParameterException ? RunExit.USAGE : RunExit.UNKNOWN)
+            .execute(args));
   }
 }

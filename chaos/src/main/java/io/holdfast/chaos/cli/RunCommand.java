@@ -158,8 +158,8 @@ final class RunCommand implements Callable<Integer> {
       names = "--upgrade-from",
       paramLabel = "JAR",
       description =
-          "Start the peers with the classes of this archive, and upgrade them in turn; made by"
-              + " .ci/former-program.")
+          "Start the peers with the classes of this archive, and upgrade them in turn; see"
+              + " docs/chaos.md.")
   private @Nullable Path former;
 
   @Override
@@ -287,7 +287,11 @@ final class RunCommand implements Callable<Integer> {
             workloads.size() == 1 ? workloads.get(0) : "mixed",
             Long.toString(drawn));
     Path folder = out.resolve(name);
-    Files.createDirectories(out);
+    try {
+      Files.createDirectories(out);
+    } catch (IOException e) {
+      throw wrong("cannot create the folder " + out.toAbsolutePath() + "; name another with --out");
+    }
     if (Files.exists(folder)) {
       throw wrong("the run folder " + folder + " exists already");
     }
