@@ -22,7 +22,8 @@ public final class ChaosMain {
     System.exit(
         new CommandLine(new ChaosMain())
             // An unexpected exception is no verdict, and picocli's 1 would mean "invalid".
-            .setExitCodeExceptionMapper(e -> e instanceof CommandLine.ParameterException ? RunExit.USAGE : RunExit.UNKNOWN)
+            .setExitCodeExceptionMapper(
+                e -> e instanceof CommandLine.ParameterException ? RunExit.USAGE : RunExit.UNKNOWN)
             .execute(args));
   }
 }

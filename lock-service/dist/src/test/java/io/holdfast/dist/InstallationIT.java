@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -122,6 +123,28 @@ class InstallationIT {
       assertThat(home.resolve("lib").resolve(original.getFileName()))
           .hasSameBinaryContentAs(original);
     }
+  }
+
+  @Test
+  void theLinksOfTheManualLeadToItsOwnFiles() throws IOException {
+    Pattern link = Pattern.compile("]\\(([^):#\\s]+)[)#]");
+    List<Path> targets = new ArrayList<>();
+    for (Path page : files(home.resolve("docs"))) {
+      if (page.toString().endsWith(".md")) {
+        link.matcher(Files.readString(page))
+            .results()
+            .forEach(it -> targets.add(page.resolveSibling(it.group(1))));
+      }
+    }
+    assertThat(targets).isNotEmpty().filteredOn(Files::notExists).isEmpty();
+  }
+
+  @Test
+  void aFolderThatCannotBeMadeIsNoVerdict() throws Exception {
+    Path file = Files.createFile(work.resolve("file"));
+
+    assertThat(run(holdfast("chaos", "run", "--out=" + file + "/runs"), 2))
+        .contains("name another with --out");
   }
 
   @Test
