@@ -99,6 +99,7 @@ class RetryTest {
 
   @Test
   void requestThatWasSentAndNeverAnsweredIsOfUnknownOutcome() {
+    script.holds = List.of(new Grant("x", 1));
     Lease lease = held("x", 1);
     CompletableFuture<Void> publishing = lease.publishAsync("v");
     script.advanceMillis(9_100);
@@ -176,6 +177,7 @@ class RetryTest {
 
   @Test
   void answersAreAcknowledgedWithTheNextRequest() {
+    script.holds = List.of(new Grant("x", 1));
     Lease first = held("x", 1);
     CompletableFuture<Lease> waiting = client.lock("y").acquireAsync();
     script.line().answer(Request.Acquire.class, new Reply.Queued("y", 0, Script.SESSION));

@@ -76,6 +76,7 @@ class StaleGrantTest {
   @Test
   void repeatedGrantOfAnOlderPeerIsALeaseIfItStands() {
     script.level = 3;
+    script.holds = List.of(new Grant("x", 4));
     CompletableFuture<Lease> acquiring = waiting(client.lock("x"));
     script.reconnect();
     script.line().answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true));
@@ -101,6 +102,17 @@ class StaleGrantTest {
     script.advanceMillis(4_000);
     grantByEvent(false);
     assertAsksAgain(acquiring);
+  }
+
+  @Test
+  void grantThatIsOvertakenByAListWithoutItIsLost() {
+    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    script.holds = List.of();
+    script.reconnect();
+    script
+        .line()
+        .answer(Request.Acquire.class, new Reply.Granted("x", 4, SESSION, 100, true, true));
+    assertThat(acquiring).isCompletedWithValueMatching(it -> !it.isValid());
   }
 
   @Test

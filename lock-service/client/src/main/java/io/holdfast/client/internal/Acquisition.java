@@ -78,6 +78,9 @@ public final class Acquisition {
   /** Holds of the wanted locks whose end was reported since the request was sent. */
   private final List<Grant> revoked = new ArrayList<>(0);
 
+  /** Whether its hold may have been granted and taken while no events reached the client. */
+  private boolean missedEvents;
+
   private int attempts;
 
   /** Whether the request was sent while a release or withdrawal of its waiter was in flight. */
@@ -162,6 +165,7 @@ public final class Acquisition {
     sequence = session.sequence().next();
     notGranted = Moment.now(runtime);
     revoked.clear();
+    missedEvents = false;
     attempts = 0;
     sentBesideLeftovers = session.sequence().hasLeftovers(waiter);
     session.register(sequence, this);
@@ -328,6 +332,16 @@ public final class Acquisition {
     new HoldCheck(session, report.grants(), revoked::add, checked).run();
   }
 
+  /** An event comes over the attachment, and so does any revocation that follows it. */
+  void grantedByEvent(GrantReport report) {
+    missedEvents &= checking;
+    granted(report);
+  }
+
+  void mayHaveMissedEvents() {
+    missedEvents = true;
+  }
+
   void revoked(Grant hold) {
     if (wish.locks().contains(hold.lock())) {
       revoked.add(hold);
@@ -363,6 +377,9 @@ public final class Acquisition {
       leases.add(new LeaseCore(session, grant, owner, waiter, wish.terms(), heldFromNanos));
     }
     leases.forEach(LeaseCore::begin);
+    if (missedEvents) {
+      session.compareHolds();
+    }
     conclude();
     completion.succeeded(leases);
   }

@@ -16,6 +16,8 @@ final class Attachment {
   private final Link link;
   private @Nullable Cancellable retry;
   private @Nullable HoldCheck check;
+  private boolean comparing;
+  private boolean compareWanted;
 
   Attachment(SessionCore session, Link link) {
     this.session = session;
@@ -24,7 +26,18 @@ final class Attachment {
 
   /** Events may have been missed until now. */
   void renew() {
+    comparing = false;
+    compareWanted = false;
     attach(true);
+  }
+
+  /** Compares the leases with the holds once more, with one request in flight at a time. */
+  void compareAgain() {
+    compareWanted = comparing;
+    if (!comparing) {
+      comparing = true;
+      attach(false);
+    }
   }
 
   void stop() {
@@ -51,6 +64,14 @@ final class Attachment {
       retry = session.schedule(session.retryNanos(), this::renew);
       return;
     }
+    if (first) {
+      session.waits().mayHaveMissedEvents();
+    } else {
+      comparing = false;
+      if (compareWanted) {
+        compareAgain();
+      }
+    }
     List<Grant> holds = attached.holds();
     if (holds == null) {
       checkEach();
@@ -58,7 +79,7 @@ final class Attachment {
     }
     session.leases().compare(believed, holds);
     if (first && !session.leases().areAllAmong(holds)) {
-      attach(false); // A lease that is younger than the request may be younger than the list too.
+      compareAgain(); // A lease that is younger than the request may be younger than the list too.
     }
   }
 

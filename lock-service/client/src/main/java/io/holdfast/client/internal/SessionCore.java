@@ -397,6 +397,10 @@ public final class SessionCore {
     return waits;
   }
 
+  void compareHolds() {
+    attachment.compareAgain();
+  }
+
   SessionLeases leases() {
     return leases;
   }

@@ -42,13 +42,18 @@ final class SessionWaits {
   void granted(Event.Granted granted, LogMarks marks) {
     List<Grant> grants = List.of(new Grant(granted.lock(), granted.token()));
     GrantReport report = GrantReport.ofEvent(grants, granted.index(), granted.ended(), marks);
-    tell(granted.requestId(), it -> it.granted(report));
+    tell(granted.requestId(), it -> it.grantedByEvent(report));
   }
 
   void grantedAll(Event.GrantedAll granted, LogMarks marks) {
     GrantReport report =
         GrantReport.ofEvent(granted.grants(), granted.index(), granted.ended(), marks);
-    tell(granted.requestId(), it -> it.granted(report));
+    tell(granted.requestId(), it -> it.grantedByEvent(report));
+  }
+
+  /** The list of the session's holds may overtake the answer that reports a grant. */
+  void mayHaveMissedEvents() {
+    acquisitions.values().forEach(Acquisition::mayHaveMissedEvents);
   }
 
   /** The end of a hold may overtake its grant. */
