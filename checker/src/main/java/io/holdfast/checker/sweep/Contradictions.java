@@ -67,7 +67,11 @@ public final class Contradictions<S> {
   /** The first plain contradiction among these operations; empty proves nothing. */
   public static <S> Optional<Finding> find(Model<S> model, History history, int[] ids) {
     return LockKind.of(model, history, ids)
-        .flatMap(kind -> new Contradictions<>(model, kind).pass(history, ids));
+        .flatMap(
+            kind ->
+                new Contradictions<>(model, kind)
+                    .pass(history, ids)
+                    .or(() -> NeededPermits.find(model, history, ids)));
   }
 
   private Optional<Finding> pass(History history, int[] ids) {

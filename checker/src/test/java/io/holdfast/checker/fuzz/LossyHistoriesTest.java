@@ -110,6 +110,39 @@ class LossyHistoriesTest {
     assertThat(subtle).isPositive();
   }
 
+  /** Any of the expiries could make room for a fourth grant, but then a release would fail. */
+  @ParameterizedTest
+  @CsvSource({"3, VALID", "4, INVALID"})
+  void releasesShowThatNoExpiryMadeRoom(int releases, Conclusion expected) {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (int i = 0; i < 200; i++) {
+      builder.invoke(i % 10, "acquire", "", null, 0);
+      builder.info(i % 10, 0);
+      builder.invoke(-1, "expire", "", null, 0);
+      builder.info(-1, 0);
+    }
+    for (long process = 50; process < 54; process++) {
+      builder.invoke(process, "acquire", "", null, 0);
+      builder.ok(process, null, 0);
+    }
+    for (long process = 54L - releases; process < 54; process++) {
+      builder.invoke(process, "release", "", null, 0);
+      builder.ok(process, null, 0);
+    }
+
+    Verdict verdict = CHECKER.check(Models.named("semaphore:3"), builder.build());
+
+    assertThat(verdict.conclusion()).isEqualTo(expected);
+    if (expected == Conclusion.INVALID) {
+      PartitionVerdict lock = verdict.partitions().get(0);
+      assertThat(lock.method()).isEqualTo(Method.FORCED_ORDER);
+      Counterexample why = (Counterexample) lock.evidence();
+      assertThat(why.violation()).isEqualTo(Violation.TOO_MANY_PERMITS);
+      assertThat(why.accused()).isEqualTo(403);
+      assertThat(why.minimal()).contains(404, 405, 406, 407).hasSizeLessThanOrEqualTo(8);
+    }
+  }
+
   /** The expiries can have ended any of 10^11 sets of holds; a replay must follow only one. */
   @ParameterizedTest
   @CsvSource({"true, VALID", "false, INVALID"})

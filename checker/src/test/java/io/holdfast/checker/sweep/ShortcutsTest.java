@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -67,6 +68,25 @@ class ShortcutsTest {
   void theRulesOfPlainerLocksRefuteNothingValid(String model) {
     for (long seed = 0; seed < HISTORIES / 2; seed++) {
       compare(Models.named(model), RandomHistories.lossy(model, seed), seed);
+    }
+    assertThat(plain).isPositive();
+  }
+
+  /** By itself, since a plainer contradiction would hide a wrong count. */
+  @Test
+  void countingNeededPermitsRefutesNothingValid() {
+    for (long seed = 0; seed < HISTORIES * 3L; seed++) {
+      History history =
+          seed % 3 > 0 ? ofService("semaphore", seed) : RandomHistories.lossy("semaphore", seed);
+      Case<?> it = new Case<>(Models.named("semaphore"), history, seed);
+      Optional<Finding> found =
+          LockKind.of(it.model(), history, it.ids())
+              .flatMap(kind -> NeededPermits.find(it.model(), history, it.ids()));
+      if (found.isPresent()) {
+        plain++;
+        it.demand(!EveryOrder.exists("semaphore", history), "too many permits in a valid history");
+        it.demandContradictory(found.get(), new Replay.Route(new int[0], Replay.Guide.NONE));
+      }
     }
     assertThat(plain).isPositive();
   }
