@@ -99,6 +99,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>-Xmx2g</argLine>
+          <!-- Attacks on real peers mostly wait, and simulations only compute. -->
+          <forkCount>2</forkCount>
           <environmentVariables>
             <!-- No registry has its reaper's image everywhere; the harness sweeps by label. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
