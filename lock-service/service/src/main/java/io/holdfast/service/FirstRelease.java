@@ -37,9 +37,10 @@ final class FirstRelease {
   /** The command in the form that the log needs now. */
   Command worded(Call call, Command meant) {
     LockStateMachine machine = context.machine();
-    if (meant instanceof Command.ForceRelease force && machine.level() == 0) {
+    if (meant instanceof Command.ForceRelease force) {
       Command.ForceRelease former = new Command.ForceRelease(formerNonce(call), force.lock());
-      boolean isFree = !isUsed(force.nonce()) && !isUsed(former.nonce());
+      boolean isFree = machine.level() == 0 && !isUsed(force.nonce()) && !isUsed(former.nonce());
+      // The first attempt may follow the entry that raises the level, and not be applied yet.
       return isFree || inFlight.contains(former) ? former : force;
     }
     return machine.worded(meant, inFlight);
