@@ -447,7 +447,7 @@ final class Cluster {
    *
    * @return the peers that must work from now on
    */
-  Set<ServicePeer> heal() {
+  Set<ServicePeer> heal(boolean storesAreWhole) {
     healing = true;
 
     Random choices = new Random(world.random().of("heal", 0).nextLong());
@@ -456,8 +456,9 @@ final class Cluster {
     Collections.shuffle(order, choices);
     Set<Configuration> inForce = invariants.configurations().inForce(peers);
     order.removeIf(peer -> peer.hasDamagedDisk() || !isMember(peer, inForce));
-    // A change that is still under way could take away the votes of the remaining peers.
-    boolean all = choices.nextBoolean() || !operator.isAtRest() || !invariants.hasBegun();
+    // A change that is still under way, or a lost store, could take votes from the remaining peers.
+    boolean all =
+        choices.nextBoolean() || !operator.isAtRest() || !invariants.hasBegun() || !storesAreWhole;
     Set<ServicePeer> core = all ? new LinkedHashSet<>(order) : Majorities.first(order, inForce);
     network.setConditions(network.conditions().healed());
     network.healAll();

@@ -119,6 +119,10 @@ final class Nemesis {
     }
   }
 
+  boolean areStoresWhole() {
+    return mistakes.areStoresWhole();
+  }
+
   /** The backup that the fault {@code restore} took. */
   Optional<Backup> backup() {
     return Optional.ofNullable(backup);

@@ -75,13 +75,18 @@ final class OperatorMistakes {
                         || !it.members().containsKey(victim.id())));
   }
 
+  /** Whether every peer whose store was lost or put back counts again. */
+  boolean areStoresWhole() {
+    return isWhole(null);
+  }
+
   /** Whether the log says who the members and their stores are. */
   private boolean isIdentified() {
     return cluster.invariants().configurations().newestCommitted().founding() != 0;
   }
 
   /** Whether the peer that lost its store last counts again; one may lose its store twice. */
-  private boolean isWhole(ServicePeer victim) {
+  private boolean isWhole(@Nullable ServicePeer victim) {
     ServicePeer last = incomplete;
     if (last == null || last == victim || !cluster.peers().contains(last)) {
       return true;

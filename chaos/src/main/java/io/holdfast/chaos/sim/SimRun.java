@@ -194,7 +194,7 @@ public final class SimRun {
       return;
     }
     world.note("nemesis", () -> "heals");
-    Set<ServicePeer> core = cluster.heal();
+    Set<ServicePeer> core = cluster.heal(nemesis.areStoresWhole());
     if (!await("liveness", LEADER_MILLIS_MAX, () -> leads(core), () -> whyNoLeader(core))) {
       return;
     }

@@ -16,7 +16,7 @@ class BugHunterTest {
   private static final BugHunter HUNTER = new BugHunter(Planter.of(CATALOGUE));
 
   @ParameterizedTest
-  @CsvSource({"M04, I12", "M09, I9", "L11, I16", "B06, quorum", "C10, applications"})
+  @CsvSource({"M04, I12", "M09, I9", "L11, I16", "B06, quorum", "C07, applications"})
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
     Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS);

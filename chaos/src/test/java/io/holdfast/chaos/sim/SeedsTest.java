@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -51,6 +52,14 @@ class SeedsTest {
     Coverage coverage = new Coverage();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       SimOutcome outcome = SimRun.run(seed, SimOptions.DRAWN);
+      assertClean(outcome);
+      coverage.add(outcome.coverage());
+    }
+    // Too few drawn seeds have a large state to be sure that a peer loads one.
+    SimOptions large =
+        SimOptions.DRAWN.withFaults(EnumSet.of(Fault.LARGE_STATE, Fault.AT_SNAPSHOT, Fault.KILL));
+    for (long seed = 1; seed <= 4; seed++) {
+      SimOutcome outcome = SimRun.run(seed, large);
       assertClean(outcome);
       coverage.add(outcome.coverage());
     }
