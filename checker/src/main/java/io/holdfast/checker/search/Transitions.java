@@ -26,6 +26,9 @@ final class Transitions<S> {
   /** The operation does not fit the state. */
   static final int REFUSED = -1;
 
+  /** One step can multiply the possible states before any budget or deadline is checked. */
+  private static final int POSSIBLE_MAX = 1 << 16;
+
   private static final int VACANT = -2;
   private static final long BYTES_PER_STATE = 96;
 
@@ -119,6 +122,9 @@ final class Transitions<S> {
         reached.add(to.state());
       } else if (step instanceof Step.ToAny<S> any) {
         reached.addAll(any.states());
+      }
+      if (reached.size() > POSSIBLE_MAX) {
+        throw new MemoryBudget.Exhausted();
       }
     }
     return reached.isEmpty() ? REFUSED : number(reached);
