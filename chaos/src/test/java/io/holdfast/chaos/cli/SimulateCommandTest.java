@@ -45,7 +45,14 @@ class SimulateCommandTest {
   @Test
   void aPlantedBugMeetsEveryAttackAndTheReportNamesTheOneThatFoundIt(@TempDir Path reports) {
     String[] args = {
-      "--bug", "C10", "--seeds", "1..10", "--keep-going", "--no-minimise", "--reports", "" + reports
+      "--bug",
+      "C10",
+      "--seeds",
+      "21..30",
+      "--keep-going",
+      "--no-minimise",
+      "--reports",
+      "" + reports
     };
 
     assertThat(simulate(args)).isZero();
