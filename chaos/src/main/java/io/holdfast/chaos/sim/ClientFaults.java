@@ -49,7 +49,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
     this.leases = parts.leases();
     this.shares = parts.shares();
     this.ttlNanos = plan.client().ttlMillis() * MILLI;
-    String principal = parts.tenancy().principals() ? Tenancy.ADMINISTRATOR : "";
+    String principal = parts.tenancy().administrator();
     this.administrator =
         new OneShotCalls(world, cluster, principal, world.random().of("administrator", 0));
   }

@@ -456,7 +456,7 @@ final class Cluster {
     Collections.shuffle(order, choices);
     Set<Configuration> inForce = invariants.configurations().inForce(peers);
     order.removeIf(peer -> peer.hasDamagedDisk() || !isMember(peer, inForce));
-    // A change that is still under way, or a lost store, could take votes from the remaining peers.
+    // A change in progress, or a lost store, could take votes from the remaining peers.
     boolean all =
         choices.nextBoolean() || !operator.isAtRest() || !invariants.hasBegun() || !storesAreWhole;
     Set<ServicePeer> core = all ? new LinkedHashSet<>(order) : Majorities.first(order, inForce);

@@ -50,8 +50,7 @@ final class ResizeProbe implements Ledger.Listener {
     this.world = world;
     this.cluster = cluster;
     this.random = world.random().of("resize-probe", 0);
-    String principal = tenancy.principals() ? Tenancy.ADMINISTRATOR : "";
-    this.calls = new OneShotCalls(world, cluster, principal, random);
+    this.calls = new OneShotCalls(world, cluster, tenancy.administrator(), random);
     this.active = SeededRandom.chance(random, RUNS);
   }
 

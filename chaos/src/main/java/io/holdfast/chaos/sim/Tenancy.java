@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Tenancy(
     boolean principals, int clientsPerAccount, int sharePercent, Map<Limit, Long> limits) {
-  static final String ADMINISTRATOR = "admin";
+  private static final String ADMINISTRATOR = "admin";
 
   /** The longest TTL that a simulated client asks for. */
   static final long TTL_CEILING_MILLIS = 4_000;
@@ -66,6 +66,11 @@ record Tenancy(
       limits.put(Limit.ENDED_SESSIONS, 1L);
     }
     return new Tenancy(principals, clientsPerAccount, shares ? 1 : 100, limits);
+  }
+
+  /** The principal of the administrator's requests; empty in a run without principals. */
+  String administrator() {
+    return principals ? ADMINISTRATOR : "";
   }
 
   long limit(Limit limit) {

@@ -71,10 +71,10 @@ final class TimedFiber extends Fiber {
   }
 
   private void acquire(List<String> locks, RandomGenerator random, Runnable then) {
-    int patience = random.nextInt(12);
-    long waitMillis = patience < 2 ? 0 : patience < 7 ? aroundTtl(random) : -1;
+    int waitKind = random.nextInt(12);
+    long waitMillis = waitKind < 2 ? 0 : waitKind < 7 ? aroundTtl(random) : -1;
     long holdMillis = random.nextInt(5) < 2 ? aroundTtl(random) : 0;
-    if (patience >= 10) {
+    if (waitKind >= 10) {
       // It outwaits late news of its grant, and its hold ends before its session can.
       waitMillis = 2 * ttlMillis;
       holdMillis = random.nextInt(3) == 0 ? 0 : random.nextLong(ttlMillis / 4, ttlMillis / 2);

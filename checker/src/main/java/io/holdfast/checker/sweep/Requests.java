@@ -119,8 +119,6 @@ final class Requests {
       boolean proves = !request.operation().isPending() && request.role() != Role.NOT_HELD;
       if (proves && request.token() != NONE) {
         proven.putIfAbsent(request.token(), request);
-      }
-      if (proves && request.token() != NONE) {
         lastProofs.put(request.token(), request);
       }
       Request proof = proven.get(request.token());

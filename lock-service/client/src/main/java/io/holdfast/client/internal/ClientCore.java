@@ -120,14 +120,16 @@ public final class ClientCore implements Link.Owner {
 
   /** Takes a lock from its holders. It takes effect once, even if it is sent several times. */
   public void forceRelease(String lock, Completion<Reply> completion) {
-    String key = Long.toHexString(runtime.random().nextLong());
-    call(new Request.ForceRelease(lock, RequestId.of("force-" + key)), completion);
+    call(new Request.ForceRelease(lock, randomId("force-")), completion);
   }
 
   /** Sets the limit of a semaphore. It takes effect once, even if it is sent several times. */
   public void resize(String lock, int limit, Completion<Reply> completion) {
-    String key = Long.toHexString(runtime.random().nextLong());
-    call(new Request.Resize(lock, limit, RequestId.of("resize-" + key)), completion);
+    call(new Request.Resize(lock, limit, randomId("resize-")), completion);
+  }
+
+  private RequestId randomId(String prefix) {
+    return RequestId.of(prefix + Long.toHexString(runtime.random().nextLong()));
   }
 
   /**
