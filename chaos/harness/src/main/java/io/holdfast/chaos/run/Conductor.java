@@ -127,7 +127,7 @@ public final class Conductor {
         makeFaults(plan(usable, warmUp, limit), usable, driver, clock);
         clock.waitUntil(limit);
         recorder.mark("harness", "phase", "heal");
-        long healed = heal(cluster, clock);
+        long healed = heal(cluster, clock, facts);
         clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
         finish(environment, recorder, running);
         String digest = new Digests(cluster, problems, clock::nowMillis).compare();
@@ -200,13 +200,18 @@ public final class Conductor {
   }
 
   /** Repairs everything the faults left: every peer runs, is connected and serves again. */
-  private long heal(ClusterUnderTest cluster, Clock clock)
+  private long heal(ClusterUnderTest cluster, Clock clock, List<Fact> facts)
       throws IOException, InterruptedException {
     healLinks(cluster, clock);
     for (int peer : cluster.peers()) {
       switch (cluster.condition(peer)) {
         case PAUSED -> cluster.resume(peer);
-        case DOWN -> cluster.start(peer);
+        case DOWN -> {
+          String what = "peer " + peer + " was down after the last fault ended; see its log";
+          progress.say(FaultDriver.at(clock.nowMillis()) + what);
+          facts.add(new Fact("restarted", what));
+          cluster.start(peer);
+        }
         case RUNNING -> {
           // It runs, as it should.
         }

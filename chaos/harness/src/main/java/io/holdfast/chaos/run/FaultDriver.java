@@ -36,7 +36,7 @@ final class FaultDriver implements AutoCloseable {
   /** For how long a verification is repeated if another fault may have hidden the effect. */
   private static final long HIDDEN_MILLIS_MAX = 60_000;
 
-  /** For how long a fault that runs alone waits for the peers to recover from the others. */
+  /** For how long the peers may recover before a fault that runs alone, or after a failed one. */
   private static final long RECOVERY_MILLIS_MAX = 60_000;
 
   private static final long POLL_MILLIS = 250;
@@ -49,9 +49,23 @@ final class FaultDriver implements AutoCloseable {
   private final List<Made> made = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger dropped = new AtomicInteger();
+  private final long recoveryMillisMax;
+
+  /** Set when a failed fault has lost a peer. More faults could take the majority away for good. */
+  private volatile boolean halted;
 
   FaultDriver(
       ClusterUnderTest cluster, Recorder recorder, LongSupplier nowNanos, Progress progress) {
+    this(cluster, recorder, nowNanos, progress, RECOVERY_MILLIS_MAX);
+  }
+
+  FaultDriver(
+      ClusterUnderTest cluster,
+      Recorder recorder,
+      LongSupplier nowNanos,
+      Progress progress,
+      long recoveryMillisMax) {
+    this.recoveryMillisMax = recoveryMillisMax;
     this.cluster = cluster;
     this.recorder = recorder;
     this.nowNanos = nowNanos;
@@ -148,6 +162,9 @@ final class FaultDriver implements AutoCloseable {
         while (active.isAnyOverdue(nowMillis())) {
           TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
+        if (halted) {
+          return;
+        }
         boolean first = shared.begun().add(planned.nemesis());
         boolean missed = nowMillis() > planned.atMillis() + planned.lastsMillis();
         if (missed && !first && shared.mayDrop()) {
@@ -180,9 +197,13 @@ final class FaultDriver implements AutoCloseable {
     void run(Shared shared) throws InterruptedException {
       try (Reservations.Reservation reservation =
           shared.reservations().reserve(nemesis.scope(), planned.seed(), this::begin)) {
+        if (halted) {
+          active.remove(entry);
+          return;
+        }
         if (shared.overlapping() && nemesis.scope() == Scope.CLUSTER) {
           for (int peer : cluster.peers()) {
-            boolean unused = Readiness.await(cluster, peer, RECOVERY_MILLIS_MAX);
+            boolean unused = Readiness.await(cluster, peer, recoveryMillisMax);
           }
         }
         if (!nemesis.scope().reservesTargets()) {
@@ -226,6 +247,9 @@ final class FaultDriver implements AutoCloseable {
         begin();
         active.healing(entry);
         error = heal(injection, error);
+        if (error != null) {
+          error += haltUnlessRecovered(reservation.targets());
+        }
         active.remove(entry);
       }
       made.add(new Made(planned, startMillis, nowMillis(), description, verified, error));
@@ -233,6 +257,17 @@ final class FaultDriver implements AutoCloseable {
           at(nowMillis())
               + nemesis.name()
               + (error == null ? " ended; verified: " + verified : " FAILED: " + error));
+    }
+
+    /** Waits for the peers of a failed fault, and returns what to add to its error. */
+    private String haltUnlessRecovered(List<Integer> targets) throws InterruptedException {
+      for (int peer : nemesis.scope() == Scope.CLUSTER ? cluster.peers() : targets) {
+        if (!Readiness.await(cluster, peer, recoveryMillisMax)) {
+          halted = true;
+          return "; peer " + peer + " did not recover, so no further faults were started";
+        }
+      }
+      return "";
     }
 
     /** A cut loses no message while the sender is down. Meanwhile the other faults end. */

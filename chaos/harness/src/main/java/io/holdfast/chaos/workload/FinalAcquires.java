@@ -2,9 +2,11 @@ package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.chaos.workload.Caller.Held;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * After the healing a new client must get every lock within a bound, once the TTL of possible old
@@ -34,14 +36,25 @@ final class FinalAcquires {
   }
 
   private CompletableFuture<Void> one(Caller caller, String lock) {
-    Duration wait = context.load().sessionTtl().multipliedBy(2).plus(BOUND);
-    return until(context.environment().nowNanos() + wait.toNanos(), caller, lock);
+    return with(
+        caller,
+        lock,
+        context.load().sessionTtl(),
+        held -> caller.read(lock).thenCompose(read -> caller.release(held)));
+  }
+
+  /** Acquires a lock and passes it to {@code use}, or records a problem. */
+  CompletableFuture<Void> with(
+      Caller caller, String lock, Duration ttl, Function<Held, CompletableFuture<Void>> use) {
+    Duration wait = ttl.multipliedBy(2).plus(BOUND);
+    return until(context.environment().nowNanos() + wait.toNanos(), caller, lock, use);
   }
 
   /**
    * Asks again after a refusal, because a client may first try peers that are no longer members.
    */
-  private CompletableFuture<Void> until(long endNanos, Caller caller, String lock) {
+  private CompletableFuture<Void> until(
+      long endNanos, Caller caller, String lock, Function<Held, CompletableFuture<Void>> use) {
     Duration left = Duration.ofNanos(endNanos - context.environment().nowNanos());
     if (left.isNegative() || left.isZero()) {
       return holder(caller, lock)
@@ -56,8 +69,10 @@ final class FinalAcquires {
         .thenCompose(
             held ->
                 held.isEmpty()
-                    ? loops.pause(PAUSE_NANOS).thenCompose(over -> until(endNanos, caller, lock))
-                    : caller.read(lock).thenCompose(read -> caller.release(held.get())));
+                    ? loops
+                        .pause(PAUSE_NANOS)
+                        .thenCompose(over -> until(endNanos, caller, lock, use))
+                    : use.apply(held.get()));
   }
 
   private CompletableFuture<String> holder(Caller caller, String lock) {

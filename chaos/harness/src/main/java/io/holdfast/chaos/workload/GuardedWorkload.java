@@ -159,20 +159,14 @@ record GuardedWorkload(String name, String description, boolean counts, boolean 
     public CompletableFuture<Void> finish() {
       Caller last = callers.get(0);
       String lock = context.prefix() + LOCK;
-      Duration patience = ttl.multipliedBy(2).plus(Duration.ofSeconds(15));
-      return last.acquire(LockRequest.exclusive(lock, last.owner(), patience))
-          .thenCompose(held -> held.isPresent() ? readAll(last, held.get()) : notHad())
+      return new FinalAcquires(this)
+          .with(last, lock, ttl, held -> readAll(last, held))
           .thenCompose(done -> Caller.closeAll(callers.stream()));
     }
 
     private CompletableFuture<Void> readAll(Caller last, Held held) {
       names.all(0).forEach(name -> read(held, name));
       return last.giveBack(held);
-    }
-
-    private CompletableFuture<Void> notHad() {
-      problem("the lock could not be acquired after the faults ended");
-      return CompletableFuture.completedFuture(null);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Made;
@@ -10,10 +11,12 @@ import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import io.holdfast.chaos.run.FaultPlan.Planned;
 import io.holdfast.chaos.workload.Availability;
+import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 class OverlapTest {
@@ -76,6 +79,65 @@ class OverlapTest {
     }
 
     assertThat(cluster.peers()).noneMatch(cluster::isReady);
+  }
+
+  /** Runs a kill that cannot be verified, and then a pause. */
+  private List<FaultDriver.Made> afterAFailedFault(boolean peerReturns)
+      throws InterruptedException {
+    Nemesis broken =
+        new Nemesis() {
+          @Override
+          public String name() {
+            return "broken";
+          }
+
+          @Override
+          public String description() {
+            return "Fails.";
+          }
+
+          @Override
+          public Scope scope() {
+            return Scope.MACHINE;
+          }
+
+          @Override
+          public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
+              throws IOException, InterruptedException {
+            Injection kill = named("kill").inject(cluster, choices);
+            if (peerReturns) {
+              kill.heal();
+            }
+            throw new IOException("the disk is gone");
+          }
+        };
+    FaultPlan plan =
+        new FaultPlan(
+            List.of(new Planned("broken", 0, 10, 7, 0), new Planned("pause", 20, 10, 7, 0)));
+    try (FaultDriver driver =
+        new FaultDriver(new FakeCluster(3), recorder, this::now, Progress.to(line -> {}), 50)) {
+      driver.start(plan, List.of(broken, named("pause")), false);
+      while (!driver.isDone()) {
+        Thread.sleep(10);
+      }
+      return driver.made();
+    }
+  }
+
+  @Test
+  void noFaultFollowsOneThatLostAPeer() throws InterruptedException {
+    assertThat(afterAFailedFault(false))
+        .singleElement()
+        .extracting(FaultDriver.Made::error)
+        .asString()
+        .matches("the disk is gone; peer . did not recover, so no further faults were started");
+  }
+
+  @Test
+  void faultsContinueAfterAFailedOneWhosePeersRecovered() throws InterruptedException {
+    assertThat(afterAFailedFault(true))
+        .extracting(FaultDriver.Made::error)
+        .containsExactly("the disk is gone", null);
   }
 
   /** Starts two pauses of one peer each, and returns whether liveness is demanded afterwards. */
