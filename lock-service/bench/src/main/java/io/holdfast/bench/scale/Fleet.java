@@ -1,4 +1,4 @@
-package io.holdfast.cli.scale;
+package io.holdfast.bench.scale;
 
 import io.holdfast.api.Event;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.holdfast.cli.scale;
+package io.holdfast.bench.scale;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
@@ -147,7 +147,7 @@ final class Cluster implements AutoCloseable {
   /** Bytes of live objects in the heap, after a full collection; stops the peer meanwhile. */
   long heapBytes(int peer) throws IOException, InterruptedException {
     List<String> histogram = histogram(peer);
-    String[] total = histogram.get(histogram.size() - 1).trim().split("\\s+");
+    String[] total = histogram.get(histogram.size() - 1).trim().split("\\s+", -1);
     return Long.parseLong(total[2]);
   }
 
@@ -200,7 +200,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Where a peer's log is now, to hand to {@link #longestTurnMillis}. */
+  /** Where a peer's log is now, to hand to {@link #longestTurnsMillis}. */
   long logPosition(int peer) throws IOException {
     return Files.size(processes.plan().peer(peer).logFile());
   }

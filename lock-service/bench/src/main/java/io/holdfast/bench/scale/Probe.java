@@ -1,4 +1,4 @@
-package io.holdfast.cli.scale;
+package io.holdfast.bench.scale;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Reply;

@@ -1,4 +1,4 @@
-package io.holdfast.cli.scale;
+package io.holdfast.bench.scale;
 
 import java.util.Locale;
 import org.HdrHistogram.Histogram;

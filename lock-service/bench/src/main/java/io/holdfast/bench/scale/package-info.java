@@ -1,0 +1,5 @@
+/** Programs that measure a cluster with very many sessions or held locks. */
+@NullMarked
+package io.holdfast.bench.scale;
+
+import org.jspecify.annotations.NullMarked;
