@@ -5,6 +5,9 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigSources;
+import io.holdfast.server.config.LogFormat;
+import io.holdfast.server.config.LogLevel;
+import io.holdfast.server.log.Logging;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +47,8 @@ final class ClassTraining {
   }
 
   private static void train() throws Exception {
-    HeadStart.ofPeer(); // as the launcher's peers do
+    PeerJvm.configure();
+    Logging.configure(LogFormat.TEXT, LogLevel.INFO, "classes");
     Path directory = Files.createTempDirectory("holdfast-classes");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory), "delete"));
     ClusterPlan plan =

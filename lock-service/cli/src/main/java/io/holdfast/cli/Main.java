@@ -67,7 +67,7 @@ public final class Main {
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT); // else some languages' digits, which scripts cannot read
     if (arguments.length > 0 && PEER_COMMANDS.contains(arguments[0])) {
-      HeadStart.ofPeer();
+      PeerJvm.configure();
     }
     boolean asService =
         arguments.length == 3
@@ -97,9 +97,6 @@ public final class Main {
         String name = command.getAnnotation(Command.class).name();
         // The commands of the library itself, such as 'help', speak about all others.
         if (name.equals(arguments[0]) && command.getName().startsWith(OUR_PACKAGE)) {
-          if (!PEER_COMMANDS.contains(name)) {
-            HeadStart.ofCommand();
-          }
           CommandLine alone = prepared(new CommandLine(command));
           alone.getCommandSpec().mixinStandardHelpOptions(true);
           return alone

@@ -97,7 +97,6 @@ final class ServerCommand implements Callable<Integer> {
     List<String> development =
         developmentIn == null ? List.of() : DevelopmentNode.flags(sources, developmentIn);
     if (!development.isEmpty()) {
-      HeadStart.await();
       Logging.configure(LogFormat.TEXT, LogLevel.INFO, "peer-1");
       LoggerFactory.getLogger("io.holdfast.server").warn(DevelopmentNode.WARNING);
       flags.addAll(development);
@@ -132,7 +131,6 @@ final class ServerCommand implements Callable<Integer> {
    * @param who stands in each of its lines
    */
   static void log(Config config, String who) {
-    HeadStart.await();
     Logging.configure(config.get(ConfigKeys.LOG_FORMAT), config.get(ConfigKeys.LOG_LEVEL), who);
     config
         .find(ConfigKeys.AUDIT_FILE)

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.MalformedURLException;
 import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -74,17 +73,6 @@ public final class HttpApi {
     this.endpoints = List.copyOf(endpoints);
     this.timeout = timeout;
     this.bearerToken = bearerToken;
-  }
-
-  /**
-   * Does what the first request of a process would wait for: Java looks for services in each jar.
-   */
-  public static void prepare() {
-    try {
-      URI.create("http://localhost").toURL();
-    } catch (MalformedURLException e) {
-      throw new IllegalStateException("Java knows HTTP", e);
-    }
   }
 
   public static ObjectNode object() {

@@ -33,17 +33,6 @@ public final class Logging {
 
   private Logging() {}
 
-  /** Call it before the first use of a log: then no file or class is searched that sets it up. */
-  public static void withoutSearch() {
-    System.setProperty("slf4j.internal.verbosity", "WARN");
-    System.setProperty("slf4j.provider", LogProvider.class.getName());
-  }
-
-  /** Loads what the log needs, so that {@link #configure} takes no time. */
-  public static void prepare() {
-    configure(LogFormat.TEXT, LogLevel.INFO, "peer", OutputStream.nullOutputStream());
-  }
-
   /** Sends the log of the whole process to standard error. */
   public static void configure(LogFormat format, LogLevel level, String peer) {
     configure(format, level, peer, System.err);
