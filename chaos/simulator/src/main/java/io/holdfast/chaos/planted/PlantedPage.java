@@ -14,9 +14,8 @@ public final class PlantedPage {
       """
       # Planted bugs
 
-      Tests that find nothing prove nothing, unless they have found bugs before. So we put each of these
-      bugs into the code on purpose, and the simulator had to find it from its seeds. A command writes
-      this page:
+      Each of these bugs was planted in the code to verify that the tests detect it. The first command
+      generates this page:
 
       ```
       ./holdfast simulate --bugs all RANGES --write-table
@@ -24,14 +23,14 @@ public final class PlantedPage {
       ```
 
       No released class contains a planted bug or a switch for one. A definition (`chaos/planted/*.bug`)
-      names lines of the real sources and their replacement. The command copies the files to
-      `chaos/target/planted`, edits and compiles them there, and loads them before the real classes. A
-      test fails when a definition no longer fits the sources.
+      names source lines and their replacement. The command compiles patched copies in
+      `chaos/target/planted` and loads them in place of the real classes. A test fails when a definition
+      no longer matches the sources.
       """;
 
   private static final String COLUMNS =
       """
-      | Bug | What the code does wrong | What that breaks | Found at seed | Median seeds | Starts | By check | Idea from |
+      | Bug | Defect | Consequence | Found at seed | Median seeds | Starts | Failed check | Source |
       |---|---|---|---:|---:|---:|---|---|
       """;
 
@@ -40,23 +39,22 @@ public final class PlantedPage {
 
       ## Found by applications in the simulator
 
-      These are in the upper layer of the Java client. Programs that use it as applications do found them, in
-      the same simulated world: `./holdfast chaos run --on simulation --workload applications` runs such
-      programs on the code as it is.
+      These bugs are in the high-level API of the Java client, and are found by simulated applications.
+      `./holdfast chaos run --on simulation --workload applications` runs the same workload on the
+      unmodified code.
 
       """
           + COLUMNS;
 
   private static final String REAL =
       """
-      ## Found by attacks on real peers
+      ## Found by chaos runs on real peers
 
-      The simulation replaces the code that some of these are in, and the others show that the attacks on
-      real peers see what they look for. `./holdfast chaos run --bug NAME` puts the changed classes before
-      the real ones in every peer; each campaign below is such a command with these options. On the code
-      as it is, the same campaigns are valid.
+      Some of these bugs are in code that the simulator replaces; the others verify the checks of chaos
+      runs. Each campaign is `./holdfast chaos run --bug NAME` with the options shown, and is valid
+      without the bug.
 
-      | Bug | What the code does wrong | What that breaks | Campaign | Verdict | Idea from |
+      | Bug | Defect | Consequence | Campaign | Verdict | Source |
       |---|---|---|---|---|---|
       """;
 
@@ -95,7 +93,7 @@ public final class PlantedPage {
     bugs.stream()
         .filter(bug -> !bug.campaign().options().isEmpty())
         .forEach(bug -> page.append(row(bug)));
-    page.append("\n## Not to be planted\n");
+    page.append("\n## Not applicable\n");
     of(bugs, PlantedBug.Attack.NONE)
         .forEach(
             bug ->
@@ -115,9 +113,9 @@ public final class PlantedPage {
     return """
     Found: %d of the %d bugs that were looked for. The search ran at most %d seeds from each start (seed %s),
     first with the attack that the bug's definition names and, if that missed it, with the others. "Starts" counts
-    the starts that found the bug. The median is that of the seeds they took; a dash says that most of them found
-    nothing. As a control, the %d seeds that found a bug were run with every attack on the code
-    as it is: %s.
+    the starts that found the bug. The median is over the numbers of seeds that they needed; a dash means that most
+    starts found nothing. As a control, the %d seeds that found a bug were run with every attack on the
+    unmodified code: %s.
     """
         .formatted(
             found,
@@ -127,13 +125,13 @@ public final class PlantedPage {
             control.tries().size(),
             control.found() == 0
                 ? "nothing was found"
-                : "%d found something, by %s".formatted(control.found(), control.checks()));
+                : "%d failed, by %s".formatted(control.found(), control.checks()));
   }
 
   private static String row(PlantedBug bug, Optional<Hunt> hunt) {
     String seed = hunt.flatMap(Hunt::finding).map(it -> Long.toString(it.seed())).orElse("-");
     OptionalLong median = hunt.map(Hunt::medianSeeds).orElse(OptionalLong.empty());
-    String checks = hunt.map(it -> String.join(", ", it.checks())).orElse("not looked for yet");
+    String checks = hunt.map(it -> String.join(", ", it.checks())).orElse("not searched");
     return "| %s | %s | %s | %s | %s | %s | %s | %s |%n"
         .formatted(
             bug.name(),
@@ -164,6 +162,6 @@ public final class PlantedPage {
         notes.append("- **%s**: %s%n".formatted(bug.name(), bug.note()));
       }
     }
-    return notes.isEmpty() ? "" : "\n## Remarks\n\n" + notes;
+    return notes.isEmpty() ? "" : "\n## Notes\n\n" + notes;
   }
 }

@@ -48,7 +48,7 @@ class HuntTest {
     assertThat(page)
         .contains("--seeds 1..5 --starts 3 --write-table")
         .contains("Found: 1 of the 2 bugs")
-        .contains("as it is: nothing was found")
+        .contains("unmodified code: nothing was found")
         .contains("| X01 | a fault | a rule | 4 | 3 | 3 of 3 | I1 | us |")
         .contains("| X02 | other | b | - | - | 0 of 1 | **not found** | us |")
         .contains("- **X02**: why");
