@@ -44,9 +44,14 @@ final class RetryScenarios {
     Client client = stage.client();
     Dropped grant = client.wire().drop("granted", false);
     Call acquire = client.acquire(0);
+    // A slow machine can cause a retry before the wire has seen any grant.
+    require(
+        acquire.result().equals("granted"),
+        "acquire answered %s for a lock that nobody else uses: retry with the same request id"
+            .formatted(acquire.answer()));
     long token = stage.dropped(grant, "token");
     require(
-        acquire.result().equals("granted") && acquire.token() == token,
+        acquire.token() == token,
         "the answer with token %s was lost, and acquire answered %s: retry with the same request id"
             .formatted(token, acquire.answer()));
     acquire.release().answer();
