@@ -29,7 +29,9 @@ public sealed interface Event extends ServerMessage {
     /** {@link GoingAway}. */
     GOING_AWAY("goingAway"),
     /** {@link HoldsReset}. */
-    HOLDS_RESET("holdsReset");
+    HOLDS_RESET("holdsReset"),
+    /** {@link Recall}. */
+    RECALL("recall");
 
     private final String wireName;
 
@@ -82,10 +84,23 @@ public sealed interface Event extends ServerMessage {
    * A waiting acquire was granted.
    *
    * @param ended whether the hold has ended since
+   * @param cached as in {@link Reply.Granted}
    */
   record Granted(
-      long session, RequestId requestId, String lock, long token, long index, boolean ended)
+      long session,
+      RequestId requestId,
+      String lock,
+      long token,
+      long index,
+      boolean ended,
+      boolean cached)
       implements Event {
+    /** The grant of a hold that is not cached. */
+    public Granted(
+        long session, RequestId requestId, String lock, long token, long index, boolean ended) {
+      this(session, requestId, lock, token, index, ended, false);
+    }
+
     /** A grant that is reported as it happens. */
     public Granted(long session, RequestId requestId, String lock, long token, long index) {
       this(session, requestId, lock, token, index, false);
@@ -165,6 +180,7 @@ public sealed interface Event extends ServerMessage {
    * @param owner owner concerned, or null
    * @param token token concerned, or 0
    * @param value the value after the change, only with {@link Change#VALUE}
+   * @param cached whether the hold concerned is cached
    */
   record LockChanged(
       long watch,
@@ -174,8 +190,22 @@ public sealed interface Event extends ServerMessage {
       long session,
       @Nullable String owner,
       long token,
-      @Nullable String value)
+      @Nullable String value,
+      boolean cached)
       implements Event {
+    /** A change that concerns no cached hold. */
+    public LockChanged(
+        long watch,
+        long index,
+        Change change,
+        String lock,
+        long session,
+        @Nullable String owner,
+        long token,
+        @Nullable String value) {
+      this(watch, index, change, lock, session, owner, token, value, false);
+    }
+
     @Override
     public Type type() {
       return Type.LOCK_CHANGED;
@@ -183,7 +213,7 @@ public sealed interface Event extends ServerMessage {
 
     /** The same for another watch. */
     public LockChanged to(long otherWatch) {
-      return new LockChanged(otherWatch, index, change, lock, session, owner, token, value);
+      return new LockChanged(otherWatch, index, change, lock, session, owner, token, value, cached);
     }
   }
 
@@ -233,6 +263,17 @@ public sealed interface Event extends ServerMessage {
     @Override
     public Type type() {
       return Type.HOLDS_RESET;
+    }
+  }
+
+  /**
+   * A request waits for a lock that an attached session has cached. The client must begin no
+   * further use of the hold, and release it. May be repeated, and may overtake the grant.
+   */
+  record Recall(long session, String lock, long token) implements Event {
+    @Override
+    public Type type() {
+      return Type.RECALL;
     }
   }
 }

@@ -18,6 +18,7 @@ final class EventJson {
         json.writeNumberField("token", granted.token());
         json.writeNumberField("index", granted.index());
         ReplyJson.held(json, granted.ended() ? false : null);
+        RequestJson.flag(json, "cached", granted.cached());
       }
       case GRANTED_ALL -> {
         Event.GrantedAll granted = (Event.GrantedAll) event;
@@ -65,6 +66,12 @@ final class EventJson {
         RequestJson.optional(json, "cluster", changed.cluster());
       }
       case HOLDS_RESET -> json.writeNumberField("session", ((Event.HoldsReset) event).session());
+      case RECALL -> {
+        Event.Recall recall = (Event.Recall) event;
+        json.writeNumberField("session", recall.session());
+        json.writeStringField("lock", recall.lock());
+        json.writeNumberField("token", recall.token());
+      }
       case GOING_AWAY -> {
         // Has no fields.
       }
@@ -85,6 +92,7 @@ final class EventJson {
       json.writeNumberField("token", changed.token());
     }
     RequestJson.optional(json, "value", changed.value());
+    RequestJson.flag(json, "cached", changed.cached());
   }
 
   static Event read(Event.Type type, JsonFields fields) {
@@ -97,7 +105,8 @@ final class EventJson {
               fields.requiredLock("lock"),
               ReplyJson.positive(fields, "token"),
               ReplyJson.index(fields),
-              !fields.optionalBoolean("held", true));
+              !fields.optionalBoolean("held", true),
+              fields.optionalBoolean("cached", false));
       case GRANTED_ALL ->
           new Event.GrantedAll(
               ReplyJson.session(fields),
@@ -132,7 +141,8 @@ final class EventJson {
               fields.optionalLong("session", 1, Long.MAX_VALUE, 0),
               ReplyJson.ownerOrNull(fields),
               fields.optionalLong("token", 1, Long.MAX_VALUE, 0),
-              fields.optionalText("value", Limits.VALUE_BYTES_MAX));
+              fields.optionalText("value", Limits.VALUE_BYTES_MAX),
+              fields.optionalBoolean("cached", false));
       case WATCH_RESET ->
           new Event.WatchReset(ReplyJson.positive(fields, "watch"), ReplyJson.index(fields));
       case LEADER_CHANGED ->
@@ -140,6 +150,11 @@ final class EventJson {
               ClusterJson.takeLeader(fields.optionalObject("leader")),
               ReplyJson.takeCluster(fields));
       case HOLDS_RESET -> new Event.HoldsReset(ReplyJson.session(fields));
+      case RECALL ->
+          new Event.Recall(
+              ReplyJson.session(fields),
+              fields.requiredLock("lock"),
+              ReplyJson.positive(fields, "token"));
       case GOING_AWAY -> new Event.GoingAway();
     };
   }

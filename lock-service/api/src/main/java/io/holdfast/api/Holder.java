@@ -8,6 +8,8 @@ package io.holdfast.api;
  * @param heldMillis for how long it has held the lock at least, by the memory of the answering
  *     peer; 0 in the log, which has no time
  * @param client how its client describes itself, shortened; empty in the log and from older peers
+ * @param cached whether its client keeps the hold between uses; the service does not know whether
+ *     it is in use
  */
 public record Holder(
     long session,
@@ -17,7 +19,21 @@ public record Holder(
     long grantedAt,
     boolean kept,
     long heldMillis,
-    String client) {
+    String client,
+    boolean cached) {
+  /** A holder that is not cached. */
+  public Holder(
+      long session,
+      String owner,
+      FencingToken token,
+      AcquireMode mode,
+      long grantedAt,
+      boolean kept,
+      long heldMillis,
+      String client) {
+    this(session, owner, token, mode, grantedAt, kept, heldMillis, client, false);
+  }
+
   /** A holder without time and client, as the log has it. */
   public Holder(
       long session,
@@ -31,6 +47,6 @@ public record Holder(
 
   /** The same holder with the time for which it has held the lock, and its client. */
   public Holder seen(long millis, String by) {
-    return new Holder(session, owner, token, mode, grantedAt, kept, millis, by);
+    return new Holder(session, owner, token, mode, grantedAt, kept, millis, by, cached);
   }
 }

@@ -13,9 +13,20 @@ public final class Limits {
    * waiter}, {@code holdMillis}, {@code keepMillis}. Level 2: idle locks make room in a state that
    * has nearly reached its bound in bytes. Level 3: the log names the address of a client without
    * credentials. Level 4: an acquire's answer is remembered while its hold lasts, and the log
-   * records how long timed holds and waits have run.
+   * records how long timed holds and waits have run. Level 5: cached holds.
    */
-  public static final int FEATURE_LEVEL = 4;
+  public static final int FEATURE_LEVEL = 5;
+
+  /** The feature level of {@code cached} and {@code using}. */
+  public static final int CACHE_LEVEL = 5;
+
+  /**
+   * How long a try, or a shorter wait, is queued while the cached holds in its way are recalled.
+   */
+  public static final long RECALL_WAIT_MILLIS = 200;
+
+  /** Most cached holds that an acquire names in {@code using}. */
+  public static final int USING_MAX = 16;
 
   /** Request keys of a session that are refused as too old after their answers were dropped. */
   public static final int FORGOTTEN_KEYS_MAX = 16_384;

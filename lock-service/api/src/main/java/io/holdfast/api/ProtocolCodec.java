@@ -166,7 +166,14 @@ public final class ProtocolCodec {
     try (JsonParser parser = JSON.createParser(body)) {
       JsonFields fields = body.length == 0 ? JsonFields.empty() : object(parser);
       fields.addGiven(given);
-      return RequestJson.read(op, fields);
+      Request request = RequestJson.read(op, fields);
+      if (!request.equals(request.withoutCaching())) {
+        throw fields.wrong(
+            fields.has("cached") ? "cached" : "using",
+            null,
+            "needs the stream protocol, because HTTP cannot deliver a recall; remove it");
+      }
+      return request;
     } catch (IOException broken) {
       throw new ProtocolException(notJson(broken));
     }

@@ -123,10 +123,28 @@ public sealed interface Reply {
    * @param index log index of the grant
    * @param held false if the hold has ended since, true if a repeated grant still stands; null for
    *     a new grant, and from a peer below level 4
+   * @param cached whether the client may keep the hold until an {@link Event.Recall}
    */
   record Granted(
-      String lock, long token, long session, long index, boolean repeated, @Nullable Boolean held)
+      String lock,
+      long token,
+      long session,
+      long index,
+      boolean repeated,
+      @Nullable Boolean held,
+      boolean cached)
       implements Reply {
+    /** The grant of a hold that is not cached. */
+    public Granted(
+        String lock,
+        long token,
+        long session,
+        long index,
+        boolean repeated,
+        @Nullable Boolean held) {
+      this(lock, token, session, index, repeated, held, false);
+    }
+
     /** An answer that does not say whether the hold still stands. */
     public Granted(String lock, long token, long session, long index, boolean repeated) {
       this(lock, token, session, index, repeated, null);
@@ -178,8 +196,15 @@ public sealed interface Reply {
    * @param position its place in the queue, 1 for the next to be served; of several queues the
    *     longest
    * @param session the session that waits (tells a caller that had none)
+   * @param trying whether it is a try that waits for a recall. Only peers see such an answer: the
+   *     client's peer waits for the final one
    */
-  record Queued(String lock, int position, long session) implements Reply {
+  record Queued(String lock, int position, long session, boolean trying) implements Reply {
+    /** The answer to an acquire that asked to wait. */
+    public Queued(String lock, int position, long session) {
+      this(lock, position, session, false);
+    }
+
     @Override
     public ReplyKind kind() {
       return ReplyKind.QUEUED;

@@ -153,6 +153,7 @@ final class ReplyJson {
     json.writeNumberField("session", granted.session());
     json.writeNumberField("index", granted.index());
     held(json, granted.held());
+    RequestJson.flag(json, "cached", granted.cached());
   }
 
   private static void grantedAll(JsonGenerator json, Reply.GrantedAll granted) throws IOException {
@@ -165,6 +166,7 @@ final class ReplyJson {
   private static void queued(JsonGenerator json, Reply.Queued queued) throws IOException {
     json.writeStringField("lock", queued.lock());
     json.writeNumberField("position", queued.position());
+    RequestJson.flag(json, "trying", queued.trying());
     json.writeNumberField("session", queued.session());
   }
 
@@ -178,8 +180,7 @@ final class ReplyJson {
     grants(json, "grants", grants);
   }
 
-  private static void grants(JsonGenerator json, String name, List<Grant> grants)
-      throws IOException {
+  static void grants(JsonGenerator json, String name, List<Grant> grants) throws IOException {
     json.writeArrayFieldStart(name);
     for (Grant grant : grants) {
       json.writeStartObject();
@@ -245,6 +246,7 @@ final class ReplyJson {
     if (holder.kept()) {
       json.writeBooleanField("kept", true);
     }
+    RequestJson.flag(json, "cached", holder.cached());
   }
 
   private static void waiter(JsonGenerator json, Waiter waiter) throws IOException {
@@ -351,7 +353,8 @@ final class ReplyJson {
               session(fields),
               index(fields),
               repeated(fields),
-              takeHeld(fields));
+              takeHeld(fields),
+              fields.optionalBoolean("cached", false));
       case GRANTED_ALL ->
           new Reply.GrantedAll(
               takeGrants(fields.requiredObjects("grants", Limits.LOCKS_PER_ACQUIRE_MAX)),
@@ -360,7 +363,11 @@ final class ReplyJson {
               repeated(fields),
               takeHeld(fields));
       case QUEUED ->
-          new Reply.Queued(fields.requiredLock("lock"), count(fields, "position"), session(fields));
+          new Reply.Queued(
+              fields.requiredLock("lock"),
+              count(fields, "position"),
+              session(fields),
+              fields.optionalBoolean("trying", false));
       case BUSY ->
           new Reply.Busy(
               fields.requiredLock("lock"),
@@ -493,7 +500,8 @@ final class ReplyJson {
         optional(holder, "index"),
         holder.optionalBoolean("kept", false),
         optional(holder, "heldMillis"),
-        client(holder));
+        client(holder),
+        holder.optionalBoolean("cached", false));
   }
 
   static Waiter takeWaiter(JsonFields waiter) {

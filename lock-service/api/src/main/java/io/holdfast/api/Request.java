@@ -74,6 +74,11 @@ public sealed interface Request {
     return this;
   }
 
+  /** The same request without the fields of {@link Limits#CACHE_LEVEL}. */
+  default Request withoutCaching() {
+    return this;
+  }
+
   /**
    * The greeting; the first request of every stream.
    *
@@ -153,6 +158,9 @@ public sealed interface Request {
    * @param waiter a name for the thread that stands still until the answer comes: the search for
    *     deadlocks joins its holds and its waits. Null if no thread waits
    * @param traceparent as in W3C Trace Context, for the spans of the peers that serve it; or null
+   * @param cached whether the client keeps the hold between uses, until an {@link Event.Recall}
+   * @param using the session's cached holds that the waiter is using. They count as its holds in
+   *     deadlock detection while this request waits
    */
   record Acquire(
       long session,
@@ -165,8 +173,43 @@ public sealed interface Request {
       long waitMillis,
       long holdMillis,
       @Nullable String waiter,
-      @Nullable String traceparent)
+      @Nullable String traceparent,
+      boolean cached,
+      List<Grant> using)
       implements Request {
+    public Acquire {
+      using = List.copyOf(using);
+    }
+
+    /** An acquire that involves no cached hold. */
+    public Acquire(
+        long session,
+        long ttlMillis,
+        @Nullable RequestId requestId,
+        long acknowledgedBelow,
+        String lock,
+        String owner,
+        AcquireMode mode,
+        long waitMillis,
+        long holdMillis,
+        @Nullable String waiter,
+        @Nullable String traceparent) {
+      this(
+          session,
+          ttlMillis,
+          requestId,
+          acknowledgedBelow,
+          lock,
+          owner,
+          mode,
+          waitMillis,
+          holdMillis,
+          waiter,
+          traceparent,
+          false,
+          List.of());
+    }
+
     /** An acquire without a longest hold, a waiter and a trace. */
     public Acquire(
         long session,
@@ -192,7 +235,25 @@ public sealed interface Request {
           waitMillis,
           holdMillis,
           newWaiter,
-          newTrace);
+          newTrace,
+          cached,
+          using);
+    }
+
+    @Override
+    public Acquire withoutCaching() {
+      return new Acquire(
+          session,
+          ttlMillis,
+          requestId,
+          acknowledgedBelow,
+          lock,
+          owner,
+          mode,
+          waitMillis,
+          holdMillis,
+          waiter,
+          traceparent);
     }
 
     @Override
@@ -213,7 +274,9 @@ public sealed interface Request {
           waitMillis,
           holdMillis,
           waiter,
-          traceparent);
+          traceparent,
+          cached,
+          using);
     }
   }
 
@@ -233,10 +296,36 @@ public sealed interface Request {
       long waitMillis,
       long holdMillis,
       @Nullable String waiter,
-      @Nullable String traceparent)
+      @Nullable String traceparent,
+      List<Grant> using)
       implements Request {
     public AcquireAll {
       locks = List.copyOf(locks);
+      using = List.copyOf(using);
+    }
+
+    /** An acquire whose waiter uses no cached hold. */
+    public AcquireAll(
+        long session,
+        @Nullable RequestId requestId,
+        long acknowledgedBelow,
+        List<String> locks,
+        String owner,
+        long waitMillis,
+        long holdMillis,
+        @Nullable String waiter,
+        @Nullable String traceparent) {
+      this(
+          session,
+          requestId,
+          acknowledgedBelow,
+          locks,
+          owner,
+          waitMillis,
+          holdMillis,
+          waiter,
+          traceparent,
+          List.of());
     }
 
     @Override
@@ -250,7 +339,22 @@ public sealed interface Request {
           waitMillis,
           holdMillis,
           newWaiter,
-          newTrace);
+          newTrace,
+          using);
+    }
+
+    @Override
+    public AcquireAll withoutCaching() {
+      return new AcquireAll(
+          session,
+          requestId,
+          acknowledgedBelow,
+          locks,
+          owner,
+          waitMillis,
+          holdMillis,
+          waiter,
+          traceparent);
     }
 
     @Override
@@ -261,7 +365,16 @@ public sealed interface Request {
     @Override
     public Request identified(RequestId id, long acknowledged) {
       return new AcquireAll(
-          session, id, acknowledged, locks, owner, waitMillis, holdMillis, waiter, traceparent);
+          session,
+          id,
+          acknowledged,
+          locks,
+          owner,
+          waitMillis,
+          holdMillis,
+          waiter,
+          traceparent,
+          using);
     }
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Requests to JSON and back. */
@@ -87,6 +88,21 @@ final class RequestJson {
     optional(json, "holdMillis", acquire.holdMillis());
     optional(json, "waiter", acquire.waiter());
     optional(json, "traceparent", acquire.traceparent());
+    flag(json, "cached", acquire.cached());
+    using(json, acquire.using());
+  }
+
+  private static void using(JsonGenerator json, List<Grant> holds) throws IOException {
+    if (!holds.isEmpty()) {
+      ReplyJson.grants(json, "using", holds);
+    }
+  }
+
+  /** Writes a field whose default is false. */
+  static void flag(JsonGenerator json, String name, boolean value) throws IOException {
+    if (value) {
+      json.writeBooleanField(name, true);
+    }
   }
 
   private static void acquireAll(JsonGenerator json, Request.AcquireAll acquire)
@@ -103,6 +119,7 @@ final class RequestJson {
     optional(json, "holdMillis", acquire.holdMillis());
     optional(json, "waiter", acquire.waiter());
     optional(json, "traceparent", acquire.traceparent());
+    using(json, acquire.using());
   }
 
   private static void release(JsonGenerator json, Request.Release release) throws IOException {
@@ -245,7 +262,8 @@ final class RequestJson {
               waitMillis(fields),
               holdMillis(fields),
               waiter(fields),
-              traceparent(fields));
+              traceparent(fields),
+              using(fields));
       case RELEASE ->
           new Request.Release(
               session(fields),
@@ -312,18 +330,33 @@ final class RequestJson {
       throw fields.wrong(
           "session", null, "is missing; add it, or 'ttlMillis' to open a session with the lock");
     }
-    return new Request.Acquire(
-        session,
-        ttlMillis,
-        requestId(fields),
-        acknowledged(fields),
-        fields.requiredLock("lock"),
-        owner(fields),
-        mode(fields),
-        waitMillis(fields),
-        holdMillis(fields),
-        waiter(fields),
-        traceparent(fields));
+    Request.Acquire acquire =
+        new Request.Acquire(
+            session,
+            ttlMillis,
+            requestId(fields),
+            acknowledged(fields),
+            fields.requiredLock("lock"),
+            owner(fields),
+            mode(fields),
+            waitMillis(fields),
+            holdMillis(fields),
+            waiter(fields),
+            traceparent(fields),
+            fields.optionalBoolean("cached", false),
+            using(fields));
+    if (acquire.cached()
+        && (session == 0 || acquire.holdMillis() != 0 || acquire.mode().limit() != 0)) {
+      throw fields.wrong(
+          "cached",
+          "true",
+          "needs a 'session', and cannot be combined with 'holdMillis' or mode semaphore");
+    }
+    return acquire;
+  }
+
+  private static List<Grant> using(JsonFields fields) {
+    return ReplyJson.takeGrants(fields.optionalObjects("using", Limits.USING_MAX));
   }
 
   private static AcquireMode mode(JsonFields fields) {

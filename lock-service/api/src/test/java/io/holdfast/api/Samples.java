@@ -199,6 +199,10 @@ final class Samples {
           new Event.LeaderChanged(null),
           new Event.LeaderChanged(null, "00ff"),
           new Event.HoldsReset(5),
+          new Event.Recall(5, "orders/42", 42),
+          new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, false, true),
+          new Event.LockChanged(
+              1, 1_001, Event.Change.GRANTED, "orders/42", 5, "main", 42, null, true),
           new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, true),
           new Event.GrantedAll(5, RequestId.of(9), List.of(new Grant("a", 2)), 1_002, true),
           new Event.GoingAway());

@@ -3,9 +3,11 @@ package io.holdfast.client;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
 import io.holdfast.client.internal.Completion;
+import io.holdfast.client.internal.LockCache;
 import io.holdfast.client.spi.ClientRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,7 +28,9 @@ final class Calls {
   private final Callbacks callbacks;
   private final Function<Calls, ClientCore> makeCore;
   private final long brieflyNanos;
+  private final LockCache.Settings cacheSettings;
   private volatile ClientCore core;
+  private volatile LockCache cache;
 
   /** Only inside the core. */
   private boolean closing;
@@ -38,12 +42,15 @@ final class Calls {
       ClientRuntime runtime,
       Callbacks callbacks,
       long brieflyNanos,
+      LockCache.Settings cacheSettings,
       Function<Calls, ClientCore> makeCore) {
     this.runtime = runtime;
     this.callbacks = callbacks;
     this.brieflyNanos = brieflyNanos;
     this.makeCore = makeCore;
+    this.cacheSettings = cacheSettings;
     this.core = makeCore.apply(this);
+    this.cache = new LockCache(runtime, core, cacheSettings, new ConcurrentHashMap<>());
     runtime.onFailure(this::failed);
   }
 
@@ -57,6 +64,7 @@ final class Calls {
   }
 
   private void failed(@Nullable Runnable task, Throwable thrown) {
+    cache.abandon(thrown);
     core.abandon(thrown);
     if (task instanceof Start<?> start) {
       start.completion().failed(CallFailure.broken(thrown));
@@ -65,12 +73,18 @@ final class Calls {
     if (closing) {
       next.close(() -> {});
     }
+    cache = new LockCache(runtime, next, cacheSettings, new ConcurrentHashMap<>());
     core = next;
   }
 
   /** The core that serves calls. Use it inside tasks only. */
   ClientCore core() {
     return core;
+  }
+
+  /** The cached locks of that core. */
+  LockCache cache() {
+    return cache;
   }
 
   /** Runs a task inside the core. */

@@ -4,6 +4,7 @@ import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
 import io.holdfast.client.internal.CoreSettings;
 import io.holdfast.client.internal.Credentials;
+import io.holdfast.client.internal.LockCache;
 import io.holdfast.client.internal.net.NioConnector;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
@@ -24,12 +25,17 @@ public final class ClientBuilder {
   private static final Duration REQUEST_TIMEOUT_DEFAULT = Duration.ofSeconds(10);
   private static final Duration REQUEST_TIMEOUT_MIN = Duration.ofMillis(100);
   private static final Duration REQUEST_TIMEOUT_MAX = Duration.ofHours(1);
+  private static final long CACHE_IDLE_MILLIS_DEFAULT = 10_000;
+  private static final long CACHE_IDLE_MILLIS_MAX = 24L * 60 * 60 * 1000;
+  private static final int CACHED_LOCKS_DEFAULT = 1_024;
   private static final int ENDPOINTS_MAX = 64;
   private static final String CLIENT_NAME = "holdfast-java";
 
   private List<String> endpoints = List.of();
   private Duration sessionTtl = TTL_DEFAULT;
   private Duration requestTimeout = REQUEST_TIMEOUT_DEFAULT;
+  private long cacheIdleMillis = CACHE_IDLE_MILLIS_DEFAULT;
+  private int cachedLocksMax = CACHED_LOCKS_DEFAULT;
   private String ownerName = defaultOwnerName();
   private @Nullable String bearerToken;
   private @Nullable SSLContext tls;
@@ -153,6 +159,27 @@ public final class ClientBuilder {
   }
 
   /**
+   * How long a {@linkplain DistributedLock#cached() cached lock} stays with the client without
+   * being used. From 1 ms to one day; 10 s if not set.
+   */
+  public ClientBuilder cacheIdleTime(Duration time) {
+    cacheIdleMillis = Durations.millis("cacheIdleTime", time, 1, CACHE_IDLE_MILLIS_MAX);
+    return this;
+  }
+
+  /**
+   * How many {@linkplain DistributedLock#cached() cached locks} the client keeps. For one more, it
+   * releases one that was not used lately. At least 1; 1,024 if not set.
+   */
+  public ClientBuilder cachedLocksMax(int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException("cachedLocksMax must be at least 1; it is " + count);
+    }
+    cachedLocksMax = count;
+    return this;
+  }
+
+  /**
    * Replaces time, threads and network, for simulators and tests. With a runtime that runs tasks
    * later, use only the asynchronous methods of the client. A {@link #callbackExecutor} then runs
    * all code of the application, and must not run it at once.
@@ -180,10 +207,11 @@ public final class ClientBuilder {
             sessionTtl.toMillis(),
             ownerName,
             requestTimeout.toNanos());
+    LockCache.Settings cache = new LockCache.Settings(cacheIdleMillis * 1_000_000, cachedLocksMax);
     Executor executor = callbackExecutor;
     if (runtime != null && connector != null) {
       Callbacks callbacks = executor == null ? Callbacks.onThreads(null) : Callbacks.on(executor);
-      return new HoldfastClient(runtime, connector, settings, listener, observer, callbacks);
+      return new HoldfastClient(runtime, connector, settings, cache, listener, observer, callbacks);
     }
     Preloading.begin();
     NioRuntime own = NioRuntime.start("holdfast-client");
@@ -191,6 +219,7 @@ public final class ClientBuilder {
         own,
         new NioConnector(own, tls),
         settings,
+        cache,
         listener,
         observer,
         Callbacks.onThreads(executor));

@@ -1,13 +1,15 @@
 package io.holdfast.client;
 
-import io.holdfast.client.internal.Acquisition;
 import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.Completion;
-import io.holdfast.client.internal.LeaseCore;
+import io.holdfast.client.internal.Holding;
+import io.holdfast.client.internal.LocalLease;
+import io.holdfast.client.internal.LockCache;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,13 +39,13 @@ final class Competition<L> {
   }
 
   /** The result for the application; empty if the lock was not granted in time. */
-  private Optional<L> joined(List<LeaseCore> cores) {
+  private Optional<L> joined(List<? extends Holding> cores) {
     return cores.isEmpty()
         ? Optional.empty()
         : Optional.of(join.apply(cores.stream().map(this::lease).toList()));
   }
 
-  private Lease lease(LeaseCore core) {
+  private Lease lease(Holding core) {
     Lease lease = new Lease(context.calls(), core);
     core.usedBy(lease);
     return lease;
@@ -51,7 +53,11 @@ final class Competition<L> {
 
   /** Waits even if interrupted, and keeps its place in the queue. */
   Optional<L> awaitUninterruptibly() {
-    Attempt attempt = new Attempt();
+    Begun begun = new Begun(ThreadNames.current());
+    if (begun.hit != null) {
+      return Optional.of(begun.hit);
+    }
+    Attempt attempt = new Attempt(begun);
     attempt.begin();
     return joined(Calls.join(attempt.found));
   }
@@ -60,7 +66,11 @@ final class Competition<L> {
     if (Thread.interrupted()) {
       throw new InterruptedException("interrupted before " + wish.locks() + " was requested");
     }
-    Attempt attempt = new Attempt();
+    Begun begun = new Begun(ThreadNames.current());
+    if (begun.hit != null) {
+      return Optional.of(begun.hit);
+    }
+    Attempt attempt = new Attempt(begun);
     attempt.begin();
     try {
       return joined(Calls.get(attempt.found));
@@ -71,38 +81,74 @@ final class Competition<L> {
   }
 
   /**
-   * @param waiter the thread that waits, or null
+   * The part of an acquire that runs on the application's thread. For a cached lock that may be
+   * all.
    */
-  private Acquisition begin(
-      Observed observed, @Nullable String waiter, Completion<List<LeaseCore>> completion) {
-    return context
-        .calls()
-        .core()
-        .acquire(context.session(), wish.tracedBy(observed.traceparent()), waiter, completion);
+  private final class Begun {
+    private final @Nullable String waiter;
+    private final Observed observed = Observed.begin(context.observer(), wish);
+    private final LockCache.@Nullable Arrival arrival;
+
+    /** The result, if the lock was taken from the cache. */
+    private final @Nullable L hit;
+
+    /**
+     * @param waiter the thread that waits, or null
+     */
+    Begun(@Nullable String waiter) {
+      this.waiter = waiter;
+      this.arrival =
+          wish.terms().cached()
+              ? context
+                  .calls()
+                  .cache()
+                  .arrive(context.session(), wish.locks().get(0), wish.terms(), waiter)
+              : null;
+      LocalLease local = arrival == null ? null : arrival.lease();
+      if (local != null) {
+        observed.granted(List.of(local));
+      }
+      this.hit = local == null ? null : join.apply(List.of(lease(local)));
+    }
+
+    /**
+     * Goes on inside the core.
+     *
+     * @return withdraws the acquire
+     */
+    Runnable proceed(Completion<List<? extends Holding>> completion) {
+      Wish traced = wish.tracedBy(observed.traceparent());
+      return arrival == null
+          ? context.calls().core().acquire(context.session(), traced, waiter, completion)::withdraw
+          : context.calls().cache().acquire(arrival, traced, waiter, completion);
+    }
   }
 
   /** A synchronous acquire. */
   private final class Attempt {
-    private final CompletableFuture<List<LeaseCore>> found = new CompletableFuture<>();
-    private final String waiter = ThreadNames.current();
-    private final Observed observed = Observed.begin(context.observer(), wish);
-    private @Nullable Acquisition acquisition;
+    private final CompletableFuture<List<? extends Holding>> found = new CompletableFuture<>();
+    private final Begun begun;
+    private @Nullable Runnable withdrawal;
+
+    Attempt(Begun begun) {
+      this.begun = begun;
+    }
 
     void begin() {
       context
           .calls()
-          .start(observed.before(Calls.completing(found, Failures::exception)), this::start);
+          .start(begun.observed.before(Calls.completing(found, Failures::exception)), this::start);
     }
 
-    private void start(Completion<List<LeaseCore>> completion) {
-      acquisition = Competition.this.begin(observed, waiter, completion);
+    private void start(Completion<List<? extends Holding>> completion) {
+      withdrawal = begun.proceed(completion);
     }
 
     /** Runs inside the core, so that no lock is granted meanwhile. */
     void abandon() {
-      observed.withdrawn();
-      if (acquisition != null) {
-        acquisition.withdraw();
+      begun.observed.withdrawn();
+      if (withdrawal != null) {
+        withdrawal.run();
       }
       if (found.isDone() && !found.isCompletedExceptionally()) {
         joined(found.join()).ifPresent(giveBack);
@@ -117,18 +163,32 @@ final class Competition<L> {
    */
   <R> CompletableFuture<R> start(Function<Optional<L>, ? extends R> result) {
     CompletableFuture<R> future = new CompletableFuture<>();
-    start(result, future);
+    start(result, future, Runnable::run);
     return future;
   }
 
   /** The same for a future that has its dependents already, so that they all run as callbacks. */
   <R> void start(Function<Optional<L>, ? extends R> result, CompletableFuture<R> future) {
-    AtomicReference<@Nullable Acquisition> acquisition = new AtomicReference<>();
-    Observed observed = Observed.begin(context.observer(), wish);
-    Completion<List<LeaseCore>> completion =
+    start(result, future, context.calls().callbacks()::complete);
+  }
+
+  /**
+   * @param onHit completes the future if the lock is taken from the cache
+   */
+  private <R> void start(
+      Function<Optional<L>, ? extends R> result, CompletableFuture<R> future, Executor onHit) {
+    Begun begun = new Begun(null);
+    L hit = begun.hit;
+    if (hit != null) {
+      onHit.execute(() -> hand(Optional.of(hit), result, future));
+      return;
+    }
+    AtomicReference<@Nullable Runnable> withdrawal = new AtomicReference<>();
+    Observed observed = begun.observed;
+    Completion<List<? extends Holding>> completion =
         new Completion<>() {
           @Override
-          public void succeeded(List<LeaseCore> cores) {
+          public void succeeded(List<? extends Holding> cores) {
             context.calls().callbacks().complete(() -> hand(joined(cores), result, future));
           }
 
@@ -140,23 +200,21 @@ final class Competition<L> {
                 .complete(() -> future.completeExceptionally(Failures.exception(failure)));
           }
         };
-    context
-        .calls()
-        .start(observed.before(completion), it -> acquisition.set(begin(observed, null, it)));
+    context.calls().start(observed.before(completion), it -> withdrawal.set(begun.proceed(it)));
     CompletableFuture<R> unused =
-        future.whenComplete((ignored, failure) -> withdraw(acquisition, observed));
+        future.whenComplete((ignored, failure) -> withdraw(withdrawal, observed));
   }
 
   /** Does nothing if the acquisition has ended, so it may always be called. */
-  private void withdraw(AtomicReference<@Nullable Acquisition> acquisition, Observed observed) {
+  private void withdraw(AtomicReference<@Nullable Runnable> withdrawal, Observed observed) {
     context
         .calls()
         .inside(
             () -> {
               observed.withdrawn();
-              Acquisition known = acquisition.get();
+              Runnable known = withdrawal.get();
               if (known != null) {
-                known.withdraw();
+                known.run();
               }
             });
   }

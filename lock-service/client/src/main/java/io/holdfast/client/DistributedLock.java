@@ -51,6 +51,14 @@ public final class DistributedLock implements PlainLockSource {
   }
 
   private DistributedLock with(HoldTerms other) {
+    if (other.cached() && (other.mode().limit() != 0 || other.holdMillis() != 0)) {
+      throw new IllegalStateException(
+          "lock '"
+              + name
+              + "' cannot be both cached and "
+              + (other.holdMillis() != 0 ? "limited by maxHold" : "a semaphore")
+              + "; leave out cached()");
+    }
     return new DistributedLock(context, name, other);
   }
 
@@ -74,6 +82,27 @@ public final class DistributedLock implements PlainLockSource {
   /** The same lock, held together with other shared holders and no exclusive one. */
   public DistributedLock shared() {
     return with(terms.in(AcquireMode.shared()));
+  }
+
+  /**
+   * The same lock, kept by this client after a release, so that its next acquire needs no message.
+   * When another client asks for it, the service recalls it, and this client gives it up as soon as
+   * its current leases end. Threads of this client exclude each other as usual, and are served in
+   * order.
+   *
+   * <p>All leases between a grant and its recall have the same {@linkplain Lease#token() token}. If
+   * this process dies, the lock stays taken for the session's TTL even if it was not in use. The
+   * leases cannot {@link Lease#publish}, {@link Lease#endAfter} or {@linkplain
+   * Lease#release(Duration) keep the lock taken}. While a peer of the cluster is too old for
+   * caching, each release goes to the service.
+   *
+   * @throws IllegalStateException if it is a semaphore or has a {@link #maxHold}; these throw it
+   *     too if they come later
+   * @see ClientBuilder#cacheIdleTime
+   * @see ClientBuilder#cachedLocksMax
+   */
+  public DistributedLock cached() {
+    return with(terms.keptBetweenUses());
   }
 
   /** The name as a semaphore, of which one permit is acquired. */
@@ -353,6 +382,10 @@ public final class DistributedLock implements PlainLockSource {
 
   @Override
   public String toString() {
-    return "DistributedLock[" + name + ", " + terms.mode().lockMode().wireName() + "]";
+    return "DistributedLock["
+        + name
+        + ", "
+        + terms.mode().lockMode().wireName()
+        + (terms.cached() ? ", cached]" : "]");
   }
 }

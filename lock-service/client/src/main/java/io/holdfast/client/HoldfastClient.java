@@ -10,6 +10,7 @@ import io.holdfast.client.internal.CoreListener;
 import io.holdfast.client.internal.CoreSettings;
 import io.holdfast.client.internal.Credentials;
 import io.holdfast.client.internal.Ignored;
+import io.holdfast.client.internal.LockCache;
 import io.holdfast.client.internal.SessionCore;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
@@ -50,6 +51,7 @@ public final class HoldfastClient implements AutoCloseable {
       ClientRuntime runtime,
       Connector connector,
       CoreSettings settings,
+      LockCache.Settings cache,
       ClientListener listener,
       @Nullable LockObserver observer,
       Callbacks callbacks) {
@@ -62,6 +64,7 @@ public final class HoldfastClient implements AutoCloseable {
             runtime,
             callbacks,
             settings.patienceNanos(0),
+            cache,
             it -> new ClientCore(runtime, connector, settings, telling));
     this.context = new DistributedLock.Context(calls, new ThreadHolds(), null, observer);
   }

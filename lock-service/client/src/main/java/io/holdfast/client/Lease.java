@@ -5,8 +5,10 @@ import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.Completion;
+import io.holdfast.client.internal.Holding;
 import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.LeaseCore;
+import io.holdfast.client.internal.LocalLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +27,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lease implements AutoCloseable {
   private final Calls calls;
-  private final LeaseCore core;
+  private final Holding core;
 
-  /** Whether this user of the hold has released it. Written inside the core. */
+  /**
+   * Whether this user of the hold has released it. Written inside the core, unless the lock is
+   * cached.
+   */
   private volatile boolean released;
 
-  Lease(Calls calls, LeaseCore core) {
+  Lease(Calls calls, Holding core) {
     this.calls = calls;
     this.core = core;
   }
@@ -45,7 +50,10 @@ public final class Lease implements AutoCloseable {
     return HoldMode.of(core.mode());
   }
 
-  /** The fencing token: larger than that of every earlier grant of this lock, for ever. */
+  /**
+   * The fencing token: larger than that of every earlier grant of this lock, for ever. Successive
+   * leases of a {@linkplain DistributedLock#cached() cached lock} may belong to one grant.
+   */
   public long token() {
     return core.token();
   }
@@ -100,7 +108,7 @@ public final class Lease implements AutoCloseable {
    */
   public Lease share() {
     requireValid();
-    return new Lease(calls, calls.<LeaseCore>awaitUninterruptibly(core::share, this::exception));
+    return new Lease(calls, calls.<Holding>awaitUninterruptibly(core::share, this::exception));
   }
 
   /**
@@ -116,11 +124,12 @@ public final class Lease implements AutoCloseable {
    */
   public Lease endAfter(Duration time) {
     long millis = Durations.millis("time", time, 0, Limits.HOLD_MILLIS_MAX);
+    requireUncached("endAfter");
     if (released) {
       throw lost();
     }
-    LeaseCore unused =
-        calls.<LeaseCore>awaitUninterruptibly(
+    Holding unused =
+        calls.<Holding>awaitUninterruptibly(
             completion -> core.endAfter(millis, completion), this::exception);
     return this;
   }
@@ -197,6 +206,9 @@ public final class Lease implements AutoCloseable {
   /** As {@link #release(Duration)}, without waiting. */
   public CompletableFuture<Void> releaseAsync(Duration keepFor) {
     long millis = keepMillis(keepFor);
+    if (releasedLocally()) {
+      return CompletableFuture.completedFuture(done());
+    }
     return calls.<Reply, Void>async(
         completion -> release(millis, completion), reply -> done(), this::exception);
   }
@@ -204,14 +216,40 @@ public final class Lease implements AutoCloseable {
   /** Begins to release. The future is for the client itself. */
   CompletableFuture<Reply> beginRelease(Duration keepFor) {
     long millis = keepMillis(keepFor);
+    if (releasedLocally()) {
+      return CompletableFuture.completedFuture(new Reply.Released(core.lock()));
+    }
     CompletableFuture<Reply> done = new CompletableFuture<>();
     calls.<Reply>start(
         Calls.completing(done, this::exception), completion -> release(millis, completion));
     return done;
   }
 
-  private static long keepMillis(Duration keepFor) {
-    return Durations.millis("keepFor", keepFor, 0, Limits.KEEP_MILLIS_MAX);
+  private long keepMillis(Duration keepFor) {
+    long millis = Durations.millis("keepFor", keepFor, 0, Limits.KEEP_MILLIS_MAX);
+    if (millis > 0) {
+      requireUncached("keepFor");
+    }
+    return millis;
+  }
+
+  /** Ends a lease of a cached lock on this thread, if the hold stays with the client. */
+  private boolean releasedLocally() {
+    if (core instanceof LocalLease local && local.releaseLocally()) {
+      released = true;
+      return true;
+    }
+    return false;
+  }
+
+  private void requireUncached(String option) {
+    if (core instanceof LocalLease) {
+      throw new IllegalStateException(
+          option
+              + " does not work on a lease of the cached lock '"
+              + core.lock()
+              + "', whose hold outlasts the lease; acquire the lock without cached()");
+    }
   }
 
   /** Inside the core. Each user of a shared hold counts once, even if it releases several times. */
@@ -236,7 +274,9 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
-    close(List.of(this));
+    if (!releasedLocally()) {
+      close(List.of(this));
+    }
   }
 
   /**
@@ -275,7 +315,8 @@ public final class Lease implements AutoCloseable {
     return null;
   }
 
-  private static void requireValue(String value) {
+  private void requireValue(String value) {
+    requireUncached("publish");
     if (value.length() > Limits.VALUE_BYTES_MAX) {
       throw new IllegalArgumentException(
           "value has " + value.length() + " characters; at most " + Limits.VALUE_BYTES_MAX);

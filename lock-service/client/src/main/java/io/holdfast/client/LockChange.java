@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param owner the owner concerned
  * @param token the token concerned, or 0
  * @param value the value after a change of it
+ * @param cached whether the hold concerned is cached; its single uses cause no changes
  */
 public record LockChange(
     long index,
@@ -19,7 +20,20 @@ public record LockChange(
     long session,
     Optional<String> owner,
     long token,
-    Optional<String> value) {
+    Optional<String> value,
+    boolean cached) {
+  /** A change that concerns no cached hold. */
+  public LockChange(
+      long index,
+      Type type,
+      String lock,
+      long session,
+      Optional<String> owner,
+      long token,
+      Optional<String> value) {
+    this(index, type, lock, session, owner, token, value, false);
+  }
+
   /** The kind of change. */
   public enum Type {
     /** A holder got it. */
@@ -44,7 +58,8 @@ public record LockChange(
         event.session(),
         Optional.ofNullable(event.owner()),
         event.token(),
-        Optional.ofNullable(event.value()));
+        Optional.ofNullable(event.value()),
+        event.cached());
   }
 
   private static Type type(Event.Change change) {

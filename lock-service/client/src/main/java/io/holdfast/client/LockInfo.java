@@ -39,6 +39,8 @@ public record LockInfo(
    * @param permits permits held of a semaphore, otherwise 1
    * @param heldFor for how long at least: since the answering peer saw the grant
    * @param kept whether the holder is done and only asked that the lock stay taken for a time
+   * @param cached whether its client keeps it between uses; the service does not know whether it is
+   *     in use
    */
   public record Holder(
       long session,
@@ -47,7 +49,20 @@ public record LockInfo(
       HoldMode mode,
       int permits,
       Duration heldFor,
-      boolean kept) {
+      boolean kept,
+      boolean cached) {
+    /** A holder that is not cached. */
+    public Holder(
+        long session,
+        String owner,
+        long token,
+        HoldMode mode,
+        int permits,
+        Duration heldFor,
+        boolean kept) {
+      this(session, owner, token, mode, permits, heldFor, kept, false);
+    }
+
     static Holder of(io.holdfast.api.Holder holder) {
       return new Holder(
           holder.session(),
@@ -56,7 +71,8 @@ public record LockInfo(
           HoldMode.of(holder.mode().lockMode()),
           Math.max(1, holder.mode().permits()),
           Duration.ofMillis(holder.heldMillis()),
-          holder.kept());
+          holder.kept(),
+          holder.cached());
     }
   }
 

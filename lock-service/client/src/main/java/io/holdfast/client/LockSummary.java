@@ -9,9 +9,22 @@ import io.holdfast.api.LockRow;
  * @param token the newest token granted
  * @param holders number of holders
  * @param waiting length of the queue
+ * @param cached whether its oldest hold is cached
  */
-public record LockSummary(String name, int limit, long token, int holders, int waiting) {
+public record LockSummary(
+    String name, int limit, long token, int holders, int waiting, boolean cached) {
+  /** A lock without a cached hold. */
+  public LockSummary(String name, int limit, long token, int holders, int waiting) {
+    this(name, limit, token, holders, waiting, false);
+  }
+
   static LockSummary of(LockRow row) {
-    return new LockSummary(row.lock(), row.limit(), row.token(), row.holders(), row.waiting());
+    return new LockSummary(
+        row.lock(),
+        row.limit(),
+        row.token(),
+        row.holders(),
+        row.waiting(),
+        row.holder() != null && row.holder().cached());
   }
 }

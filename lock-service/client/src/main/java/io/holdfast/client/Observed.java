@@ -5,6 +5,7 @@ import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.Completion;
+import io.holdfast.client.internal.Holding;
 import io.holdfast.client.internal.LeaseCore;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class Observed {
   private static final Observed BY_NOBODY = new Observed(null);
 
-  /** Null without an observer, and when the acquire has ended. Used inside the core. */
+  /**
+   * Null without an observer, and when the acquire has ended. Used inside the core, or before it.
+   */
   private LockObserver.@Nullable Acquire acquire;
 
   private final @Nullable String traceparent;
@@ -44,13 +47,13 @@ final class Observed {
   }
 
   /** A completion that tells the observer first. */
-  Completion<List<LeaseCore>> before(Completion<List<LeaseCore>> next) {
+  Completion<List<? extends Holding>> before(Completion<List<? extends Holding>> next) {
     if (acquire == null) {
       return next;
     }
     return new Completion<>() {
       @Override
-      public void succeeded(List<LeaseCore> leases) {
+      public void succeeded(List<? extends Holding> leases) {
         granted(leases);
         next.succeeded(leases);
       }
@@ -63,11 +66,11 @@ final class Observed {
     };
   }
 
-  private void granted(List<LeaseCore> leases) {
+  void granted(List<? extends Holding> leases) {
     LockObserver.Acquire told = acquire;
     ended(leases.isEmpty() ? Outcome.TIMED_OUT : Outcome.GRANTED);
     if (told != null) {
-      for (LeaseCore lease : leases) {
+      for (Holding lease : leases) {
         safely(
             () -> {
               LockObserver.Hold hold = told.held(lease.lock(), lease.token());

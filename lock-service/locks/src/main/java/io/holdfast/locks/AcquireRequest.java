@@ -11,6 +11,7 @@ import java.util.List;
  * @param waitMillis how long it may wait
  * @param holdMillis the longest hold; 0 without end
  * @param fingerprint of the command, see {@link Fingerprint}
+ * @param cached as in {@link Command.Acquire}, like {@code using}
  */
 record AcquireRequest(
     Requester requester,
@@ -18,7 +19,9 @@ record AcquireRequest(
     boolean all,
     long waitMillis,
     long holdMillis,
-    int fingerprint) {
+    int fingerprint,
+    boolean cached,
+    List<HoldRef> using) {
   int size() {
     return items.size();
   }

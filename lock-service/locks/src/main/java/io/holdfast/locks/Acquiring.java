@@ -1,5 +1,7 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
 import io.holdfast.api.RequestId;
 import java.util.ArrayList;
@@ -40,7 +42,29 @@ final class Acquiring {
     if (blocked < 0) {
       return grant(acquire, request, locks);
     }
+    if (!mayWait && awaitsRecall(acquire, locks)) {
+      CommandResult queued = queue(acquire, request, locks);
+      return queued instanceof CommandResult.Queued ? queued : busy(acquire, locks[blocked]);
+    }
     return mayWait ? queue(acquire, request, locks) : busy(acquire, locks[blocked]);
+  }
+
+  /** Whether only cached holds are in its way, and its own wait is too short to recall them. */
+  private static boolean awaitsRecall(AcquireRequest acquire, @Nullable LockRecord[] locks) {
+    if (acquire.waitMillis() == Command.WAIT_FOR_EVER
+        || acquire.waitMillis() >= Limits.RECALL_WAIT_MILLIS) {
+      return false;
+    }
+    for (int at = 0; at < locks.length; at++) {
+      LockRecord lock = locks[at];
+      AcquireMode mode = acquire.mode(at);
+      if (lock != null
+          && !(lock.waiterCount == 0 && lock.fits(mode))
+          && !lock.fitsAfterRecall(mode)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private State state() {
@@ -136,7 +160,7 @@ final class Acquiring {
     if (refusal == null) {
       refusal = refusalOfRoom(acquire, locks);
     }
-    if (refusal == null) {
+    if (refusal == null && acquire.waitMillis() != Command.NO_WAIT) {
       refusal = new DeadlockSearch(state().isFormer()).refusal(acquire, locks);
     }
     if (refusal != null) {
@@ -144,6 +168,9 @@ final class Acquiring {
     }
     Wait wait =
         new Wait(acquire, request, step.index(), create(acquire, locks), state().time.start());
+    if (awaitsRecall(acquire, locks)) {
+      wait.awaitRecall();
+    }
     step.enqueue(wait);
     return new CommandResult.Queued(wait.position());
   }

@@ -85,11 +85,19 @@ final class ApplyStep {
 
   Hold grant(
       LockRecord lock, AcquireMode mode, AcquireRequest acquire, LockEvent.RequestRef request) {
-    return grant(lock, mode, acquire.requester(), acquire.holdMillis(), new Cause(request, false));
+    return grant(
+        lock,
+        mode,
+        acquire.requester(),
+        acquire.holdMillis(),
+        new Cause(request, false, acquire.cached()));
   }
 
-  /** The request that a grant answers, and whether it had to wait. */
-  private record Cause(LockEvent.RequestRef request, boolean waited) {}
+  /**
+   * The request that a grant answers, whether it had to wait, and whether it asked for a cached
+   * hold.
+   */
+  private record Cause(LockEvent.RequestRef request, boolean waited, boolean cached) {}
 
   private Hold grant(
       LockRecord lock, AcquireMode mode, Requester requester, long holdMillis, Cause cause) {
@@ -101,6 +109,11 @@ final class ApplyStep {
     Hold hold = new Hold(lock, requester, mode, lock.lastToken, index);
     hold.endsAfterMillis = holdMillis;
     hold.start = holdMillis > 0 ? state.time.start() : null;
+    if (cause.cached() && lock.waiterCount == 0) {
+      // With a queue behind it the hold would be recalled at once, so it stays an ordinary one.
+      hold.cached = true;
+      hold.actor = null;
+    }
     state.link(hold);
     emit(new LockEvent.Granted(index, cause.request(), hold.view(), lock.name, cause.waited()));
     if (holdMillis > 0) {
@@ -244,7 +257,7 @@ final class ApplyStep {
     unlink(wait);
     List<Hold> holds = new ArrayList<>(wait.entries.length);
     for (QueueEntry entry : wait.entries) {
-      Cause cause = new Cause(request, true);
+      Cause cause = new Cause(request, true, wait.cached);
       holds.add(grant(entry.lock, entry.mode, wait.requester, wait.holdMillis, cause));
       if (entry.lock != handedOver) {
         toHandOver.add(entry.lock);

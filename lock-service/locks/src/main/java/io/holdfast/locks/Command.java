@@ -2,6 +2,8 @@ package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.FencingToken;
+import io.holdfast.api.Limits;
+import io.holdfast.api.LockMode;
 import io.holdfast.api.Names;
 import io.holdfast.api.RequestId;
 import io.holdfast.raft.wire.Numbered;
@@ -88,6 +90,9 @@ public sealed interface Command {
 
   /** The feature level of {@link Resize}. */
   int RESIZE_LEVEL = 4;
+
+  /** The feature level of {@link Acquire#cached} and {@link Acquire#using}. */
+  int CACHE_LEVEL = Limits.CACHE_LEVEL;
 
   /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
@@ -179,6 +184,10 @@ public sealed interface Command {
    * @param holdMillis the longest hold; 0 without end
    * @param actor a name for the thread that stands still until the answer comes, if there is one:
    *     the search for deadlocks joins its holds and its waits
+   * @param cached whether the hold is to be marked as cached, which it is only if no request waits
+   *     behind it when it is granted
+   * @param using the session's cached holds that count as holds of the actor while this request
+   *     waits
    */
   record Acquire(
       Request request,
@@ -187,13 +196,31 @@ public sealed interface Command {
       AcquireMode mode,
       long waitMillis,
       long holdMillis,
-      @Nullable String actor)
+      @Nullable String actor,
+      boolean cached,
+      List<HoldRef> using)
       implements Command {
     public Acquire {
       requireOwner(owner);
       requireWait(waitMillis);
       requireHold(holdMillis);
       requireActor(actor);
+      using = checkedUsing(using);
+      if (cached && (holdMillis != 0 || mode.lockMode() == LockMode.SEMAPHORE)) {
+        throw new IllegalArgumentException(
+            "cached cannot be combined with holdMillis or a semaphore");
+      }
+    }
+
+    public Acquire(
+        Request request,
+        LockName lock,
+        String owner,
+        AcquireMode mode,
+        long waitMillis,
+        long holdMillis,
+        @Nullable String actor) {
+      this(request, lock, owner, mode, waitMillis, holdMillis, actor, false, List.of());
     }
 
     public Acquire(
@@ -231,14 +258,26 @@ public sealed interface Command {
       List<Item> items,
       long waitMillis,
       long holdMillis,
-      @Nullable String actor)
+      @Nullable String actor,
+      List<HoldRef> using)
       implements Command {
     public AcquireAll {
+      using = checkedUsing(using);
       requireOwner(owner);
       items = sorted(items);
       requireWait(waitMillis);
       requireHold(holdMillis);
       requireActor(actor);
+    }
+
+    public AcquireAll(
+        Request request,
+        String owner,
+        List<Item> items,
+        long waitMillis,
+        long holdMillis,
+        @Nullable String actor) {
+      this(request, owner, items, waitMillis, holdMillis, actor, List.of());
     }
 
     public AcquireAll(Request request, String owner, List<Item> items, long waitMillis) {
@@ -284,8 +323,8 @@ public sealed interface Command {
    *
    * @param owner that of the hold, which peers of the first release compare
    * @param keepMillis how long the lock stays taken after its holder is done, even if the session
-   *     ends; 0 frees it now. At most {@link io.holdfast.api.Limits#KEEP_MILLIS_MAX}; below {@link
-   *     #TIMERS_LEVEL}, at most the configured ceiling of a TTL
+   *     ends; 0 frees it now. At most {@link Limits#KEEP_MILLIS_MAX}; below {@link #TIMERS_LEVEL},
+   *     at most the configured ceiling of a TTL
    */
   record Release(Request request, LockName lock, String owner, FencingToken token, long keepMillis)
       implements Command {
@@ -542,6 +581,14 @@ public sealed interface Command {
       throw new IllegalArgumentException(
           "holdMillis is " + holdMillis + "; allowed are 0 to " + HOLD_MILLIS_MAX);
     }
+  }
+
+  private static List<HoldRef> checkedUsing(List<HoldRef> using) {
+    if (using.size() > Limits.USING_MAX) {
+      throw new IllegalArgumentException(
+          "using has " + using.size() + " holds; at most " + Limits.USING_MAX);
+    }
+    return List.copyOf(using);
   }
 
   private static void requireActor(@Nullable String actor) {

@@ -45,6 +45,10 @@ public final class CommandCodec {
     if (command instanceof Command.Resize) {
       return Command.RESIZE_LEVEL;
     }
+    if ((command instanceof Command.Acquire one && (one.cached() || !one.using().isEmpty()))
+        || (command instanceof AcquireAll all && !all.using().isEmpty())) {
+      return Command.CACHE_LEVEL;
+    }
     boolean isNew =
         switch (command.kind()) {
           case ACQUIRE -> {
@@ -91,12 +95,18 @@ public final class CommandCodec {
         if (level > 0) {
           Fields.actor(out.number(acquire.holdMillis()), acquire.actor());
         }
+        if (level >= Command.CACHE_LEVEL) {
+          Fields.using(out.flag(acquire.cached()), acquire.using());
+        }
       }
       case ACQUIRE_ALL -> {
         AcquireAll acquire = (AcquireAll) command;
         acquireAll(out, acquire);
         if (level > 0) {
           Fields.actor(out.number(acquire.holdMillis()), acquire.actor());
+        }
+        if (level >= Command.CACHE_LEVEL) {
+          Fields.using(out, acquire.using());
         }
       }
       case RELEASE -> {
@@ -219,7 +229,15 @@ public final class CommandCodec {
         yield level == 0
             ? new Command.Acquire(request, lock, owner, mode, waitMillis)
             : new Command.Acquire(
-                request, lock, owner, mode, waitMillis, in.number("holdMillis"), Fields.actor(in));
+                request,
+                lock,
+                owner,
+                mode,
+                waitMillis,
+                in.number("holdMillis"),
+                Fields.actor(in),
+                level >= Command.CACHE_LEVEL && in.flag("cached"),
+                using(level, in));
       }
       case ACQUIRE_ALL -> acquireAll(level, in);
       case RELEASE ->
@@ -287,7 +305,17 @@ public final class CommandCodec {
     return level == 0
         ? new AcquireAll(request, owner, items, waitMillis)
         : new AcquireAll(
-            request, owner, items, waitMillis, in.number("holdMillis"), Fields.actor(in));
+            request,
+            owner,
+            items,
+            waitMillis,
+            in.number("holdMillis"),
+            Fields.actor(in),
+            using(level, in));
+  }
+
+  private static List<HoldRef> using(int level, WireReader in) {
+    return level < Command.CACHE_LEVEL ? List.of() : Fields.using(in);
   }
 
   private static Command configure(WireReader in) {

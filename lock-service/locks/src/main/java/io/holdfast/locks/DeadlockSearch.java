@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * free. If the new request's node is not, the request closes a cycle, because no node was stuck
  * before it.
  *
+ * <p>A cached hold belongs to no node, because its client gives it up when it is recalled. The
+ * exception is a hold that a waiting request says its actor is using. A try that waits for a recall
+ * ends by itself, so it needs nothing.
+ *
  * <p>The search looks at no more than {@link #STEPS_MAX} holders and queue entries, so that one
  * command has a bounded cost; it does not find a cycle that needs more, and the waits of such a
  * cycle end by their time limits.
@@ -95,6 +99,11 @@ final class DeadlockSearch {
   private final Deque<Object> toExpand = new ArrayDeque<>();
   private int steps;
 
+  /** The new request, which is not among the waits of its session yet, and its node. */
+  private @Nullable AcquireRequest asking;
+
+  private @Nullable Node askingNode;
+
   /**
    * @param former whether peers of the first release may apply the same command
    */
@@ -105,11 +114,13 @@ final class DeadlockSearch {
   CommandResult.@Nullable Deadlock refusal(AcquireRequest acquire, @Nullable LockRecord[] locks) {
     Requester requester = acquire.requester();
     Actor actor = requester.session().actor(requester.actor());
-    if (actor == null) {
+    if (actor == null && acquire.using().isEmpty()) {
       // It holds nothing and stands in no queue, so no node needs it.
       return null;
     }
-    Node start = node(actor, requester.session(), requester.owner());
+    Node start = node(actor == null ? new Actor() : actor, requester.session(), requester.owner());
+    asking = acquire;
+    askingNode = start;
     for (int at = 0; at < locks.length; at++) {
       LockRecord lock = locks[at];
       if (lock != null) {
@@ -167,6 +178,9 @@ final class DeadlockSearch {
   }
 
   private void addNeeds(Node node, Wait wait) {
+    if (wait.trying) {
+      return;
+    }
     for (QueueEntry entry : wait.entries) {
       addNeeds(node, entry.lock, entry.previous, entry.mode);
     }
@@ -203,9 +217,30 @@ final class DeadlockSearch {
       if (holder != null) {
         // Other nodes wait for nothing, so they are free.
         need.add(node(holder, hold.session, hold.owner), Math.max(1, hold.mode.permits()));
+      } else if (hold.cached) {
+        addUsers(need, hold);
       }
     }
     node.needs.add(need);
+  }
+
+  /** Adds the nodes that use a cached hold while they wait. */
+  private void addUsers(Need need, Hold hold) {
+    HoldRef ref = hold.ref();
+    if (asking != null
+        && askingNode != null
+        && askingNode.session == hold.session
+        && asking.using().contains(ref)) {
+      need.add(askingNode, 1);
+    }
+    steps += hold.session.waitCount();
+    if (steps <= stepsMax()) {
+      for (Wait wait : hold.session.waitsByPlace()) {
+        if (wait.using.contains(ref)) {
+          need.add(node(wait), 1);
+        }
+      }
+    }
   }
 
   /**

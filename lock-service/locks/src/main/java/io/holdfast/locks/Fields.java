@@ -127,6 +127,22 @@ final class Fields {
     return number == 0 ? AcquireMode.exclusive() : AcquireMode.shared();
   }
 
+  static void using(WireWriter out, List<HoldRef> holds) {
+    out.number(holds.size());
+    for (HoldRef hold : holds) {
+      out.text(hold.lock().value()).number(hold.token().value());
+    }
+  }
+
+  static List<HoldRef> using(WireReader in) {
+    int count = in.number("using", Limits.USING_MAX);
+    List<HoldRef> holds = new ArrayList<>(count);
+    for (int at = 0; at < count; at++) {
+      holds.add(new HoldRef(lock(in), token(in)));
+    }
+    return List.copyOf(holds);
+  }
+
   static void items(WireWriter out, List<Item> items) {
     out.number(items.size());
     for (Item item : items) {

@@ -28,6 +28,12 @@ final class Hold {
 
   @Nullable LockValue value;
 
+  /**
+   * Whether its client keeps it between uses. It then has no actor, and is recalled while its lock
+   * has a queue.
+   */
+  boolean cached;
+
   @Nullable Hold previousOfLock;
   @Nullable Hold nextOfLock;
 
@@ -54,7 +60,19 @@ final class Hold {
 
   Holder view() {
     return new Holder(
-        session.id, owner, new FencingToken(token), mode, grantedAt, session.isKeeper());
+        session.id,
+        owner,
+        new FencingToken(token),
+        mode,
+        grantedAt,
+        session.isKeeper(),
+        0,
+        "",
+        cached);
+  }
+
+  boolean isRecalled() {
+    return cached && lock.waiterCount > 0;
   }
 
   HoldRef ref() {

@@ -36,7 +36,9 @@ final class LockCommands {
                     false,
                     acquire.waitMillis(),
                     acquire.holdMillis(),
-                    fingerprint),
+                    fingerprint,
+                    acquire.cached(),
+                    acquire.using()),
                 acquire.request().id(),
                 acquire.mayWait()));
   }
@@ -53,7 +55,9 @@ final class LockCommands {
                     true,
                     acquire.waitMillis(),
                     acquire.holdMillis(),
-                    fingerprint),
+                    fingerprint,
+                    false,
+                    acquire.using()),
                 acquire.request().id(),
                 acquire.mayWait()));
   }

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class LockRecord {
   private static final int LOOKED_THROUGH_MAX = 16;
 
+  /** A shared try behind more waiters than this does not wait for a recall. */
+  private static final int RECALL_QUEUE_MAX = 256;
+
   final LockName name;
 
   /** 0 for a read-write lock. */
@@ -29,6 +32,7 @@ final class LockRecord {
   @Nullable Hold firstHold;
   @Nullable Hold lastHold;
   int holdCount;
+  int cachedCount;
 
   /** Holds by token, used once there are too many to search. */
   private @Nullable Map<Long, Hold> byToken;
@@ -92,6 +96,19 @@ final class LockRecord {
       case SHARED -> firstHold == null || firstHold.mode.lockMode() == LockMode.SHARED;
       case SEMAPHORE -> wanted.permits() <= semaphoreLimit - permitsOut;
     };
+  }
+
+  /** Whether a new request would be granted if the cached holds were released. */
+  boolean fitsAfterRecall(AcquireMode wanted) {
+    if (cachedCount == 0 || cachedCount < holdCount || waiterCount > RECALL_QUEUE_MAX) {
+      return false;
+    }
+    for (QueueEntry entry = firstWaiter; entry != null; entry = entry.next) {
+      if (wanted.lockMode().isAlone() || entry.mode.lockMode().isAlone()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   void addHold(Hold hold) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,6 +163,56 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     LockRecord lock = state.locks.get(name);
     Hold hold = lock == null ? null : lock.holdOf(token);
     return hold != null && !hold.session.isKeeper();
+  }
+
+  /** Whether this hold exists, is cached and is not recalled. */
+  public boolean mayCache(LockName name, FencingToken token) {
+    LockRecord lock = state.cachedCount == 0 ? null : state.locks.get(name);
+    Hold hold = lock == null ? null : lock.holdOf(token);
+    return hold != null && hold.cached && !hold.isRecalled();
+  }
+
+  /** Whether the lock has a cached hold. */
+  public boolean isCached(LockName name) {
+    LockRecord lock = state.cachedCount == 0 ? null : state.locks.get(name);
+    return lock != null && lock.cachedCount > 0;
+  }
+
+  /** The number of cached holds. */
+  public int cachedHolds() {
+    return state.cachedCount;
+  }
+
+  /** The cached holds of a lock, if a request waits for it. */
+  public List<HoldView> recalled(LockName name) {
+    LockRecord lock = state.cachedCount == 0 ? null : state.locks.get(name);
+    return lock == null || lock.cachedCount == 0
+        ? List.of()
+        : recalled(lock.firstHold, hold -> hold.nextOfLock);
+  }
+
+  /** The cached holds of a session whose locks a request waits for. */
+  public List<HoldView> recalledOf(long session) {
+    SessionRecord live = state.cachedCount == 0 ? null : state.sessions.get(session);
+    return live == null ? List.of() : recalled(live.firstHold, hold -> hold.nextOfSession);
+  }
+
+  private static List<HoldView> recalled(
+      @Nullable Hold first, Function<Hold, @Nullable Hold> next) {
+    List<HoldView> found = new ArrayList<>();
+    for (Hold hold = first; hold != null; hold = next.apply(hold)) {
+      if (hold.isRecalled()) {
+        found.add(new HoldView(hold.lock.name, hold.view()));
+      }
+    }
+    return found;
+  }
+
+  /** Whether the request is a try that waits for a recall. */
+  public boolean isTrying(long session, RequestId request) {
+    SessionRecord live = state.sessions.get(session);
+    Wait wait = live == null ? null : live.waitOf(request);
+    return wait != null && wait.trying;
   }
 
   /** The holds that end by themselves. */

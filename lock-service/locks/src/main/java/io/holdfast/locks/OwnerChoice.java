@@ -115,7 +115,8 @@ final class OwnerChoice {
   private static boolean closesCycle(
       Requester requester, Asked asked, @Nullable LockRecord[] locks) {
     AcquireRequest acquire =
-        new AcquireRequest(requester, asked.items(), true, Command.WAIT_FOR_EVER, 0, 0);
+        new AcquireRequest(
+            requester, asked.items(), true, Command.WAIT_FOR_EVER, 0, 0, false, List.of());
     return new DeadlockSearch(true).refusal(acquire, locks) != null;
   }
 }

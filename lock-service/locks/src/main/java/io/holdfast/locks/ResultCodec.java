@@ -26,6 +26,9 @@ final class ResultCodec {
   /** Marks a holder that is done; comes before its mode. */
   private static final int KEPT = 3;
 
+  /** Marks a cached hold, in the same place. */
+  private static final int CACHED = 4;
+
   private static final SessionEnd[] SESSION_ENDS = {SessionEnd.EXPIRED, SessionEnd.CLOSED};
   private static final WaitEnd[] WAIT_ENDS = {
     WaitEnd.CANCELLED, WaitEnd.TIMEOUT, WaitEnd.SESSION_ENDED, WaitEnd.REPLACED
@@ -172,6 +175,8 @@ final class ResultCodec {
       out.number(holder.session()).text(holder.owner()).number(holder.token().value());
       if (holder.kept()) {
         out.u8(KEPT);
+      } else if (holder.cached()) {
+        out.u8(CACHED);
       }
       Fields.mode(out, holder.mode());
       out.number(holder.grantedAt());
@@ -186,8 +191,18 @@ final class ResultCodec {
       String owner = Fields.owner(in);
       FencingToken token = Fields.token(in);
       int form = in.u8("mode");
-      AcquireMode mode = Fields.mode(form == KEPT ? in.u8("mode") : form, in);
-      holders.add(new Holder(session, owner, token, mode, in.number("grantedAt"), form == KEPT));
+      AcquireMode mode = Fields.mode(form == KEPT || form == CACHED ? in.u8("mode") : form, in);
+      holders.add(
+          new Holder(
+              session,
+              owner,
+              token,
+              mode,
+              in.number("grantedAt"),
+              form == KEPT,
+              0,
+              "",
+              form == CACHED));
     }
     return holders;
   }

@@ -94,6 +94,10 @@ final class SnapshotFormat {
       if (level >= Command.TIMERS_LEVEL) {
         time.write(out, wait.start);
       }
+      if (level >= Command.CACHE_LEVEL) {
+        Fields.using(out.flag(wait.cached), wait.using);
+        out.flag(wait.trying);
+      }
     }
     if (level >= Command.ADDRESS_LEVEL) {
       out.text(session.address());
@@ -139,6 +143,9 @@ final class SnapshotFormat {
       }
       if (level >= Command.TIMERS_LEVEL && hold.start != null) {
         time.write(out, hold.start);
+      }
+      if (level >= Command.CACHE_LEVEL) {
+        out.flag(hold.cached);
       }
     }
     return frame(LOCK, out);

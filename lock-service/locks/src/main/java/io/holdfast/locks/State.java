@@ -72,6 +72,7 @@ final class State {
   long tokenMax;
 
   int holdCount;
+  int cachedCount;
   int waitCount;
 
   private final List<LockRecord> changing = new ArrayList<>();
@@ -258,7 +259,15 @@ final class State {
     }
   }
 
+  private void countCached(Hold hold, int more) {
+    if (hold.cached) {
+      hold.lock.cachedCount += more;
+      cachedCount += more;
+    }
+  }
+
   void link(Hold hold) {
+    countCached(hold, 1);
     hold.lock.addHold(hold);
     hold.session.addHold(hold);
     holdsByAge.add(hold);
@@ -270,6 +279,7 @@ final class State {
   }
 
   void unlink(Hold hold) {
+    countCached(hold, -1);
     hold.lock.removeHold(hold);
     hold.session.removeHold(hold);
     holdsByAge.remove(hold);
@@ -289,6 +299,8 @@ final class State {
     hold.session = keeper;
     holdEnded(holder, hold);
     hold.actor = null;
+    countCached(hold, -1);
+    hold.cached = false;
     hold.endsAfterMillis = millis;
     hold.start = time.start();
     hold.session.addHold(hold);

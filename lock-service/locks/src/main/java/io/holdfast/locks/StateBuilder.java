@@ -20,7 +20,11 @@ import java.util.List;
 final class StateBuilder {
   /** A wait whose locks come later in the snapshot. */
   private record ReadWait(
-      AcquireRequest acquire, RequestId request, long queuedAt, RecordedTime.Start start) {}
+      AcquireRequest acquire,
+      RequestId request,
+      long queuedAt,
+      RecordedTime.Start start,
+      boolean trying) {}
 
   private final boolean former;
   private final State state = new State();
@@ -209,11 +213,17 @@ final class StateBuilder {
     if (items.isEmpty() || (!all && items.size() > 1)) {
       throw new WireException("request " + request + " waits for " + items.size() + " locks");
     }
+    RecordedTime.Start start = start(in);
+    boolean caches = state.level >= Command.CACHE_LEVEL;
+    boolean cached = caches && in.flag("cached");
+    List<HoldRef> using = caches ? Fields.using(in) : List.of();
     return new ReadWait(
-        new AcquireRequest(requester, items, all, waitMillis, holdMillis, fingerprint),
+        new AcquireRequest(
+            requester, items, all, waitMillis, holdMillis, fingerprint, cached, using),
         request,
         queuedAt,
-        start(in));
+        start,
+        caches && in.flag("trying"));
   }
 
   private String requireOwner(String owner) {
@@ -264,6 +274,10 @@ final class StateBuilder {
     hold.value = value;
     hold.endsAfterMillis = endsAfterMillis;
     hold.start = endsAfterMillis > 0 ? start(in) : null;
+    hold.cached = state.level >= Command.CACHE_LEVEL && in.flag("cached");
+    if (hold.cached && (actor != null || endsAfterMillis > 0 || lock.semaphoreLimit > 0)) {
+      throw new WireException("lock " + lock.name + " has a hold that cannot be cached");
+    }
     state.link(hold);
   }
 
@@ -283,7 +297,9 @@ final class StateBuilder {
       if (session.waitOf(wait.request()) != null) {
         throw new WireException("request " + wait.request() + " waits twice");
       }
-      state.link(new Wait(wait.acquire(), wait.request(), wait.queuedAt(), locks, wait.start()));
+      Wait linked = new Wait(wait.acquire(), wait.request(), wait.queuedAt(), locks, wait.start());
+      linked.trying = wait.trying();
+      state.link(linked);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,13 @@ final class Wait {
   long waitMillis;
   final long holdMillis;
   final RecordedTime.Start start;
+  final boolean cached;
+
+  /** Cached holds that count as holds of its actor until this wait ends. */
+  final List<HoldRef> using;
+
+  /** Whether it asked not to wait, and is queued only for a recall. */
+  boolean trying;
 
   Wait(
       AcquireRequest acquire,
@@ -30,10 +38,18 @@ final class Wait {
     this.holdMillis = acquire.holdMillis();
     this.queuedAt = queuedAt;
     this.start = start;
+    this.cached = acquire.cached();
+    this.using = acquire.using();
     this.entries = new QueueEntry[locks.length];
     for (int at = 0; at < locks.length; at++) {
       entries[at] = new QueueEntry(this, locks[at], acquire.mode(at));
     }
+  }
+
+  /** Gives the cached holds in its way time to be recalled, however short its own wait is. */
+  void awaitRecall() {
+    trying = waitMillis == Command.NO_WAIT;
+    waitMillis = Limits.RECALL_WAIT_MILLIS;
   }
 
   /** Whether it asks for the same locks in the same way. */

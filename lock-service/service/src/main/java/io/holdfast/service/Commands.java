@@ -3,11 +3,13 @@ package io.holdfast.service;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.FencingToken;
+import io.holdfast.api.Grant;
 import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.Command;
+import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.Limit;
 import io.holdfast.locks.LimitsInForce;
 import io.holdfast.locks.LockEvent.RequestRef;
@@ -18,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +158,9 @@ final class Commands {
             ask.mode(),
             ask.waitMillis(),
             ask.holdMillis(),
-            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter());
+            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter(),
+            ask.cached(),
+            holds(ask.using()));
       }
       case ACQUIRE_ALL -> {
         Request.AcquireAll ask = (Request.AcquireAll) request;
@@ -167,7 +172,8 @@ final class Commands {
                 .toList(),
             ask.waitMillis(),
             ask.holdMillis(),
-            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter());
+            ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter(),
+            holds(ask.using()));
       }
       case RELEASE -> {
         Request.Release ask = (Request.Release) request;
@@ -222,6 +228,14 @@ final class Commands {
           TRANSFER ->
           throw new IllegalStateException(request.op() + " is no command");
     };
+  }
+
+  private static List<HoldRef> holds(List<Grant> grants) {
+    return grants.isEmpty()
+        ? List.of()
+        : grants.stream()
+            .map(grant -> new HoldRef(LockName.of(grant.lock()), new FencingToken(grant.token())))
+            .toList();
   }
 
   private static io.holdfast.locks.Request id(

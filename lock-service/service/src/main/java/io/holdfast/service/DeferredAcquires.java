@@ -43,7 +43,8 @@ final class DeferredAcquires {
       return false;
     }
     LockName lock = LockName.of(acquire.lock());
-    if (!context.machine().isTaken(lock)) {
+    // The release of a cached hold cannot come first: this request causes it.
+    if (!context.machine().isTaken(lock) || context.machine().isCached(lock)) {
       return false;
     }
     deferred.add(new Deferred(call, session, lock));

@@ -103,6 +103,7 @@ final class PeerContext {
     metrics.set(PeerGauge.TERMS_REFUSED, status.refusedTerms());
     metrics.set(PeerGauge.SESSIONS, counts.sessions());
     metrics.set(PeerGauge.LOCKS, counts.locks());
+    metrics.set(PeerGauge.HOLDS_CACHED, machine.cachedHolds());
     metrics.set(PeerGauge.STATE_BYTES, counts.bytes());
     if (Math.abs(nowNanos - contentionScanNanos) >= CONTENTION_SCAN_NANOS) {
       contentionScanNanos = nowNanos;

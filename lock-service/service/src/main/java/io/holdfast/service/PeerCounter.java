@@ -23,6 +23,7 @@ public enum PeerCounter {
   SESSIONS_EXPIRED("sessions.expired", "Sessions ended by their TTL"),
   SESSIONS_CLOSED("sessions.closed", "Sessions closed by their clients"),
   FORCED_RELEASES("forced.releases", "Holds revoked by an administrator"),
+  RECALLS("recalls", "Recalls of cached holds pushed to clients"),
   EVENTS_PUSHED("events.pushed", "Events pushed to clients"),
   WATCHES_RESET("watches.reset", "Watches that lost events because their client was too slow"),
   FORWARDED_FORBIDDEN("forwarded.forbidden", "Forwarded requests refused for lack of permission"),

@@ -12,6 +12,7 @@ public enum PeerGauge {
   SESSIONS("sessions", "Sessions in the replicated state"),
   SESSIONS_WATCHED("sessions.watched", "Sessions whose TTL this peer tracks as leader"),
   LOCKS("locks", "Locks remembered"),
+  HOLDS_CACHED("holds.cached", "Holds that their clients keep between uses"),
   STATE_BYTES("state.bytes", "Estimated heap use of the replicated state (errs high)"),
   WAITS_WATCHED("waits.watched", "Waits whose timeout this peer tracks as leader"),
   WAITERS("waiters", "Waits whose result this peer will push to a client"),

@@ -8,6 +8,7 @@ import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
+import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockStateMachine;
@@ -76,8 +77,8 @@ public final class PeerService implements EventLoop {
   public PeerService(
       PeerId self, PeerServiceSettings settings, LockStateMachine machine, RandomGenerator random) {
     this.context = new PeerContext(self, settings, machine, random);
-    this.calls = new PendingCalls(context, turns, this::route, this::replied);
     Replies replies = new Replies(context);
+    this.calls = new PendingCalls(context, turns, replies, this::route, this::replied);
     this.queries = new Queries(machine, replies);
     this.timers = new Timers(context);
     this.leaderRequests = new LeaderRequests(context, calls, queries, replies, timers);
@@ -382,6 +383,9 @@ public final class PeerService implements EventLoop {
     if (call.isDone()) {
       return;
     }
+    if (leader != null && context.machine().level() < Command.CACHE_LEVEL) {
+      call.setRequest(call.request().withoutCaching()); // The hold will be an ordinary one.
+    }
     if (context.isReady()) {
       leaderRequests.serve(call);
     } else if (leader != null && !context.isSelf(leader) && !isForwarded) {
@@ -563,6 +567,7 @@ public final class PeerService implements EventLoop {
       timers.reread();
       watches.restartAfter(index);
       subscriptions.reviewAll();
+      calls.tries().reviewAll();
     }
 
     private void happened(LockEvent event) {
@@ -578,6 +583,7 @@ public final class PeerService implements EventLoop {
         leaderRequests.event(event);
       }
       subscriptions.event(event);
+      calls.tries().event(event);
       watches.event(event);
     }
   }

@@ -26,6 +26,7 @@ final class PendingCalls implements CallSink {
   private final Set<Call> held = new LinkedHashSet<>();
   private final DeadlineQueue<Call> offers = new DeadlineQueue<>();
   private final ClientTurns turns;
+  private final PendingTries tries;
   private @Nullable Forwarder forwarder;
   private boolean leadershipChanged;
   private boolean stopping;
@@ -39,9 +40,14 @@ final class PendingCalls implements CallSink {
    * @param router decides which peer serves a call
    */
   PendingCalls(
-      PeerContext context, ClientTurns turns, Consumer<Call> router, ReplyTaker replyTaker) {
+      PeerContext context,
+      ClientTurns turns,
+      Replies replies,
+      Consumer<Call> router,
+      ReplyTaker replyTaker) {
     this.context = context;
     this.turns = turns;
+    this.tries = new PendingTries(context, replies, this);
     this.router = router;
     this.replyTaker = replyTaker;
   }
@@ -69,6 +75,10 @@ final class PendingCalls implements CallSink {
     }
   }
 
+  PendingTries tries() {
+    return tries;
+  }
+
   int count() {
     return calls.size();
   }
@@ -80,6 +90,15 @@ final class PendingCalls implements CallSink {
   @Override
   public void finish(Call call, Reply reply, long appliedIndex) {
     if (call.isDone()) {
+      return;
+    }
+    if (reply instanceof Reply.Queued queued
+        && queued.trying()
+        && call.origin() instanceof Call.Origin.Client) {
+      // It gives up its turn, which the release that it waits for may need.
+      turns.ended(call.client(), call.weight());
+      call.setMayHaveEffect(true);
+      tries.add(call, queued.session(), appliedIndex);
       return;
     }
     drop(call);
@@ -273,7 +292,8 @@ final class PendingCalls implements CallSink {
 
   private void drop(Call call) {
     call.done();
-    if (calls.remove(call)) {
+    boolean hadTurn = !tries.remove(call);
+    if (calls.remove(call) && hadTurn) {
       turns.ended(call.client(), call.weight());
     }
     deadlines.remove(call);

@@ -52,7 +52,13 @@ final class Replies {
       case GRANTED -> {
         CommandResult.Granted granted = (CommandResult.Granted) result;
         yield new Reply.Granted(
-            granted.lock().value(), granted.token().value(), session, granted.index());
+            granted.lock().value(),
+            granted.token().value(),
+            session,
+            granted.index(),
+            false,
+            null,
+            mayCache(granted));
       }
       case GRANTED_ALL -> {
         CommandResult.GrantedAll all = (CommandResult.GrantedAll) result;
@@ -60,7 +66,10 @@ final class Replies {
       }
       case QUEUED ->
           new Reply.Queued(
-              lockOf(request), ((CommandResult.Queued) result).position() + 1, session);
+              lockOf(request),
+              ((CommandResult.Queued) result).position() + 1,
+              session,
+              isTrying(request, session));
       case BUSY -> {
         CommandResult.Busy busy = (CommandResult.Busy) result;
         yield new Reply.Busy(busy.lock().value(), holders(busy.holders()), session);
@@ -120,7 +129,8 @@ final class Replies {
             granted.session(),
             granted.index(),
             true,
-            stand(grantsOf(granted)));
+            stand(grantsOf(granted)),
+            granted.cached());
       }
       case GRANTED_ALL -> {
         Reply.GrantedAll all = (Reply.GrantedAll) reply;
@@ -158,6 +168,16 @@ final class Replies {
       }
       default -> reply;
     };
+  }
+
+  boolean mayCache(CommandResult.Granted granted) {
+    return context.machine().mayCache(granted.lock(), granted.token());
+  }
+
+  /** False for a request that waits and is only polled with a wait of 0. */
+  private boolean isTrying(Request request, long session) {
+    RequestId id = request.requestId();
+    return request.waitMillis() == 0 && id != null && context.machine().isTrying(session, id);
   }
 
   /** Whether all these holds stand, as far as this peer has applied the log. */

@@ -8,6 +8,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.HoldView;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockEvent.RequestRef;
 import io.holdfast.locks.LockName;
@@ -94,11 +95,16 @@ final class Subscriptions {
     return attached.containsKey(session);
   }
 
-  /** The session is attached and existed as of an index. Reports it if the session ended since. */
+  /**
+   * The session is attached and existed as of an index. Reports it if the session ended since, and
+   * recalls its cached holds that are in the way.
+   */
   void attachedAsOf(long session, long index) {
     if (context.appliedIndex() >= index) {
       reviewSession(session);
     }
+    // An earlier recall may have gone to a connection that is gone.
+    context.machine().recalledOf(session).forEach(this::recall);
   }
 
   /**
@@ -166,19 +172,33 @@ final class Subscriptions {
         ended(end.request(), waitEnded(end.request(), lock, end.reason()));
       }
       case FREED -> freed((LockEvent.Freed) event);
+      case QUEUED -> queued((LockEvent.Queued) event);
       case SESSION_ENDED -> {
         LockEvent.SessionEnded end = (LockEvent.SessionEnded) event;
         sessionEnded(end.session(), end.reason());
       }
-      case SESSION_OPENED,
-          GRANTED,
-          QUEUED,
-          HOLD_TIMED,
-          VALUE_CHANGED,
-          LOCK_FORGOTTEN,
-          EVENTS_LOST -> {
+      case SESSION_OPENED, GRANTED, HOLD_TIMED, VALUE_CHANGED, LOCK_FORGOTTEN, EVENTS_LOST -> {
         // No client waits for this event.
       }
+    }
+  }
+
+  /**
+   * No hold becomes cached while its lock has a queue, so only the first waiter causes a recall.
+   */
+  private void queued(LockEvent.Queued queued) {
+    if (queued.position() == 0) {
+      context.machine().recalled(queued.lock()).forEach(this::recall);
+    }
+  }
+
+  private void recall(HoldView hold) {
+    Holder holder = hold.holder();
+    ClientChannel channel = attached.get(holder.session());
+    if (channel != null) {
+      context.metrics().add(PeerCounter.RECALLS);
+      pusher.accept(
+          channel, new Event.Recall(holder.session(), hold.lock().value(), holder.token().value()));
     }
   }
 
@@ -310,7 +330,8 @@ final class Subscriptions {
           granted.lock().value(),
           granted.token().value(),
           granted.index(),
-          !replies.stand(List.of(Replies.grant(granted))));
+          !replies.stand(List.of(Replies.grant(granted))),
+          replies.mayCache(granted));
     }
     if (answer instanceof CommandResult.GrantedAll all) {
       List<Grant> grants = Replies.grants(all);

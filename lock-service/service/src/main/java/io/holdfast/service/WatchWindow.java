@@ -116,7 +116,8 @@ final class WatchWindow {
         packed.number("session"),
         optional(packed, "owner"),
         packed.number("token"),
-        optional(packed, "value"));
+        optional(packed, "value"),
+        packed.flag("cached"));
   }
 
   int size() {
@@ -133,6 +134,7 @@ final class WatchWindow {
     optional(packed, event.owner());
     packed.number(event.token());
     optional(packed, event.value());
+    packed.flag(event.cached());
     return packed.toByteArray();
   }
 

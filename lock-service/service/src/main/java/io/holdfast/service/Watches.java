@@ -382,6 +382,7 @@ final class Watches {
         holder.session(),
         holder.owner(),
         holder.token().value(),
-        null);
+        null,
+        holder.cached());
   }
 }

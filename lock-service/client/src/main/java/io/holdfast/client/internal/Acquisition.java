@@ -66,7 +66,7 @@ public final class Acquisition {
   private final Supplier<SessionCore> sessions;
   private final Wish wish;
   private @Nullable String waiter;
-  private final Completion<List<LeaseCore>> completion;
+  private final Completion<? super List<LeaseCore>> completion;
   private final long startedNanos;
   private SessionCore session;
   private String owner = "";
@@ -77,6 +77,12 @@ public final class Acquisition {
 
   /** Holds of the wanted locks whose end was reported since the request was sent. */
   private final List<Grant> revoked = new ArrayList<>(0);
+
+  /** The same for their recall. */
+  private final List<Grant> recalled = new ArrayList<>(0);
+
+  /** The cached holds that the waiter was using when the request was last sent. */
+  private List<Grant> using = List.of();
 
   /** Whether its hold may have been granted and taken while no events reached the client. */
   private boolean missedEvents;
@@ -111,7 +117,7 @@ public final class Acquisition {
       Supplier<SessionCore> sessions,
       Wish wish,
       @Nullable String waiter,
-      Completion<List<LeaseCore>> completion) {
+      Completion<? super List<LeaseCore>> completion) {
     this.runtime = runtime;
     this.settings = settings;
     this.sessions = sessions;
@@ -165,6 +171,7 @@ public final class Acquisition {
     sequence = session.sequence().next();
     notGranted = Moment.now(runtime);
     revoked.clear();
+    recalled.clear();
     missedEvents = false;
     attempts = 0;
     sentBesideLeftovers = session.sequence().hasLeftovers(waiter);
@@ -193,6 +200,8 @@ public final class Acquisition {
     boolean former = session.level() == 0;
     String named = former ? null : waiter;
     String trace = former ? null : wish.traceparent();
+    boolean caches = session.level() >= Limits.CACHE_LEVEL;
+    using = caches && waitMillis != 0 ? session.leases().cachedInUseBy(waiter) : List.of();
     if (wish.all()) {
       return new Request.AcquireAll(
           session.id(),
@@ -203,7 +212,8 @@ public final class Acquisition {
           waitMillis,
           terms.holdMillis(),
           named,
-          trace);
+          trace,
+          using);
     }
     return new Request.Acquire(
         session.id(),
@@ -216,7 +226,9 @@ public final class Acquisition {
         waitMillis,
         terms.holdMillis(),
         named,
-        trace);
+        trace,
+        caches && terms.cached(),
+        using);
   }
 
   private final class Answers implements Completion<Reply> {
@@ -226,7 +238,8 @@ public final class Acquisition {
       boolean repeated = reply.repeated() || (attempts > 1 && session.level() < LEVEL_OF_HELD);
       if (reply instanceof Reply.Granted one) {
         List<Grant> grants = List.of(new Grant(one.lock(), one.token()));
-        granted(GrantReport.ofAnswer(grants, one.index(), one.held(), repeated));
+        GrantReport report = GrantReport.ofAnswer(grants, one.index(), one.held(), repeated);
+        granted(report.cached(one.cached()));
       } else if (reply instanceof Reply.GrantedAll all) {
         granted(GrantReport.ofAnswer(all.grants(), all.index(), all.held(), repeated));
       } else if (reply instanceof Reply.WaitCancelled cancelled) {
@@ -295,7 +308,8 @@ public final class Acquisition {
       return false;
     }
     SessionLeases leases = session.leases();
-    boolean hasMore = leases.hasHoldOf(waiter, owner) || session.waits().hasOtherOf(this);
+    boolean hasMore =
+        leases.hasHoldOf(waiter, owner) || session.waits().hasOtherOf(this) || !using.isEmpty();
     return sentBesideLeftovers
         || session.sequence().hasLeftovers(waiter)
         || !hasMore
@@ -348,6 +362,12 @@ public final class Acquisition {
     }
   }
 
+  void recalled(Grant hold) {
+    if (wish.terms().cached() && wish.locks().contains(hold.lock())) {
+      recalled.add(hold);
+    }
+  }
+
   /**
    * Makes leases of a grant, or gives it back.
    *
@@ -375,6 +395,9 @@ public final class Acquisition {
     long heldFromNanos = runtime.nanoTime() - spentNanos;
     for (Grant grant : grants) {
       leases.add(new LeaseCore(session, grant, owner, waiter, wish.terms(), heldFromNanos));
+    }
+    if (report.cached() && !recalled.contains(grants.get(0))) {
+      leases.get(0).markCached();
     }
     leases.forEach(LeaseCore::begin);
     if (missedEvents) {

@@ -82,6 +82,11 @@ public final class ClientCore implements Link.Owner {
     return session;
   }
 
+  /** The TTL of the shared session for these terms. Any thread. */
+  long sharedTtlMillis(HoldTerms terms) {
+    return terms.ttlMillis() == 0 ? settings.sessionTtlMillis() : terms.ttlMillis();
+  }
+
   private void ended(SessionCore session) {
     sessions.remove(session);
     shared.values().remove(session);
@@ -98,7 +103,7 @@ public final class ClientCore implements Link.Owner {
       @Nullable SessionCore session,
       Wish wish,
       @Nullable String waiter,
-      Completion<List<LeaseCore>> completion) {
+      Completion<? super List<LeaseCore>> completion) {
     Supplier<SessionCore> sessions =
         session == null ? () -> sharedSession(wish.terms().ttlMillis()) : () -> session;
     Acquisition acquisition =
@@ -288,6 +293,9 @@ public final class ClientCore implements Link.Owner {
     }
     if (event instanceof Event.Revoked revoked) {
       return revoked.session();
+    }
+    if (event instanceof Event.Recall recall) {
+      return recall.session();
     }
     if (event instanceof Event.HoldsReset reset) {
       return reset.session();

@@ -8,8 +8,13 @@ import org.jspecify.annotations.Nullable;
  * A grant as an answer or an event reports it.
  *
  * @param index log index of the grant; 0 if the peer does not say
+ * @param cached whether the service will recall the hold when it is wanted
  */
-record GrantReport(List<Grant> grants, long index, Standing standing) {
+record GrantReport(List<Grant> grants, long index, Standing standing, boolean cached) {
+  GrantReport(List<Grant> grants, long index, Standing standing) {
+    this(grants, index, standing, false);
+  }
+
   /** What is known of the holds since the grant. */
   enum Standing {
     /** They stand, and an end will be reported. */
@@ -42,5 +47,9 @@ record GrantReport(List<Grant> grants, long index, Standing standing) {
   /** Whether to ask the leader before a lease is made of it. */
   boolean needsCheck() {
     return standing == Standing.LATE || standing == Standing.UNKNOWN;
+  }
+
+  GrantReport cached(boolean isCached) {
+    return isCached ? new GrantReport(grants, index, standing, true) : this;
   }
 }

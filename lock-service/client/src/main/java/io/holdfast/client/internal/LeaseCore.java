@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A hold of a lock, with its users and the listeners for danger and loss. */
-public final class LeaseCore {
+public final class LeaseCore implements Holding {
   /** Why a lease is lost. */
   public enum Loss {
     /** No keep-alive was acknowledged in time. */
@@ -46,7 +46,8 @@ public final class LeaseCore {
   private final SessionCore session;
   private final Grant grant;
   private final String owner;
-  private final @Nullable String waiter;
+  private @Nullable String waiter;
+  private boolean cached;
   private final HoldTerms terms;
 
   /** When the service ends the hold, or null. */
@@ -90,6 +91,16 @@ public final class LeaseCore {
     return new HoldEnd(fromNanos + millis * 1_000_000, session.wallAheadNanos());
   }
 
+  /** The service will recall the hold when it is wanted. It then belongs to no waiter. */
+  void markCached() {
+    cached = true;
+    waiter = null;
+  }
+
+  boolean isCached() {
+    return cached;
+  }
+
   /** It is held from now on. */
   void begin() {
     session.leases().add(this);
@@ -110,7 +121,8 @@ public final class LeaseCore {
    * Ends the hold so many milliseconds from now instead of at the time set before, but never later
    * than the service does.
    */
-  public void endAfter(long millis, Completion<LeaseCore> completion) {
+  @Override
+  public void endAfter(long millis, Completion<Holding> completion) {
     session.checkClock();
     HoldEnd former = end;
     if (former != null && leftNanos(former) <= 0) {
@@ -131,10 +143,12 @@ public final class LeaseCore {
     return CallFailure.sessionLost("the lease of '" + lock() + "' is not held");
   }
 
+  @Override
   public String lock() {
     return grant.lock();
   }
 
+  @Override
   public String owner() {
     return owner;
   }
@@ -151,19 +165,23 @@ public final class LeaseCore {
     return terms.releaser();
   }
 
+  @Override
   public LockMode mode() {
     return terms.mode().lockMode();
   }
 
+  @Override
   public long token() {
     return grant.token();
   }
 
+  @Override
   public SessionCore session() {
     return session;
   }
 
   /** Whether the lease is certainly held, by the local clock. Any thread. */
+  @Override
   public boolean isValid() {
     return remainingNanos() > 0;
   }
@@ -172,6 +190,7 @@ public final class LeaseCore {
    * For how long it is certainly held without a further keep-alive; 0 if it is not held. Any
    * thread.
    */
+  @Override
   public long remainingNanos() {
     if (state != State.HELD) {
       return 0;
@@ -195,16 +214,19 @@ public final class LeaseCore {
   }
 
   /** Whether it is neither released nor lost. Any thread. */
+  @Override
   public boolean isHeld() {
     return state == State.HELD;
   }
 
   /** Why it is lost, or null. Any thread. */
+  @Override
   public @Nullable Loss loss() {
     return loss;
   }
 
   /** Adds a listener for danger; calls it at once if the lease is in danger. */
+  @Override
   public void onAtRisk(Runnable listener) {
     if (state == State.HELD) {
       if (atRiskListeners == null) {
@@ -218,6 +240,7 @@ public final class LeaseCore {
   }
 
   /** Adds a listener for the loss; calls it at once if the lease is lost. */
+  @Override
   public void onLost(Consumer<Loss> listener) {
     Loss known = loss;
     if (known != null) {
@@ -231,6 +254,7 @@ public final class LeaseCore {
   }
 
   /** Sets the listener for the end, by release or loss; calls it at once if the lease has ended. */
+  @Override
   public void onEnd(Runnable watcher) {
     if (state == State.HELD) {
       endWatcher = watcher;
@@ -242,6 +266,7 @@ public final class LeaseCore {
   /**
    * Remembers the application's object: when that is garbage, the lease can no longer be released.
    */
+  @Override
   public void usedBy(Object handle) {
     user = new WeakReference<>(handle);
   }
@@ -257,7 +282,8 @@ public final class LeaseCore {
   }
 
   /** Adds a user. The lock is free when the last one has released it. */
-  public void share(Completion<LeaseCore> completion) {
+  @Override
+  public void share(Completion<Holding> completion) {
     session.checkClock();
     if (state != State.HELD) {
       completion.failed(notHeld());
@@ -274,6 +300,7 @@ public final class LeaseCore {
    *
    * @param keepForMillis how long the lock stays taken; the longest time of all users counts
    */
+  @Override
   public void release(long keepForMillis, Completion<Reply> completion) {
     session.checkClock();
     if (state == State.LOST) {
@@ -298,6 +325,7 @@ public final class LeaseCore {
   }
 
   /** The application has released the lease once more, and will not come back to it. */
+  @Override
   public void releasedAgain() {
     takesRefusal = false;
   }
@@ -360,6 +388,7 @@ public final class LeaseCore {
   }
 
   /** Sets the lock's value. */
+  @Override
   public void publish(String value, Completion<Reply> completion) {
     session.checkClock();
     if (state != State.HELD) {

@@ -62,6 +62,9 @@ public final class SessionCore {
   /** The moment from which on the session counts as lost; valid while {@link #alive}. */
   private volatile long lostAtNanos;
 
+  /** The moment from which on it is at risk; valid while {@link #alive}. */
+  private volatile long atRiskAtNanos;
+
   /** By how much the wall clock was ahead when the last acknowledged keep-alive was sent. */
   private volatile long wallAheadThenNanos;
 
@@ -105,6 +108,11 @@ public final class SessionCore {
   /** For how long the session certainly lives without a further keep-alive. Any thread. */
   public long remainingNanos() {
     return alive && !hasSlept() ? lostAtNanos - runtime.nanoTime() : 0;
+  }
+
+  /** Whether the session lives and is not at risk, by the clock at this moment. Any thread. */
+  boolean isSafe() {
+    return alive && !hasSlept() && runtime.nanoTime() - atRiskAtNanos < 0;
   }
 
   /**
@@ -317,6 +325,7 @@ public final class SessionCore {
 
   private void acknowledge(long sentNanos) {
     acknowledgedNanos = sentNanos;
+    atRiskAtNanos = atRiskNanos();
     lostAtNanos = sentNanos + ttlNanos - ttlNanos / MARGIN_PARTS_PER_TTL;
   }
 
@@ -375,6 +384,10 @@ public final class SessionCore {
     } else if (event instanceof Event.Revoked revoked) {
       waits.revoked(revoked);
       leases.revoked(revoked);
+    } else if (event instanceof Event.Recall recall) {
+      Grant hold = new Grant(recall.lock(), recall.token());
+      waits.recalled(hold);
+      leases.recalled(hold);
     } else if (event instanceof Event.HoldsReset) {
       attachment.renew();
     } else if (event instanceof Event.SessionEnded) {

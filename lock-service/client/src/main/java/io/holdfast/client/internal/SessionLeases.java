@@ -2,9 +2,12 @@ package io.holdfast.client.internal;
 
 import io.holdfast.api.Event;
 import io.holdfast.api.Grant;
+import io.holdfast.api.Limits;
 import io.holdfast.client.internal.LeaseCore.Loss;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ final class SessionLeases {
 
   private final Set<LeaseCore> leases = new LinkedHashSet<>();
   private final HoldNames names = new HoldNames();
+  private final Map<Grant, CachedHold> cached = new LinkedHashMap<>();
   private long lookedNanos;
 
   /** The unique owner names of its holds at the service. */
@@ -33,6 +37,34 @@ final class SessionLeases {
 
   void remove(LeaseCore lease) {
     leases.remove(lease);
+  }
+
+  void addCached(Grant grant, CachedHold hold) {
+    cached.put(grant, hold);
+  }
+
+  void removeCached(Grant grant) {
+    cached.remove(grant);
+  }
+
+  /** A request waits for the lock of this hold. */
+  void recalled(Grant grant) {
+    CachedHold hold = cached.get(grant);
+    if (hold != null) {
+      hold.retire();
+    }
+  }
+
+  /** The cached holds of which this waiter has a local lease; as many as a request may name. */
+  List<Grant> cachedInUseBy(@Nullable String waiter) {
+    if (waiter == null || cached.isEmpty()) {
+      return List.of();
+    }
+    return cached.entrySet().stream()
+        .filter(entry -> entry.getValue().isUsedBy(waiter))
+        .limit(Limits.USING_MAX)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   List<LeaseCore> all() {

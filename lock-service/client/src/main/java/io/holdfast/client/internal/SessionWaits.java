@@ -41,7 +41,9 @@ final class SessionWaits {
 
   void granted(Event.Granted granted, LogMarks marks) {
     List<Grant> grants = List.of(new Grant(granted.lock(), granted.token()));
-    GrantReport report = GrantReport.ofEvent(grants, granted.index(), granted.ended(), marks);
+    GrantReport report =
+        GrantReport.ofEvent(grants, granted.index(), granted.ended(), marks)
+            .cached(granted.cached());
     tell(granted.requestId(), it -> it.grantedByEvent(report));
   }
 
@@ -60,6 +62,11 @@ final class SessionWaits {
   void revoked(Event.Revoked revoked) {
     Grant hold = new Grant(revoked.lock(), revoked.token());
     acquisitions.values().forEach(it -> it.revoked(hold));
+  }
+
+  /** So may its recall. */
+  void recalled(Grant hold) {
+    acquisitions.values().forEach(it -> it.recalled(hold));
   }
 
   void ended(Event.WaitEnded ended) {

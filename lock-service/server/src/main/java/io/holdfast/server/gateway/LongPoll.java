@@ -141,7 +141,7 @@ final class LongPoll implements HttpCall.Responder {
         }
       }
       case GOING_AWAY -> goAway(call);
-      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, REVOKED, HOLDS_RESET -> {
+      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, REVOKED, HOLDS_RESET, RECALL -> {
         // A wait does not depend on it.
       }
     }

@@ -1,0 +1,49 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.LockMode;
+import io.holdfast.api.Reply;
+import io.holdfast.client.internal.LeaseCore.Loss;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What stands behind an application's lease: a hold of its own, or one use of a cached hold. {@link
+ * LeaseCore} documents the methods, and which of them any thread may call.
+ */
+public sealed interface Holding permits LeaseCore, LocalLease {
+  String lock();
+
+  String owner();
+
+  LockMode mode();
+
+  long token();
+
+  SessionCore session();
+
+  boolean isValid();
+
+  long remainingNanos();
+
+  boolean isHeld();
+
+  @Nullable Loss loss();
+
+  void onAtRisk(Runnable listener);
+
+  void onLost(Consumer<Loss> listener);
+
+  void onEnd(Runnable watcher);
+
+  void usedBy(Object handle);
+
+  void share(Completion<Holding> completion);
+
+  void release(long keepForMillis, Completion<Reply> completion);
+
+  void releasedAgain();
+
+  void endAfter(long millis, Completion<Holding> completion);
+
+  void publish(String value, Completion<Reply> completion);
+}
