@@ -166,14 +166,7 @@ public final class ProtocolCodec {
     try (JsonParser parser = JSON.createParser(body)) {
       JsonFields fields = body.length == 0 ? JsonFields.empty() : object(parser);
       fields.addGiven(given);
-      Request request = RequestJson.read(op, fields);
-      if (!request.equals(request.withoutCaching())) {
-        throw fields.wrong(
-            fields.has("cached") ? "cached" : "using",
-            null,
-            "needs the stream protocol, because HTTP cannot deliver a recall; remove it");
-      }
-      return request;
+      return RequestJson.read(op, fields, false);
     } catch (IOException broken) {
       throw new ProtocolException(notJson(broken));
     }
@@ -270,7 +263,7 @@ public final class ProtocolCodec {
     Request request;
     try {
       id = fields.requiredLong("id", 1, Long.MAX_VALUE);
-      request = RequestJson.read(op(fields), fields);
+      request = RequestJson.read(op(fields), fields, true);
     } catch (ProtocolException broken) {
       sink.rejected(id, broken.failure());
       return;

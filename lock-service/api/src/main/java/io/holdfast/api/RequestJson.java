@@ -229,14 +229,17 @@ final class RequestJson {
     }
   }
 
-  static Request read(Op op, JsonFields fields) {
+  /**
+   * @param stream false for HTTP, which cannot deliver a recall and so has no fields for caching
+   */
+  static Request read(Op op, JsonFields fields, boolean stream) {
     fields.throwProblem();
-    Request request = take(op, fields);
+    Request request = take(op, fields, stream);
     fields.finish();
     return request;
   }
 
-  private static Request take(Op op, JsonFields fields) {
+  private static Request take(Op op, JsonFields fields, boolean stream) {
     return switch (op) {
       case HELLO ->
           new Request.Hello(
@@ -251,7 +254,7 @@ final class RequestJson {
       case KEEP_ALIVE -> new Request.KeepAlive(session(fields));
       case CLOSE_SESSION -> new Request.CloseSession(session(fields));
       case ATTACH -> new Request.Attach(session(fields));
-      case ACQUIRE -> takeAcquire(fields);
+      case ACQUIRE -> takeAcquire(fields, stream);
       case ACQUIRE_ALL ->
           new Request.AcquireAll(
               session(fields),
@@ -263,7 +266,7 @@ final class RequestJson {
               holdMillis(fields),
               waiter(fields),
               traceparent(fields),
-              using(fields));
+              stream ? using(fields) : List.of());
       case RELEASE ->
           new Request.Release(
               session(fields),
@@ -315,7 +318,7 @@ final class RequestJson {
     };
   }
 
-  private static Request takeAcquire(JsonFields fields) {
+  private static Request takeAcquire(JsonFields fields, boolean stream) {
     long session = fields.optionalLong("session", 1, Long.MAX_VALUE, 0);
     long ttlMillis =
         fields.optionalLong("ttlMillis", Limits.TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX, 0);
@@ -343,8 +346,8 @@ final class RequestJson {
             holdMillis(fields),
             waiter(fields),
             traceparent(fields),
-            fields.optionalBoolean("cached", false),
-            using(fields));
+            stream && fields.optionalBoolean("cached", false),
+            stream ? using(fields) : List.of());
     if (acquire.cached()
         && (session == 0 || acquire.holdMillis() != 0 || acquire.mode().limit() != 0)) {
       throw fields.wrong(

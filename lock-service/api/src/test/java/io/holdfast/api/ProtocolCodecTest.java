@@ -228,6 +228,34 @@ class ProtocolCodecTest {
   }
 
   @Test
+  void cachingIsForStreamsAndForLocksWithoutALimit() {
+    List<Grant> using = List.of(new Grant("b", 3));
+    Request cached =
+        new Request.Acquire(
+            5, 0, null, 0, "a", "o", AcquireMode.shared(), -1, 0, "t", null, true, using);
+    Request all = new Request.AcquireAll(5, null, 0, List.of("a"), "o", -1, 0, "t", null, using);
+    for (Request request : List.of(cached, all)) {
+      RequestMessage message = new RequestMessage(7, request);
+      assertThat(Received.requests(ProtocolCodec.encodeRequest(message)).requests)
+          .containsExactly(message);
+      assertThatThrownBy(
+              () ->
+                  ProtocolCodec.decodeBody(
+                      request.op(), ProtocolCodec.encodeBody(request), Map.of()))
+          .hasMessageContaining("is not known");
+    }
+    for (String rest :
+        List.of(
+            "'ttlMillis':5000",
+            "'session':5,'holdMillis':1",
+            "'session':5,'mode':'semaphore','limit':2")) {
+      String json = "{'id':1,'op':'acquire','lock':'a','cached':true," + rest + "}";
+      assertThat(Received.requests(json.replace('\'', '"').getBytes(UTF_8)).rejected.toString())
+          .contains("'cached' needs a 'session'");
+    }
+  }
+
+  @Test
   void absentFieldsHaveTheirDefaults() {
     assertThat(
             ProtocolCodec.decodeBody(

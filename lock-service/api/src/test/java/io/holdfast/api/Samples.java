@@ -16,7 +16,9 @@ final class Samples {
               97,
               true,
               4_000,
-              "nightly.sh on größe-3"));
+              "nightly.sh on größe-3"),
+          new Holder(
+              6, "t1-1", new FencingToken(43), AcquireMode.shared(), 98, false, 0, "", true));
 
   static final List<Request> REQUESTS =
       List.of(

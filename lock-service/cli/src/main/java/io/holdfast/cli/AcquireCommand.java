@@ -175,7 +175,8 @@ final class AcquireCommand implements Callable<Integer> {
       out.printf("busy %s%n", lock);
       for (JsonNode holder : answer.path("holders")) {
         out.printf(
-            "  held by session %d (%s), owner %s, token %d%n",
+            "  %s session %d (%s), owner %s, token %d%n",
+            LockUsers.heldBy(holder),
             holder.path("session").asLong(),
             LockUsers.clientOf(holder),
             holder.path("owner").asText(),

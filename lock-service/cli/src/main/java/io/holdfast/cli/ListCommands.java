@@ -91,9 +91,10 @@ final class ListCommands {
 
     private static void addSummary(Table table, JsonNode lock) {
       int limit = lock.path("limit").asInt();
+      String kind = LockUsers.isCached(lock.path("holder")) ? "lock(cached)" : "lock";
       table.row(
           lock.path("lock").asText(),
-          limit > 0 ? "semaphore(" + limit + ")" : "lock",
+          limit > 0 ? "semaphore(" + limit + ")" : kind,
           lock.path("token").asLong(),
           lock.path("holders").asInt(),
           lock.path("waiting").asInt());

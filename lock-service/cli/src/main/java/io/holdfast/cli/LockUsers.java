@@ -22,8 +22,12 @@ final class LockUsers {
     String lock = state.path("lock").asText();
     JsonNode waiters = state.path("waiters");
     for (JsonNode holder : state.path("holders")) {
-      String who = holder.path("kept").asBoolean() ? "kept by" : "held by";
-      add(table, lock, who, holder, "heldMillis");
+      add(
+          table,
+          lock,
+          holder.path("kept").asBoolean() ? "kept by" : heldBy(holder),
+          holder,
+          "heldMillis");
     }
     for (JsonNode waiter : waiters) {
       add(table, lock, "wanted by", waiter, "waitedMillis");
@@ -36,6 +40,15 @@ final class LockUsers {
       long token = state.path("token").asLong();
       table.row(lock, "free", NOTHING, token, NOTHING, NOTHING, NOTHING);
     }
+  }
+
+  /** A cached hold may not be in use. */
+  static String heldBy(JsonNode holder) {
+    return isCached(holder) ? "cached by" : "held by";
+  }
+
+  static boolean isCached(JsonNode holder) {
+    return holder.path("cached").asBoolean();
   }
 
   private static void add(Table table, String lock, String who, JsonNode user, String sinceField) {

@@ -119,7 +119,8 @@ final class TopCommand implements Callable<Integer> {
   private static void add(Table table, JsonNode row) {
     int others = row.path("holders").asInt() - 1;
     JsonNode holder = row.path("holder");
-    String owner = holder.path("owner").asText(NOTHING);
+    String owner =
+        holder.path("owner").asText(NOTHING) + (LockUsers.isCached(holder) ? " (cached)" : "");
     table.row(
         row.path("lock").asText(),
         others > 0 ? owner + " and " + others + " more" : owner,

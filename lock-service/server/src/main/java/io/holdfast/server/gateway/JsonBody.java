@@ -129,6 +129,9 @@ final class JsonBody {
             if (event.token() != 0) {
               json.writeNumberField("token", event.token());
             }
+            if (event.cached()) {
+              json.writeBooleanField("cached", true);
+            }
             json.writeEndObject();
           }
           json.writeEndArray();

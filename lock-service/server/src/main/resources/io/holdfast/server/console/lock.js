@@ -98,7 +98,7 @@ export function open(app, lock) {
     const others = known.holders.length > 1 ? ` and ${some(known.holders.length - 1, "other")}` : "";
     return holder.kept
       ? ["Released by ", who(holder), " and kept locked for the time that it requested. ", queue]
-      : ["Held by ", who(holder), others, `${forAtLeast(holder.heldMillis)}. `, queue];
+      : [holder.cached ? "Cached by " : "Held by ", who(holder), others, `${forAtLeast(holder.heldMillis)}. `, queue];
   }
 
   function holderCard(known, holder, first) {
@@ -106,7 +106,9 @@ export function open(app, lock) {
     const elsewhere = (session?.holding ?? 1) - 1;
     const fact = (title, ...content) => h("div", { key: title }, h("dt", null, title), h("dd", null, content));
     return h("section", { class: "card holder", key: `holder ${holder.token}` },
-      h("h2", null, holder.kept ? "Kept after release by " : "Holder: ", who(holder)),
+      h("h2", null, holder.kept ? "Kept after release by " : holder.cached ? "Cached by " : "Holder: ", who(holder)),
+      holder.cached ? h("p", { class: "quiet" }, known.waiting > 0 ? "Recalled: the client releases it when its current use ends."
+        : "The client keeps this lock between uses and releases it on request. It may not be in use.") : null,
       h("dl", null,
         fact("Held (at least)", heldFor(holder)),
         fact("Session", sessionLink(holder.session), session?.principal ? [", principal ", name(session.principal)] : null),

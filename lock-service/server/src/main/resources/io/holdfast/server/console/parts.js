@@ -97,7 +97,8 @@ export function holderOf(row) {
   if (row.holder.kept) {
     return h("div", null, h("span", { class: "quiet" }, "kept after release by "), who(row.holder));
   }
-  return h("div", { class: "inline" }, h("span", null, who(row.holder)), h("span", { class: "quiet" }, sessionLink(row.holder.session)),
+  return h("div", { class: "inline" }, row.holder.cached ? h("span", { class: "quiet" }, "cached by") : null,
+    h("span", null, who(row.holder)), h("span", { class: "quiet" }, sessionLink(row.holder.session)),
     row.holders > 1 ? h("span", { class: "quiet" }, `and ${some(row.holders - 1, "other")}`) : null);
 }
 

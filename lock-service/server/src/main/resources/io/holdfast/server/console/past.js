@@ -44,7 +44,7 @@ function plot(recent, now) {
       h("span", null, who(hold.user)),
       h("span", { class: "track", style: { "--before": part(begin, hold.asked), "--wait": part(hold.asked, hold.granted), "--hold": part(hold.granted, end) } },
         h("i", { class: "wait" }), h("i", { class: "hold" })),
-      h("span", { class: "quiet" }, waited >= 1_000 ? `waited ${span(waited)}, ` : "", hold.ended === null ? "holding for " : "held for ", span(end - hold.granted)));
+      h("span", { class: "quiet" }, waited >= 1_000 ? `waited ${span(waited)}, ` : "", hold.user.cached ? "cached for " : hold.ended === null ? "holding for " : "held for ", span(end - hold.granted)));
   }));
 }
 
@@ -59,5 +59,5 @@ export function past(events, shownMax) {
       : h("details", { key: "events" }, h("summary", null, "Events"),
         h("ol", { class: "events" }, events.slice(0, shownMax).map((event) => h("li", { key: `${event.index} ${event.type} ${event.session}` },
           h("time", null, clock(new Date(event.at))), event.owner === undefined ? "" : who(event), ` ${CHANGES[event.type] ?? event.type}`,
-          event.token ? h("span", { class: "quiet" }, ` token ${event.token}`) : null)))));
+          event.token ? h("span", { class: "quiet" }, ` token ${event.token}${event.cached ? ", cached" : ""}`) : null)))));
 }

@@ -73,7 +73,7 @@ export function openOne(app, id) {
         app.may("admin", "") ? h("button", { class: "danger", onclick: () => askToEnd(app, id, shown.refresh) }, "End session...") : null),
       session.waits.length === 0 ? null : list("Waiting for", session.waits, (row) => waitedFor(row.waiter)),
       session.holds.length === 0 ? null : list(session.holding > session.holds.length ? `Holds ${count(session.holding)}, newest first` : "Holds",
-        session.holds, (row) => heldFor(row.holder)),
+        session.holds, (row) => [heldFor(row.holder), row.holder.cached ? " (cached)" : ""]),
     ];
   }
 

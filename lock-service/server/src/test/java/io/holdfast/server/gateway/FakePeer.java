@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 final class FakePeer implements PeerPort, AutoCloseable {
   static final LeaderHint LEADER = new LeaderHint("peer-1", "127.0.0.1:7070");
   static final Holder HOLDER =
-      new Holder(7, "main", new FencingToken(3), AcquireMode.semaphore(5, 2), 60, true, 250, "job");
+      new Holder(
+          7, "main", new FencingToken(3), AcquireMode.semaphore(5, 2), 60, true, 250, "job", true);
 
   private static final Waiter WAITER =
       new Waiter(8, "main", AcquireMode.semaphore(5, 2), 61, 700, "job");
@@ -216,7 +217,8 @@ final class FakePeer implements PeerPort, AutoCloseable {
     taker.accept(
         List.of(
             new PastEvent(
-                new Event.LockChanged(1, 9, Event.Change.GRANTED, lock, 3, "jo", 5, null), 40)));
+                new Event.LockChanged(1, 9, Event.Change.GRANTED, lock, 3, "jo", 5, null, true),
+                40)));
     return true;
   }
 
