@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,8 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  holdfast compare --systems holdfast,zookeeper --rounds 3",
-      "  holdfast compare --columns 64x64 --seconds 5 --failovers 5"
+      "  holdfast compare --columns 64x64 --seconds 5 --failovers 5",
+      "  holdfast compare --full --out results"
     })
 public final class CompareCommand implements Callable<Integer> {
   /** Folder of the other systems' modules; the launcher knows it. */
@@ -101,9 +105,57 @@ public final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--failovers",
       paramLabel = "N",
-      defaultValue = "0",
-      description = "Times the leader of each system is killed (default: ${DEFAULT-VALUE}).")
-  private int failOvers;
+      description = {
+        "Trials with a killed leader, and as many with a stopped one, for each system",
+        "(default: 3 if --full or --parts asks for them, otherwise 0)."
+      })
+  private @Nullable Integer failOvers;
+
+  @Option(
+      names = "--extra-seconds",
+      paramLabel = "SECONDS",
+      description = {
+        "Most time added to a turn to replace seconds that other processes disturbed",
+        "(default: twice --seconds)."
+      })
+  private @Nullable Integer extraSeconds;
+
+  @Option(
+      names = "--parts",
+      paramLabel = "PART",
+      split = ",",
+      description = {
+        "What to measure (default: throughput, and failover with --failovers).",
+        "Known: ${sys:holdfast.parts}."
+      })
+  private @Nullable List<String> parts;
+
+  @Option(
+      names = "--full",
+      description = "Measure all parts. Replicated logs run only if --systems names them.")
+  private boolean full;
+
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1,4,16,64,256,1024",
+      description = "Points of the parts 'clients' and 'peers' (default: ${DEFAULT-VALUE}).")
+  private List<Integer> clients;
+
+  @Option(
+      names = "--held-locks",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1000,10000,100000,1000000",
+      description = "Points of the part 'held-locks' (default: ${DEFAULT-VALUE}).")
+  private List<Integer> heldLocks;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Write performance.md, performance.json and the SVG charts to this folder.")
+  private @Nullable Path out;
 
   @Option(
       names = "--data",
@@ -129,6 +181,7 @@ public final class CompareCommand implements Callable<Integer> {
   /** Runs the command. */
   public static void main(String[] arguments) {
     System.setProperty("holdfast.systems", String.join(", ", Contender.ids()));
+    System.setProperty("holdfast.parts", Part.ids());
     CommandLine commandLine = new CommandLine(new CompareCommand());
     commandLine.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
@@ -143,34 +196,61 @@ public final class CompareCommand implements Callable<Integer> {
     if (!ProcessCpu.isKnown()) {
       throw new IOException("processor time is read from /proc, which this system does not have");
     }
-    requirePositive("--rounds", rounds);
-    requirePositive("--seconds", seconds);
-    List<Load> pairs = parsed(columns, Load.Pairs::parse, "--columns");
-    List<Load> commands = parsed(inFlight, Load.Commands::parse, "--in-flight");
+    Plan plan = plan();
     Results results = new Results();
     List<Contender> contenders = available(results);
     Path directory = Files.createTempDirectory(dataRoot(), "holdfast-compare-");
     if (record != null) {
       return record(contenders, directory, Files.createDirectories(record));
     }
-    Turns.Plan plan =
-        new Turns.Plan(
-            pairs, commands, rounds, seconds, warmUp, firstWarmUp, failOvers, rivals, directory);
     PrintWriter err = spec.commandLine().getErr();
-    Turns turns = new Turns(plan, contenders, results, err);
+    Turns turns = new Turns(plan.timing(), rivals, directory, results, err);
     Thread cleaning = new Thread(() -> clean(turns, directory));
     Runtime.getRuntime().addShutdownHook(cleaning);
     Machine machine = Machine.examine(directory);
     err.println(machine);
     results.failures().forEach((system, why) -> err.println(system + ": " + why));
-    boolean clean = turns.run();
-    write(new Report(results, machine, commandText(), contenders, plan));
-    return clean ? 0 : 1;
+    Report report = new Report(results, machine, commandText(), contenders, plan);
+    Schedule schedule = new Schedule(plan, contenders, turns, results);
+    for (Part part : plan.parts()) {
+      schedule.run(part);
+      save(report);
+    }
+    spec.commandLine().getOut().print(report.text());
+    spec.commandLine().getOut().flush();
+    return turns.isClean() ? 0 : 1;
+  }
+
+  private Plan plan() {
+    if (full && parts != null) {
+      throw new ParameterException(spec.commandLine(), "--full and --parts exclude each other");
+    }
+    Set<Part> chosen =
+        full ? EnumSet.allOf(Part.class) : EnumSet.of(Part.THROUGHPUT, Part.FAILOVER);
+    if (parts != null) {
+      chosen.clear();
+      chosen.addAll(parsed(parts, Part::parse, "--parts"));
+    }
+    int trials = Objects.requireNonNullElse(failOvers, full || parts != null ? 3 : 0);
+    int extra = Objects.requireNonNullElse(extraSeconds, 2 * seconds);
+    requireAtLeast(1, "--rounds", rounds);
+    requireAtLeast(1, "--seconds", seconds);
+    requireAtLeast(0, "--extra-seconds", extra);
+    clients.forEach(count -> requireAtLeast(1, "--clients", count));
+    heldLocks.forEach(count -> requireAtLeast(1, "--held-locks", count));
+    return new Plan(
+        chosen,
+        parsed(columns, Load.Pairs::parse, "--columns"),
+        parsed(inFlight, Load.Commands::parse, "--in-flight"),
+        clients,
+        heldLocks.stream().distinct().sorted().toList(),
+        trials,
+        new Plan.Timing(rounds, seconds, extra, warmUp, firstWarmUp));
   }
 
   /** One system after the other, so that none disturbs another. */
   private int record(List<Contender> contenders, Path directory, Path target) throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter lines = spec.commandLine().getOut();
     try {
       for (Contender contender : contenders) {
         if (contender.work() != Contender.Work.PAIRS) {
@@ -181,8 +261,8 @@ public final class CompareCommand implements Callable<Integer> {
         try (WorkerProcess worker = WorkerProcess.start(contender, rivals, data)) {
           worker.awaitReady();
           worker.record("orders/42", file);
-          out.println(worker.version() + ": " + file);
-          out.flush();
+          lines.println(worker.version() + ": " + file);
+          lines.flush();
         }
       }
     } finally {
@@ -203,7 +283,11 @@ public final class CompareCommand implements Callable<Integer> {
 
   private List<Contender> available(Results results) {
     List<Contender> wanted =
-        systems == null ? Contender.ALL : parsed(systems, Contender::parse, "--systems");
+        systems != null
+            ? parsed(systems, Contender::parse, "--systems")
+            : Contender.ALL.stream()
+                .filter(it -> !full || it.work() == Contender.Work.PAIRS)
+                .toList();
     List<Contender> found = new ArrayList<>();
     for (Contender contender : wanted) {
       contender
@@ -227,10 +311,11 @@ public final class CompareCommand implements Callable<Integer> {
     return root;
   }
 
-  private void write(Report report) throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
-    out.print(report.text());
-    out.flush();
+  /** Runs after each part, so that a later failure loses nothing. */
+  private void save(Report report) throws IOException {
+    if (out != null) {
+      report.writeTo(Files.createDirectories(out));
+    }
     if (json != null) {
       Files.writeString(json, report.json(), StandardCharsets.UTF_8);
     }
@@ -239,9 +324,13 @@ public final class CompareCommand implements Callable<Integer> {
     }
   }
 
+  /** Absolute paths are cut to their last name, because reports are published. */
   private String commandText() {
-    return "holdfast compare "
-        + String.join(" ", spec.commandLine().getParseResult().originalArgs());
+    List<String> words = new ArrayList<>(List.of("holdfast compare"));
+    for (String word : spec.commandLine().getParseResult().originalArgs()) {
+      words.add(word.replaceFirst("^(--[a-z]+=)?/(.*/)?(?=[^/])", "$1"));
+    }
+    return String.join(" ", words);
   }
 
   private <T> List<T> parsed(List<String> texts, Function<String, T> parser, String option) {
@@ -252,10 +341,10 @@ public final class CompareCommand implements Callable<Integer> {
     }
   }
 
-  private void requirePositive(String option, int value) {
-    if (value < 1) {
+  private void requireAtLeast(int least, String option, int value) {
+    if (value < least) {
       throw new ParameterException(
-          spec.commandLine(), option + " must be 1 or more; it is " + value);
+          spec.commandLine(), option + " must be " + least + " or more; it is " + value);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.bench.compare;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A system that is compared.
@@ -97,6 +98,44 @@ record Contender(
               "SOFAJRaft",
               "io.holdfast.bench.rivals.sofajraft.SofaRaft$Factory",
               Requirement.libraries("sofa-jraft")));
+
+  static final Contender HOLDFAST = parse("holdfast");
+  static final Contender REDIS_MEMORY = parse("redis-memory");
+  static final Contender FIVE_PEERS = HOLDFAST.variant("5-peers", "5 peers", "FivePeers");
+  static final Contender LARGE = HOLDFAST.variant("large", "large heap", "Large");
+
+  /** With a delay between peers; the default settings come first. */
+  static final List<Contender> DELAYED =
+      List.of(
+          HOLDFAST.variant("delay", "default gather-micros", "Delayed"),
+          HOLDFAST.variant("delay-gather-0", "gather-micros 0", "DelayedWithoutGathering"));
+
+  static final List<Contender> SHORT_TIMEOUTS =
+      Stream.of("zookeeper", "etcd")
+          .map(id -> parse(id).variant("short-timeouts", "Holdfast's timeouts", "ShortTimeouts"))
+          .toList();
+
+  /** The systems, and the other configurations of them that some parts start. */
+  static List<Contender> withVariants() {
+    return Stream.of(ALL, SHORT_TIMEOUTS, List.of(FIVE_PEERS, LARGE), DELAYED)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** The same system, started by another factory of the same class. */
+  private Contender variant(String suffix, String remark, String otherFactory) {
+    return pairs(
+        id + "-" + suffix,
+        title + ", " + remark,
+        durability,
+        factory.substring(0, factory.indexOf('$') + 1) + otherFactory,
+        failsOver,
+        requirement);
+  }
+
+  boolean isVariantOf(Contender system) {
+    return id.startsWith(system.id + "-");
+  }
 
   private static Contender pairs(
       String id,

@@ -3,7 +3,26 @@ package io.holdfast.bench.compare;
 import io.holdfast.bench.worker.Line;
 
 /** One kind of load; its text is how the command line names it. */
-sealed interface Load permits Load.Pairs, Load.Commands {
+sealed interface Load permits Load.Pairs, Load.Commands, Load.Named {
+  Load CACHED = new Pairs(64, 64).cached();
+  Load CACHED_CONTENDED = new Pairs(16, 1).cached();
+
+  /** The uncached load that takes turns with {@link #CACHED}. */
+  Load BESIDE_CACHED = new Pairs(64, 64).named("-beside-cached", "");
+
+  Load HAND_OVER = handOver("handover", "hand-over by release", false);
+  Load RECALL = handOver("handover-recall", "hand-over by recall", true);
+
+  /** 64 clients with a lock each, while this many other locks are held. */
+  static Load amongHeld(int locks) {
+    return new Pairs(64, 64).named("-held-" + locks, ", " + Table.whole(locks) + " others held");
+  }
+
+  private static Load handOver(String id, String title, boolean recall) {
+    Line order = Line.of("handover").with("recall", recall).with("lock", "compare/" + id + "/");
+    return new Named(id, title, order);
+  }
+
   String title();
 
   /** The load that a worker runs. */
@@ -45,6 +64,15 @@ sealed interface Load permits Load.Pairs, Load.Commands {
           .with("lock", "compare/" + this + "/");
     }
 
+    private Load named(String suffix, String remark) {
+      return new Named(this + suffix, title() + remark, order());
+    }
+
+    private Load cached() {
+      Line order = order().with("cached", true).with("lock", "compare/cached/" + this + "/");
+      return new Named(this + "-cached", title() + ", cached", order);
+    }
+
     private static String counted(int number, String what) {
       return number + " " + what + (number == 1 ? "" : "s");
     }
@@ -78,6 +106,14 @@ sealed interface Load permits Load.Pairs, Load.Commands {
     @Override
     public String toString() {
       return String.valueOf(inFlight);
+    }
+  }
+
+  /** A load that belongs to one part of the comparison. */
+  record Named(String id, String title, Line order) implements Load {
+    @Override
+    public String toString() {
+      return id;
     }
   }
 

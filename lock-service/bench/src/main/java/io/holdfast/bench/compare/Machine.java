@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 
 /**
  * The machine that measured the figures.
@@ -44,19 +43,17 @@ record Machine(
 
   private static long medianFsyncMicros(Path directory) throws IOException {
     Path file = Files.createTempFile(directory, "fsync", ".probe");
-    long[] nanos = new long[FSYNCS];
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      for (int i = 0; i < FSYNCS; i++) {
-        long began = System.nanoTime();
-        channel.write(ByteBuffer.allocate(APPEND_BYTES));
-        channel.force(false);
-        nanos[i] = System.nanoTime() - began;
-      }
+      return (long)
+          Floor.medianMicros(
+              FSYNCS,
+              () -> {
+                channel.write(ByteBuffer.allocate(APPEND_BYTES));
+                channel.force(false);
+              });
     } finally {
       Files.delete(file);
     }
-    Arrays.sort(nanos);
-    return nanos[FSYNCS / 2] / 1_000;
   }
 
   @Override

@@ -7,13 +7,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
 
 /** The measurements by system, column and round. For one thread. */
 final class Results {
   private final Map<String, Map<String, List<Measured>>> rounds = new LinkedHashMap<>();
-  private final Map<String, List<Double>> outages = new LinkedHashMap<>();
+  private final Map<Outage, List<Double>> outages = new LinkedHashMap<>();
+  private final Map<String, Delay> peerDelays = new LinkedHashMap<>();
+  private final List<Floor> floors = new ArrayList<>();
   private final Map<String, String> versions = new LinkedHashMap<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
+
+  private record Outage(String system, Signal signal) {}
+
+  /** By how much the messages between peers were delayed, one way. */
+  record Delay(long p50Micros, long p99Micros) {}
 
   void version(String system, String version) {
     versions.put(system, version);
@@ -26,8 +35,30 @@ final class Results {
         .add(measured);
   }
 
-  void addOutage(String system, double millis) {
-    outages.computeIfAbsent(system, name -> new ArrayList<>()).add(millis);
+  void addOutage(String system, Signal signal, double millis) {
+    outages.computeIfAbsent(new Outage(system, signal), key -> new ArrayList<>()).add(millis);
+  }
+
+  void peerDelay(String system, Delay delay) {
+    peerDelays.put(system, delay);
+  }
+
+  Map<String, Delay> peerDelays() {
+    return peerDelays;
+  }
+
+  void addFloor(Floor floor) {
+    floors.add(floor);
+  }
+
+  /** The medians of the rounds. */
+  Optional<Floor> floor() {
+    return floors.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Floor(
+                median(floors.stream().map(Floor::roundTripMicros).toList()).orElseThrow(),
+                median(floors.stream().map(Floor::fsyncMicros).toList()).orElseThrow()));
   }
 
   /** Why a system, or a part of its run, is missing. */
@@ -47,8 +78,12 @@ final class Results {
     return rounds.getOrDefault(system, Map.of()).getOrDefault(column, List.of());
   }
 
-  List<Double> outages(String system) {
-    return outages.getOrDefault(system, List.of());
+  Set<String> columns(String system) {
+    return rounds.getOrDefault(system, Map.of()).keySet();
+  }
+
+  List<Double> outages(String system, Signal signal) {
+    return outages.getOrDefault(new Outage(system, signal), List.of());
   }
 
   /** All rounds of a cell as one. */
@@ -69,11 +104,14 @@ final class Results {
    * because a disturbance of the machine hits both systems of a round alike.
    */
   OptionalDouble medianRatio(String first, String second, String column) {
-    List<Measured> ours = rounds(first, column);
-    List<Measured> theirs = rounds(second, column);
+    return medianRatio(rounds(first, column), rounds(second, column), Measured::perSecond);
+  }
+
+  static OptionalDouble medianRatio(
+      List<Measured> ours, List<Measured> theirs, ToDoubleFunction<Measured> figure) {
     List<Double> ratios = new ArrayList<>();
     for (int i = 0; i < Math.min(ours.size(), theirs.size()); i++) {
-      ratios.add(ours.get(i).perSecond() / theirs.get(i).perSecond());
+      ratios.add(figure.applyAsDouble(ours.get(i)) / figure.applyAsDouble(theirs.get(i)));
     }
     return median(ratios);
   }

@@ -2,6 +2,8 @@ package io.holdfast.bench.compare;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -73,6 +75,22 @@ final class Table {
     text.append('\n');
     rows.forEach(row -> text.append(markdownLine(row)).append('\n'));
     return text.toString();
+  }
+
+  static String whole(double value) {
+    return Double.isFinite(value) ? String.format(Locale.ROOT, "%,.0f", value) : "-";
+  }
+
+  static String whole(OptionalDouble value) {
+    return value.isPresent() ? whole(value.getAsDouble()) : "-";
+  }
+
+  static String decimal(double value) {
+    return Double.isFinite(value) ? String.format(Locale.ROOT, "%.2f", value) : "-";
+  }
+
+  static String ratio(OptionalDouble value) {
+    return Double.isFinite(value.orElse(Double.NaN)) ? decimal(value.getAsDouble()) + "x" : "-";
   }
 
   private static String markdownLine(List<String> cells) {

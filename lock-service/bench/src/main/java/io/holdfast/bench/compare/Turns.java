@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Starts the systems, loads them in turns, and ends them. */
+/** Starts the systems, gives them their turns, and stops them. */
 final class Turns implements AutoCloseable {
   /** Loads a system's members and clients before anything is measured, most locks first. */
   private static final List<Load> WARM_UP_PAIRS =
@@ -17,10 +17,12 @@ final class Turns implements AutoCloseable {
 
   private static final List<Load> WARM_UP_COMMANDS = List.of(new Load.Commands(64));
 
-  private final Plan plan;
-  private final List<Contender> contenders;
+  private final Plan.Timing timing;
+  private final Path rivals;
+  private final Path directory;
   private final Results results;
   private final PrintWriter progress;
+  private final long beganNanos = System.nanoTime();
   private final Map<Contender, WorkerProcess> workers = new ConcurrentHashMap<>();
   private volatile boolean closing;
   private boolean clean = true;
@@ -29,45 +31,16 @@ final class Turns implements AutoCloseable {
    * @param rivals folder of the other systems' modules
    * @param directory for data
    */
-  record Plan(
-      List<Load> pairs,
-      List<Load> commands,
-      int rounds,
-      int seconds,
-      int warmUpSeconds,
-      int firstWarmUpSeconds,
-      int failOvers,
-      Path rivals,
-      Path directory) {
-    List<Load> loads(Contender.Work work) {
-      return switch (work) {
-        case PAIRS -> pairs;
-        case COMMANDS -> commands;
-      };
-    }
-  }
-
-  Turns(Plan plan, List<Contender> contenders, Results results, PrintWriter progress) {
-    this.plan = plan;
-    this.contenders = contenders;
+  Turns(Plan.Timing timing, Path rivals, Path directory, Results results, PrintWriter progress) {
+    this.timing = timing;
+    this.rivals = rivals;
+    this.directory = directory;
     this.results = results;
     this.progress = progress;
   }
 
-  /**
-   * @return whether every system did what it should
-   */
-  boolean run() {
-    contenders.forEach(this::start);
-    contenders.forEach(this::warmUp);
-    for (int round = 1; round <= plan.rounds(); round++) {
-      round(round);
-    }
-    for (int attempt = 1; attempt <= plan.failOvers(); attempt++) {
-      for (Contender contender : contenders) {
-        failOver(contender, attempt);
-      }
-    }
+  /** Whether every system has done what it should. */
+  boolean isClean() {
     return clean;
   }
 
@@ -75,61 +48,66 @@ final class Turns implements AutoCloseable {
   @Override
   public void close() {
     closing = true;
-    List<WorkerProcess> ending = List.copyOf(workers.values());
+    stop(List.copyOf(workers.keySet()));
+  }
+
+  void stop(List<Contender> contenders) {
+    List<WorkerProcess> ending =
+        contenders.stream().filter(workers::containsKey).map(workers::get).toList();
     ending.forEach(WorkerProcess::requestStop);
     ending.forEach(WorkerProcess::close);
+    contenders.forEach(workers::remove);
   }
 
-  /**
-   * One load after the other, each on every system in turn, so that the compared runs are close in
-   * time.
-   */
-  private void round(int round) {
-    for (Contender.Work work : Contender.Work.values()) {
-      for (Load load : plan.loads(work)) {
-        contenders.stream()
-            .filter(contender -> contender.work() == work)
-            .forEach(contender -> load(contender, load, round));
-      }
+  /** Starts those systems that are not running, and gives each the same warm-up. */
+  void start(List<Contender> contenders) {
+    List<Contender> added = contenders.stream().filter(it -> !workers.containsKey(it)).toList();
+    added.forEach(this::launch);
+    for (Contender contender : added) {
+      warmUp(
+          contender,
+          switch (contender.work()) {
+            case PAIRS -> WARM_UP_PAIRS;
+            case COMMANDS -> WARM_UP_COMMANDS;
+          },
+          timing.firstWarmUpSeconds());
     }
   }
 
-  private void start(Contender contender) {
-    attempt(
-        contender,
-        () -> {
-          WorkerProcess worker =
-              WorkerProcess.start(
-                  contender, plan.rivals(), plan.directory().resolve(contender.id()));
-          workers.put(contender, worker);
-          worker.awaitReady();
-          results.version(contender.id(), worker.version());
-          tell("%s serves", worker.version());
-        });
+  private void launch(Contender contender) {
+    if (closing || results.failures().containsKey(contender.title())) {
+      return;
+    }
+    try {
+      WorkerProcess worker =
+          WorkerProcess.start(contender, rivals, directory.resolve(contender.id()));
+      workers.put(contender, worker);
+      worker.awaitReady();
+      results.version(contender.id(), worker.version());
+      tell("%s serves", worker.version());
+    } catch (IOException | IllegalArgumentException e) {
+      leaveOut(contender, e);
+    }
   }
 
-  private void warmUp(Contender contender) {
-    List<Load> loads =
-        switch (contender.work()) {
-          case PAIRS -> WARM_UP_PAIRS;
-          case COMMANDS -> WARM_UP_COMMANDS;
-        };
+  void warmUp(Contender contender, List<Load> loads, int seconds) {
     for (Load load : loads) {
-      attempt(contender, () -> workers.get(contender).load(load, plan.firstWarmUpSeconds(), 1));
+      attempt(contender, worker -> worker.load(load, seconds, 1, 0));
     }
   }
 
-  private void load(Contender contender, Load load, int round) {
+  /** Measures one more round of a load. */
+  void load(Contender contender, Load load) {
     attempt(
         contender,
-        () -> {
+        worker -> {
           Measured measured =
-              workers.get(contender).load(load, plan.warmUpSeconds(), plan.seconds());
+              worker.load(load, timing.warmUpSeconds(), timing.seconds(), timing.extraSeconds());
           results.add(contender.id(), load.toString(), measured);
           clean &= Report.complaint(measured).isEmpty();
           tell(
               "round %d, %s: %s %,.0f/s, p50 %.2f ms, p99 %.2f ms",
-              round,
+              results.rounds(contender.id(), load.toString()).size(),
               load.title(),
               contender.title(),
               measured.perSecond(),
@@ -138,38 +116,52 @@ final class Turns implements AutoCloseable {
         });
   }
 
-  private void failOver(Contender contender, int attempt) {
-    if (!contender.failsOver()) {
-      return;
-    }
+  void failOver(Contender contender, Signal signal, int trial) {
     attempt(
         contender,
-        () -> {
-          double millis = workers.get(contender).failOver("failover/" + attempt + "/");
-          results.addOutage(contender.id(), millis);
-          tell("leader killed, try %d: %s %,.0f ms", attempt, contender.title(), millis);
+        worker -> {
+          double millis = worker.failOver(signal, "failover/" + signal + "-" + trial + "/");
+          results.addOutage(contender.id(), signal, millis);
+          tell(
+              "SIG%s of the leader, trial %d: %s %,.0f ms",
+              signal, trial, contender.title(), millis);
         });
   }
 
-  private interface Task {
-    void run() throws IOException;
+  void floor() throws IOException {
+    results.addFloor(Floor.measure(directory));
+  }
+
+  interface Task {
+    void run(WorkerProcess worker) throws IOException;
   }
 
   /** A system that failed once is left out from then on. Its earlier measurements stay. */
-  private void attempt(Contender contender, Task task) {
-    if (closing || results.failures().containsKey(contender.title())) {
+  void attempt(Contender contender, Task task) {
+    WorkerProcess worker = workers.get(contender);
+    if (closing || worker == null) {
       return;
     }
     try {
-      task.run();
+      task.run(worker);
     } catch (IOException | IllegalArgumentException e) {
-      clean = false;
-      results.failed(contender.title(), String.valueOf(e.getMessage()));
-      tell("%s is left out: %s", contender.title(), e.getMessage());
+      leaveOut(contender, e);
     }
   }
 
+  private void leaveOut(Contender contender, Exception cause) {
+    clean = false;
+    String why = String.valueOf(cause.getMessage());
+    tell("%s is left out: %s", contender.title(), why);
+    // Reports are published, so they get neither the log's tail nor this machine's paths.
+    results.failed(
+        contender.title(), why.lines().findFirst().orElse("").replace(directory.toString(), "DIR"));
+    stop(List.of(contender));
+  }
+
   private void tell(String format, Object... values) {
+    long seconds = (System.nanoTime() - beganNanos) / 1_000_000_000;
+    progress.printf(Locale.ROOT, "%2d:%02d ", seconds / 60, seconds % 60);
     progress.println(String.format(Locale.ROOT, format, values));
     progress.flush();
   }

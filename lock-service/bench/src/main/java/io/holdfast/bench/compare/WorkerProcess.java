@@ -70,24 +70,28 @@ final class WorkerProcess implements AutoCloseable {
     return version;
   }
 
-  Measured load(Load load, int warmUpSeconds, int seconds) throws IOException {
-    order(load.order().with("warmUp", warmUpSeconds).with("seconds", seconds));
+  Measured load(Load load, int warmUpSeconds, int seconds, int extra) throws IOException {
+    order(load.order().with("warmUp", warmUpSeconds).with("seconds", seconds).with("extra", extra));
     return Measured.fromLine(answer("measured"));
   }
 
-  /**
-   * Kills the leader under load.
-   *
-   * @return the milliseconds until the next grant
-   * @throws IOException also if a lock was granted twice
-   */
-  double failOver(String lockPrefix) throws IOException {
-    order(Line.of("failover").with("lock", lockPrefix));
-    Line outage = answer("outage");
-    if (outage.number("overlaps") > 0) {
-      throw new IOException("locks were held twice after the leader was killed");
-    }
-    return outage.real("millis");
+  /** Signals the leader under load, and returns the milliseconds until the next grant. */
+  double failOver(Signal signal, String lockPrefix) throws IOException {
+    order(Line.of("failover").with("signal", signal).with("lock", lockPrefix));
+    return answer("outage").real("millis");
+  }
+
+  /** Acquires locks that no load uses until this many are held. */
+  void hold(int locks) throws IOException {
+    order(Line.of("hold").with("locks", locks));
+    answer("held");
+  }
+
+  /** The delay between the members since the last call. */
+  Results.Delay takePeerDelay() throws IOException {
+    order(Line.of("delay"));
+    Line delay = answer("delay");
+    return new Results.Delay(delay.number("p50"), delay.number("p99"));
   }
 
   /** Records a short history of one lock. */

@@ -1,8 +1,10 @@
 package io.holdfast.bench.holdfast;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.bench.scale.HeldLocks;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
+import io.holdfast.bench.worker.Members;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
@@ -12,6 +14,7 @@ import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,29 +22,87 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Three peers as processes, and the Java client. */
+/** Peers as processes, and the Java client. */
 public final class Holdfast implements LockSystem {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration SESSION_TTL = Duration.ofSeconds(15);
 
-  private final LocalCluster cluster;
+  private static final Duration PEER_DELAY = Duration.ofMillis(1);
 
-  private Holdfast(LocalCluster cluster) {
-    this.cluster = cluster;
+  /** Delayed peers listen here, and the proxy takes their ports on the address that they share. */
+  private static final String BEHIND_PROXY = "127.0.0.2";
+
+  private final LocalCluster cluster;
+  private final DelayProxy proxy = new DelayProxy(PEER_DELAY);
+  private final HeldLocks heldLocks = new HeldLocks();
+
+  private Holdfast(Path directory, int peers, List<String> settings, List<String> jvmOptions)
+      throws IOException {
+    ClusterPlan plan = ClusterPlan.onFreePorts("compare", directory, peers).with(settings);
+    this.cluster = new LocalCluster(plan, jvmOptions);
   }
 
-  /** Starts it. */
+  /** Starts three peers with the default settings. */
   public static final class Factory implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
-      LocalCluster cluster =
-          new LocalCluster(ClusterPlan.onFreePorts("compare", directory, MEMBERS), List.of());
-      cluster.startAll();
-      cluster.awaitReady(PATIENCE);
-      return new Holdfast(cluster);
+      return new Holdfast(directory, MEMBERS, List.of(), List.of()).started();
     }
+  }
+
+  /** Starts five peers. */
+  public static final class FivePeers implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return new Holdfast(directory, 5, List.of(), List.of()).started();
+    }
+  }
+
+  /** Starts peers whose messages to each other are delayed. */
+  public static final class Delayed implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return delayed(directory);
+    }
+  }
+
+  /** As {@link Delayed}, with a leader that never waits for a larger batch. */
+  public static final class DelayedWithoutGathering implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return delayed(directory, "raft.gather-micros = 0");
+    }
+  }
+
+  /** Starts peers that are sized for a million locks of one client. */
+  public static final class Large implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      List<String> settings = List.of("limit.locks = 100000000", "limit.share-percent = 100");
+      return new Holdfast(directory, MEMBERS, settings, List.of("-Xmx4g", "-XX:+UseG1GC"))
+          .started();
+    }
+  }
+
+  private static Holdfast delayed(Path directory, String... more)
+      throws IOException, InterruptedException {
+    List<String> settings = new ArrayList<>(List.of(more));
+    settings.add("peer.bind-host = " + BEHIND_PROXY);
+    Holdfast system = new Holdfast(directory, MEMBERS, settings, List.of());
+    for (ClusterPlan.PeerPlan peer : system.cluster.plan().peers()) {
+      system.proxy.forward(
+          Members.address(peer.peerPort()), new InetSocketAddress(BEHIND_PROXY, peer.peerPort()));
+    }
+    return system.started();
+  }
+
+  private Holdfast started() throws IOException, InterruptedException {
+    cluster.startAll();
+    cluster.awaitReady(PATIENCE);
+    return this;
   }
 
   @Override
@@ -71,7 +132,10 @@ public final class Holdfast implements LockSystem {
 
   @Override
   public void kill(int member) throws InterruptedException {
-    cluster.peer(member + 1).orElseThrow().kill();
+    Optional<PeerProcess> peer = cluster.peer(member + 1);
+    if (peer.isPresent()) {
+      peer.get().kill();
+    }
   }
 
   @Override
@@ -80,8 +144,19 @@ public final class Holdfast implements LockSystem {
   }
 
   @Override
+  public void hold(int total) throws IOException, InterruptedException {
+    heldLocks.fillTo(total, cluster.plan().clientAddresses().get(leader()));
+  }
+
+  @Override
+  public Histogram takePeerDelays() {
+    return proxy.takeDelays();
+  }
+
+  @Override
   public void close() {
     cluster.close();
+    proxy.close();
   }
 
   private static final class HoldfastClients implements Clients {
@@ -130,6 +205,11 @@ public final class Holdfast implements LockSystem {
       if (lease != null) {
         lease.release();
       }
+    }
+
+    @Override
+    public boolean hasLocalToken() {
+      return true;
     }
 
     @Override

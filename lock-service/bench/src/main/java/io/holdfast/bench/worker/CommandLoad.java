@@ -34,12 +34,12 @@ final class CommandLoad {
    *
    * @param pids of all members, this process among them
    */
-  Measured measure(int warmUpSeconds, int seconds, List<Long> pids) throws Exception {
+  Measured measure(int warmUpSeconds, int seconds, int extra, List<Long> pids) throws Exception {
     Thread submitting = new Thread(this::submitAll, "commands");
     submitting.start();
     TimeUnit.SECONDS.sleep(warmUpSeconds);
     Measured measured =
-        new Windows(latencies, () -> pids, /* driverIsMember= */ true).measure(seconds);
+        new Windows(latencies, () -> pids, /* driverIsMember= */ true).measure(seconds, extra);
     ending = true;
     submitting.join();
     String first = firstError.get();

@@ -1,52 +1,55 @@
 package io.holdfast.bench.worker;
 
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The longest time without a grant after an event: a grant that was under way when the leader died
- * may still arrive, so the first grant afterwards proves nothing. For several threads.
+ * The time from a leader's failure to the first grant of an acquire that began after it. An acquire
+ * that was in flight proves nothing, because the old leader may have granted it. Thread-safe.
  */
 final class FailOver {
-  private static final long WATCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-  private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long WAIT_SECONDS_MAX = 60;
 
-  private long eventNanos;
-  private long lastNanos;
-  private long longestGapNanos;
-  private long gapEndNanos;
-  private boolean watching;
+  private final CountDownLatch served = new CountDownLatch(1);
+  private final CountDownLatch recovered = new CountDownLatch(1);
+  private boolean failed;
+  private long signalNanos;
+  private long certainNanos;
+  private long grantNanos;
 
-  synchronized void begin(long nowNanos) {
-    eventNanos = nowNanos;
-    lastNanos = nowNanos;
-    gapEndNanos = nowNanos;
-    longestGapNanos = 0;
-    watching = true;
+  /**
+   * @param signalNanos just before the signal was sent
+   * @param certainNanos when the leader had certainly received it
+   */
+  synchronized void leaderFailed(long signalNanos, long certainNanos) {
+    this.signalNanos = signalNanos;
+    this.certainNanos = certainNanos;
+    failed = true;
   }
 
-  synchronized void granted(long nowNanos) {
-    if (watching && nowNanos - lastNanos > longestGapNanos) {
-      longestGapNanos = nowNanos - lastNanos;
-      gapEndNanos = nowNanos;
+  synchronized void granted(long beganNanos, long nowNanos) {
+    served.countDown();
+    if (failed && beganNanos - certainNanos >= 0 && recovered.getCount() > 0) {
+      grantNanos = nowNanos;
+      recovered.countDown();
     }
-    lastNanos = nowNanos;
   }
 
-  /** From the event to the end of the longest gap that began after it. */
-  synchronized double outageMillis() {
-    return (gapEndNanos - eventNanos) / 1e6;
+  void awaitFirstGrant() throws InterruptedException {
+    await(served, "before");
   }
 
-  /** Whether grants flow again: long enough that the longest gap is known. */
-  synchronized boolean isOver(long nowNanos) {
-    boolean flows = longestGapNanos > 0 && nowNanos - lastNanos < longestGapNanos;
-    if (flows && nowNanos - gapEndNanos > Math.max(CALM_NANOS, longestGapNanos)) {
-      watching = false;
-      return true;
+  double awaitOutageMillis() throws InterruptedException {
+    await(recovered, "after");
+    synchronized (this) {
+      return (grantNanos - signalNanos) / 1e6;
     }
-    if (nowNanos - eventNanos > WATCH_NANOS_MAX) {
-      throw new IllegalStateException("no grant for 60 s after the leader was killed");
+  }
+
+  private static void await(CountDownLatch latch, String when) throws InterruptedException {
+    if (!latch.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+      throw new IllegalStateException(
+          "no grant for " + WAIT_SECONDS_MAX + " s " + when + " the leader's failure");
     }
-    return false;
   }
 }

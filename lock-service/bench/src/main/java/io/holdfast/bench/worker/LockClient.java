@@ -13,6 +13,11 @@ public interface LockClient {
     return 0;
   }
 
+  /** Whether {@link #token} sends no request and never decreases, so that loads can check it. */
+  default boolean hasLocalToken() {
+    return false;
+  }
+
   /** Whether the holder may acquire the lock again, and must then release it as often. */
   default boolean isReentrant() {
     return false;

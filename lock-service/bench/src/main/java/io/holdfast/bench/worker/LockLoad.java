@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -25,25 +26,22 @@ final class LockLoad implements AutoCloseable {
   private final LongAdder errors = new LongAdder();
   private final AtomicReference<@Nullable String> firstError = new AtomicReference<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final Runnable onGrant;
   private volatile boolean ending;
 
   /**
    * Opens the clients and begins.
    *
    * @param locks number of locks they share
-   * @param onGrant called by the client's thread when it was granted the lock
+   * @param cached whether the clients cache their locks
    */
-  LockLoad(LockSystem system, int count, int locks, String prefix, Runnable onGrant)
+  LockLoad(LockSystem system, int count, int locks, String prefix, boolean cached)
       throws Exception {
     this.system = system;
-    this.onGrant = onGrant;
     this.clients = system.open(count);
     for (int i = 0; i < count; i++) {
       String lock = prefix + (i % locks);
-      LockClient client = clients.client(i, lock);
-      AtomicReference<@Nullable Object> holder = exclusion.holderOf(lock);
-      threads.add(new Thread(() -> loop(client, holder), "client-" + i));
+      LockClient client = cached ? clients.cachedClient(i, lock) : clients.client(i, lock);
+      threads.add(new Thread(() -> loop(client, lock), "client-" + i));
     }
     threads.forEach(Thread::start);
   }
@@ -53,33 +51,29 @@ final class LockLoad implements AutoCloseable {
    *
    * @param warmUpSeconds not counted
    * @param seconds that count
+   * @param extra most seconds that are added to replace disturbed ones
    */
-  Measured measure(int warmUpSeconds, int seconds) throws Exception {
+  Measured measure(int warmUpSeconds, int seconds, int extra) throws Exception {
     TimeUnit.SECONDS.sleep(warmUpSeconds);
     Windows windows = new Windows(latencies, system::memberPids, /* driverIsMember= */ false);
-    Measured measured = windows.measure(seconds);
+    Measured measured = windows.measure(seconds, extra);
     String first = firstError.get();
     return measured
         .plus(Measured.errors(errors.sum(), first == null ? "" : first))
-        .withOverlaps(overlaps());
+        .withOverlaps(exclusion.overlaps());
   }
 
-  /** Grants, until now, of a lock that another client held. */
-  long overlaps() {
-    return exclusion.overlaps();
-  }
-
-  boolean isRunning() {
-    return !ending;
-  }
-
-  private void loop(LockClient client, AtomicReference<@Nullable Object> holder) {
+  private void loop(LockClient client, String lock) {
+    AtomicReference<@Nullable Object> holder = exclusion.holderOf(lock);
+    AtomicLong highestToken = exclusion.highestTokenOf(lock);
     while (!ending) {
       long began = System.nanoTime();
       try {
         client.acquire();
-        onGrant.run();
         exclusion.pass(holder, client);
+        if (client.hasLocalToken()) {
+          exclusion.pass(highestToken, client.token());
+        }
         client.release();
         latencies.recordValue(Math.max(1, (System.nanoTime() - began) / 1_000));
       } catch (Exception failure) {
@@ -94,9 +88,10 @@ final class LockLoad implements AutoCloseable {
   @Override
   public void close() throws IOException {
     ending = true;
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(END_PATIENCE_MILLIS);
     try {
       for (Thread thread : threads) {
-        thread.join(END_PATIENCE_MILLIS);
+        TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
         thread.interrupt();
       }
     } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package io.holdfast.bench.worker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 
 /**
  * A lock service with three members on this machine, and clients of it. Closing it ends every
@@ -28,7 +29,7 @@ public interface LockSystem extends AutoCloseable {
   /** What runs, with its version. */
   String version() throws Exception;
 
-  /** The members' processes that live now. */
+  /** The members' processes that live now, in the order of the members. */
   List<Long> memberPids();
 
   /**
@@ -38,12 +39,17 @@ public interface LockSystem extends AutoCloseable {
    */
   Clients open(int count) throws Exception;
 
-  /** The clients of one slice. */
+  /** The clients of one slice. Thread-safe. */
   interface Clients extends AutoCloseable {
     /**
      * @param number from 0 to the count that was opened, exclusive
      */
     LockClient client(int number, String lock) throws Exception;
+
+    /** As {@link #client}, but a released lock stays with the client until another one asks. */
+    default LockClient cachedClient(int number, String lock) throws Exception {
+      throw new UnsupportedOperationException("no cached locks");
+    }
 
     @Override
     void close() throws IOException;
@@ -67,6 +73,16 @@ public interface LockSystem extends AutoCloseable {
   /** Starts a killed member again and waits until it serves. */
   default void restart(int member) throws Exception {
     throw new UnsupportedOperationException("no fail-over of its own");
+  }
+
+  /** Acquires locks that no load uses until this many are held. */
+  default void hold(int total) throws Exception {
+    throw new UnsupportedOperationException("no way to hold many locks");
+  }
+
+  /** Microseconds by which messages between members were delayed since the last call. */
+  default Histogram takePeerDelays() {
+    throw new UnsupportedOperationException("no delay between members");
   }
 
   @Override

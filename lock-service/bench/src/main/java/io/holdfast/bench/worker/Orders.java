@@ -20,7 +20,7 @@ final class Orders {
   }
 
   private static void endDescendants() {
-    ProcessHandle.current().descendants().forEach(ProcessHandle::destroy);
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
   }
 
   /** Carries out one line. */

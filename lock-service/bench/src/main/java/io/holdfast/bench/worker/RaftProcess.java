@@ -35,6 +35,7 @@ final class RaftProcess {
               .measure(
                   order.integer("warmUp"),
                   order.integer("seconds"),
+                  order.integer("extra"),
                   Arrays.stream(order.text("pids").split(",", -1)).map(Long::valueOf).toList())
               .toLine();
       default -> throw new IllegalArgumentException("unknown order " + order.word());

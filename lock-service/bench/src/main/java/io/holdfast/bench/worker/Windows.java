@@ -20,19 +20,15 @@ record Windows(Recorder latencies, Supplier<List<Long>> members, boolean driverI
   /** Cores that others may keep busy in a window that counts as quiet. */
   static final double OTHERS_CORES_MAX = 0.3;
 
-  /** Windows tried for each one wanted, before disturbed ones are taken. */
-  private static final int PATIENCE = 3;
-
-  /** Waits until it has seen this many quiet windows, or until the patience is over. */
-  Measured measure(int wanted) throws IOException, InterruptedException {
+  /** Waits for this many quiet windows, but for at most {@code extra} windows more. */
+  Measured measure(int wanted, int extra) throws IOException, InterruptedException {
     List<Measured> windows = new ArrayList<>();
     int quiet = 0;
-    latencies.reset();
     Sample before = sample();
-    while (quiet < wanted && windows.size() < wanted * PATIENCE) {
+    while (quiet < wanted && windows.size() < wanted + extra) {
       TimeUnit.NANOSECONDS.sleep(before.nanos() + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
       Sample after = sample();
-      Measured window = between(before, after, latencies.getIntervalHistogram());
+      Measured window = between(before, after);
       windows.add(window);
       if (window.otherCores() < OTHERS_CORES_MAX) {
         quiet++;
@@ -49,25 +45,30 @@ record Windows(Recorder latencies, Supplier<List<Long>> members, boolean driverI
         .reduce(Measured.nothing(), Measured::plus);
   }
 
-  private record Sample(long nanos, double members, double driver, double machine) {}
+  /**
+   * @param latencies since the previous sample
+   */
+  private record Sample(
+      long nanos, Histogram latencies, double members, double driver, double machine) {}
 
+  /** Reads clock and histogram together: busy clients can keep this thread from running. */
   private Sample sample() throws IOException {
-    double driver = driverIsMember ? 0 : ProcessCpu.secondsOf(ProcessHandle.current().pid());
     return new Sample(
         System.nanoTime(),
+        latencies.getIntervalHistogram(),
         ProcessCpu.secondsOf(members.get()),
-        driver,
+        driverIsMember ? 0 : ProcessCpu.secondsOf(ProcessHandle.current().pid()),
         ProcessCpu.machineSeconds());
   }
 
-  private static Measured between(Sample before, Sample after, Histogram latencies) {
+  private static Measured between(Sample before, Sample after) {
     double members = after.members() - before.members();
     double driver = after.driver() - before.driver();
     double machine = after.machine() - before.machine();
     return new Measured(
         (after.nanos() - before.nanos()) / 1e9,
-        latencies.getTotalCount(),
-        latencies,
+        after.latencies().getTotalCount(),
+        after.latencies(),
         members,
         driver,
         Math.max(0, machine - members - driver),

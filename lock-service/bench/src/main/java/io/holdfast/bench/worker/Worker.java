@@ -1,7 +1,12 @@
 package io.holdfast.bench.worker;
 
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 
 /**
  * The process that runs one system. Does what the lines on its standard input say, answers each
@@ -9,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Worker {
   private static final int FAIL_OVER_CLIENTS = 4;
-  private static final int FAIL_OVER_LEAD_SECONDS = 2;
+  private static final int FAIL_OVER_LEAD_SECONDS = 1;
 
   private final LockSystem system;
 
@@ -40,7 +45,18 @@ public final class Worker {
   private Line answer(Line order) throws Exception {
     return switch (order.word()) {
       case "load" -> load(order);
-      case "failover" -> failOver(order.text("lock"));
+      case "handover" -> HandOvers.measure(system, order).toLine();
+      case "failover" -> failOver(order.text("signal"), order.text("lock"));
+      case "hold" -> {
+        system.hold(order.integer("locks"));
+        yield Line.of("held");
+      }
+      case "delay" -> {
+        Histogram micros = system.takePeerDelays();
+        yield Line.of("delay")
+            .with("p50", micros.getValueAtPercentile(50))
+            .with("p99", micros.getValueAtPercentile(99));
+      }
       case "record" -> {
         Recording.write(system, order.text("lock"), Path.of(order.text("file")));
         yield Line.of("recorded");
@@ -56,31 +72,47 @@ public final class Worker {
             order.integer("clients"),
             order.integer("locks"),
             order.text("lock"),
-            () -> {})) {
-      return load.measure(order.integer("warmUp"), order.integer("seconds")).toLine();
+            order.values().containsKey("cached"))) {
+      return load.measure(order.integer("warmUp"), order.integer("seconds"), order.integer("extra"))
+          .toLine();
     }
   }
 
-  private Line failOver(String prefix) throws Exception {
+  private Line failOver(String signal, String prefix) throws Exception {
     FailOver outage = new FailOver();
-    long overlaps;
-    int leader = system.leader();
-    try (LockLoad load =
-        new LockLoad(
-            system,
-            FAIL_OVER_CLIENTS,
-            FAIL_OVER_CLIENTS,
-            prefix,
-            () -> outage.granted(System.nanoTime()))) {
-      TimeUnit.SECONDS.sleep(FAIL_OVER_LEAD_SECONDS);
-      outage.begin(System.nanoTime());
-      system.kill(leader);
-      while (load.isRunning() && !outage.isOver(System.nanoTime())) {
-        TimeUnit.MILLISECONDS.sleep(10);
+    try (LockSystem.Clients clients = system.open(FAIL_OVER_CLIENTS)) {
+      RetryingClients load = new RetryingClients(clients, FAIL_OVER_CLIENTS, prefix, outage);
+      int leader;
+      double millis;
+      try (load) {
+        outage.awaitFirstGrant();
+        TimeUnit.SECONDS.sleep(FAIL_OVER_LEAD_SECONDS);
+        leader = system.leader();
+        List<Long> pids = system.memberPids();
+        if (pids.size() != LockSystem.MEMBERS) {
+          throw new IOException("only " + pids.size() + " members are running");
+        }
+        send(signal, pids.get(leader), outage);
+        millis = outage.awaitOutageMillis();
       }
-      overlaps = load.overlaps();
+      system.kill(leader);
+      system.restart(leader);
+      return Line.of("outage").with("millis", millis);
     }
-    system.restart(leader);
-    return Line.of("outage").with("millis", outage.outageMillis()).with("overlaps", overlaps);
+  }
+
+  /** The shell is started beforehand, so that its start does not count as outage. */
+  private static void send(String signal, long pid, FailOver outage) throws IOException {
+    String script = "echo ready; read -r _; kill -s \"$0\" \"$1\" && echo sent";
+    Process shell = new ProcessBuilder("sh", "-c", script, signal, String.valueOf(pid)).start();
+    try (BufferedReader lines = shell.inputReader(StandardCharsets.UTF_8)) {
+      boolean ready = "ready".equals(lines.readLine());
+      long before = System.nanoTime();
+      shell.getOutputStream().close();
+      if (!ready || !"sent".equals(lines.readLine())) {
+        throw new IOException("SIG" + signal + " could not be sent to the leader");
+      }
+      outage.leaderFailed(before, System.nanoTime());
+    }
   }
 }

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.bench.worker.Measured;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.w3c.dom.NodeList;
 
 class ReportTest {
   private final Results results = new Results();
@@ -18,16 +23,14 @@ class ReportTest {
           new Machine("Some CPU", 2, "Linux", "Java 17", "ext4", 130),
           "holdfast compare --rounds 2",
           List.of(Contender.parse("holdfast"), Contender.parse("etcd")),
-          new Turns.Plan(
+          new Plan(
+              EnumSet.allOf(Part.class),
               List.of(new Load.Pairs(64, 64)),
               List.of(),
-              2,
+              List.of(1, 64),
+              List.of(1_000),
               1,
-              1,
-              1,
-              0,
-              Path.of("rivals"),
-              Path.of("data")));
+              new Plan.Timing(2, 1, 0, 1, 1)));
 
   ReportTest() {
     results.version("holdfast", "Holdfast 0.1.0");
@@ -36,7 +39,8 @@ class ReportTest {
       results.add("holdfast", "64x64", measured(rate, ""));
       results.add("etcd", "64x64", measured(rate / 4, "deadline"));
     }
-    results.addOutage("etcd", 1_234.4);
+    results.addOutage("etcd", Signal.KILL, 1_234.4);
+    results.addOutage("etcd", Signal.STOP, 1_500);
     results.failed("Hazelcast", "not measured: its libraries are not here");
   }
 
@@ -65,6 +69,70 @@ class ReportTest {
     assertThat(json.path("rounds").get(1).path("perSecond").asLong()).isEqualTo(10_000);
     assertThat(json.path("failOverMillis").path("etcd").get(0).asLong()).isEqualTo(1_234);
     assertThat(json.path("versions").path("etcd").asText()).isEqualTo("etcd 3.4.23");
+  }
+
+  @Test
+  void bothKindsOfFailoverAreReported() throws Exception {
+    assertThat(report.markdown()).contains("| etcd 3.4.23 | 1 | 1,234 | 1,234 | 1,500 | 1,500 |");
+    assertThat(
+            new ObjectMapper().readTree(report.json()).at("/silentFailOverMillis/etcd/0").asInt())
+        .isEqualTo(1_500);
+  }
+
+  @Test
+  void theFloorIsTwoCommits() {
+    results.addFloor(new Floor(50, 200));
+    results.add("holdfast", "1x1", measured(500, ""));
+
+    assertThat(report.markdown())
+        .contains("| a round trip and an fsync | 50 | 200 | 0.50 | 2,000 | 4.00x |")
+        .contains("| a round trip and two fsyncs | 50 | 200 | 0.90 | 1,111 | 2.22x |");
+  }
+
+  @Test
+  void cachedLocksAreComparedWithTheRedisTurnBesideThem() {
+    results.add("redis-memory", "64x64", measured(1, ""));
+    results.add("holdfast", Load.CACHED.toString(), measured(600_000, ""));
+    results.add("redis-memory", Load.BESIDE_CACHED.toString(), measured(10_000, ""));
+
+    assertThat(report.markdown()).contains("| Redis in memory | 10,000 | 60.00x |");
+  }
+
+  @Test
+  void anOverlapInAnyPartIsNoted() {
+    Measured overlapping = new Measured(1, 1, new Histogram(3), 0, 0, 0, 0, "", 2);
+    results.add(Contender.FIVE_PEERS.id(), "4x4", overlapping);
+
+    assertThat(report.text()).contains("Holdfast, 5 peers, 4x4: held twice 2 times");
+  }
+
+  @Test
+  void aTurnWithoutAnyOperationIsNoted() {
+    results.add(Contender.DELAYED.get(0).id(), "64x64", measured(0, ""));
+
+    assertThat(report.text()).contains("no operation completed").doesNotContain("NaN");
+  }
+
+  @Test
+  void theFolderHasAChartForEachMeasuredCurve(@TempDir Path folder) throws Exception {
+    results.add("holdfast", "1x1", measured(1_000, ""));
+
+    report.writeTo(folder);
+
+    assertThat(folder.toFile().list())
+        .containsExactlyInAnyOrder("performance.md", "performance.json", "performance-clients.svg");
+    assertThat(Files.readString(folder.resolve("performance.md")))
+        .contains(
+            "| Holdfast | 1,000 | 9,500 |", "| etcd | - | 2,375 |", "(performance-clients.svg)");
+    NodeList lines =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(folder.resolve("performance-clients.svg").toFile())
+            .getElementsByTagName("polyline");
+    assertThat(lines.getLength()).isEqualTo(2);
+    // The vertical axis spans 1,000 to 10,000, from pixel 310 up to pixel 40.
+    assertThat(lines.item(0).getAttributes().getNamedItem("points").getNodeValue())
+        .isEqualTo("70.0,310.0 560.0,46.0");
   }
 
   private static Measured measured(long operations, String error) {

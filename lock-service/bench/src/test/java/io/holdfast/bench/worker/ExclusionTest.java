@@ -16,6 +16,18 @@ class ExclusionTest {
   }
 
   @Test
+  void leasesMayShareATokenButNotReturnToAnOlderOne() {
+    for (long token : new long[] {7, 7, 9, 9}) {
+      exclusion.pass(exclusion.highestTokenOf("a"), token);
+    }
+    exclusion.pass(exclusion.highestTokenOf("b"), 8);
+    assertThat(exclusion.overlaps()).isZero();
+
+    exclusion.pass(exclusion.highestTokenOf("a"), 7);
+    assertThat(exclusion.overlaps()).isEqualTo(1);
+  }
+
+  @Test
   void grantWhileAnotherHoldsIsCounted() {
     exclusion.holderOf("a").set("first");
     exclusion.pass(exclusion.holderOf("a"), "second");

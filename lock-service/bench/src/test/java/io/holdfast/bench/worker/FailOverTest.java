@@ -1,46 +1,64 @@
 package io.holdfast.bench.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class FailOverTest {
-  private final FailOver outage = new FailOver();
+  private final FailOver failOver = new FailOver();
 
   @Test
-  void grantThatWasOnItsWayWhenTheLeaderDiedDoesNotEndTheOutage() {
-    outage.granted(at(0));
-    outage.begin(at(10));
-    outage.granted(at(12));
-    outage.granted(at(260));
-    for (int millis = 270; millis <= 1_500; millis += 10) {
-      outage.granted(at(millis));
+  void theOutageEndsWithTheFirstGrantOfAnAcquireThatBeganAfterTheFailure() throws Exception {
+    failOver.granted(millis(90), millis(95));
+    failOver.leaderFailed(millis(100), millis(101));
+    failOver.granted(millis(99), millis(102));
+    failOver.granted(millis(100), millis(103));
+    failOver.granted(millis(350), millis(400));
+    failOver.granted(millis(401), millis(402));
+
+    assertThat(failOver.awaitOutageMillis()).isEqualTo(300);
+  }
+
+  @Test
+  void aCallThatHangsOrFailsIsRetried() throws Exception {
+    CountDownLatch closed = new CountDownLatch(1);
+    LockSystem.Clients clients =
+        new LockSystem.Clients() {
+          @Override
+          public LockClient client(int number, String lock) {
+            return new LockClient() {
+              @Override
+              public void acquire() throws Exception {
+                if (lock.equals("lock/0-0")) {
+                  closed.await();
+                } else if (lock.equals("lock/0-1")) {
+                  throw new IOException("no leader");
+                }
+              }
+
+              @Override
+              public void release() {}
+            };
+          }
+
+          @Override
+          public void close() {
+            closed.countDown();
+          }
+        };
+    long now = System.nanoTime();
+    failOver.leaderFailed(now, now);
+
+    try (clients;
+        RetryingClients unused = new RetryingClients(clients, 1, "lock/", failOver)) {
+      assertThat(failOver.awaitOutageMillis()).isGreaterThanOrEqualTo(250);
     }
-
-    assertThat(outage.isOver(at(1_500))).isTrue();
-    assertThat(outage.outageMillis()).isEqualTo(250);
   }
 
-  @Test
-  void goesOnWhileALongerGapMayBeOpen() {
-    outage.begin(at(0));
-    outage.granted(at(100));
-
-    assertThat(outage.isOver(at(1_500))).isFalse();
-  }
-
-  @Test
-  void clusterThatNeverGrantsAgainIsAnError() {
-    outage.begin(at(0));
-
-    assertThatThrownBy(() -> outage.isOver(at(60_001)))
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("no grant for 60 s");
-  }
-
-  private static long at(long millis) {
-    return TimeUnit.MILLISECONDS.toNanos(millis);
+  private static long millis(long value) {
+    return TimeUnit.MILLISECONDS.toNanos(value);
   }
 }

@@ -14,26 +14,42 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three members with etcd's defaults, and its lock service (v3lock) by jetcd. */
-public record Etcd(Members members, List<Integer> ports) implements MemberProcesses {
+/** Three members, and its lock service (v3lock) by jetcd. */
+public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
+    implements MemberProcesses {
   private static final Duration LEASE = Duration.ofSeconds(15);
   private static final long PROBE_SECONDS = 2;
 
-  /** Starts it. */
+  /** Starts it with etcd's defaults. */
   public static final class Factory implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
-      Etcd system = new Etcd(new Members(directory), Members.freePorts(MEMBERS * 2));
-      for (int member = 0; member < MEMBERS; member++) {
-        system.launch(member);
-      }
-      system.awaitServing();
-      return system;
+      return Etcd.start(directory, /* shortTimeouts= */ false);
     }
+  }
+
+  /** Starts it with Holdfast's heartbeat interval and election timeout. */
+  public static final class ShortTimeouts implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return Etcd.start(directory, /* shortTimeouts= */ true);
+    }
+  }
+
+  private static Etcd start(Path directory, boolean shortTimeouts)
+      throws IOException, InterruptedException {
+    Etcd system = new Etcd(new Members(directory), Members.freePorts(MEMBERS * 2), shortTimeouts);
+    for (int member = 0; member < MEMBERS; member++) {
+      system.launch(member);
+    }
+    system.awaitServing();
+    return system;
   }
 
   private void launch(int member) throws IOException {
@@ -52,6 +68,9 @@ public record Etcd(Members members, List<Integer> ports) implements MemberProces
             "--listen-peer-urls=" + peerUrl(member),
             "--initial-advertise-peer-urls=" + peerUrl(member),
             "--initial-cluster=" + peers,
+            // The defaults are 100 and 1000. Elections start after one to two timeouts.
+            "--heartbeat-interval=" + (shortTimeouts ? 50 : 100),
+            "--election-timeout=" + (shortTimeouts ? 300 : 1000),
             "--logger=zap"));
   }
 
@@ -89,7 +108,9 @@ public record Etcd(Members members, List<Integer> ports) implements MemberProces
 
   @Override
   public String version() throws Exception {
-    return "etcd " + statusOf(0).getVersion() + ", v3lock by jetcd";
+    return "etcd "
+        + statusOf(0).getVersion()
+        + (shortTimeouts ? ", Holdfast's timeouts" : ", v3lock by jetcd");
   }
 
   @Override
@@ -121,7 +142,7 @@ public record Etcd(Members members, List<Integer> ports) implements MemberProces
 
   private final class EtcdClients implements Clients {
     private final List<Client> connections = new ArrayList<>();
-    private final List<EtcdDriver> drivers = new ArrayList<>();
+    private final Map<Integer, EtcdDriver> drivers = new ConcurrentHashMap<>();
 
     EtcdClients(int count) {
       for (int i = 0; i < count; i++) {
@@ -135,14 +156,15 @@ public record Etcd(Members members, List<Integer> ports) implements MemberProces
     /** Each client has a lease of its own: etcd takes clients with the same lease for one owner. */
     @Override
     public LockClient client(int number, String lock) {
-      EtcdDriver driver = EtcdDriver.plain(connections.get(number % connections.size()), LEASE);
-      drivers.add(driver);
+      Client connection = connections.get(number % connections.size());
+      EtcdDriver driver =
+          drivers.computeIfAbsent(number, it -> EtcdDriver.plain(connection, LEASE));
       return DriverClient.fenced(driver, lock);
     }
 
     @Override
     public void close() {
-      drivers.forEach(EtcdDriver::close);
+      drivers.values().forEach(EtcdDriver::close);
       connections.forEach(Client::close);
     }
   }

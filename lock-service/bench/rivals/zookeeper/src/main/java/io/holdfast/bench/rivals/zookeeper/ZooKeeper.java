@@ -19,37 +19,58 @@ import java.util.List;
 import org.apache.zookeeper.Version;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/** Three servers with the settings of ZooKeeper's guide, and Curator's InterProcessMutex. */
-public record ZooKeeper(Members members, List<Integer> ports) implements MemberProcesses {
+/** Three servers, and Curator's InterProcessMutex. */
+public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeouts)
+    implements MemberProcesses {
   private static final int PORTS_EACH = 3;
   private static final int PROBE_MILLIS = 2_000;
   private static final ClientOptions CLIENT =
       new ClientOptions("bench", Duration.ofSeconds(15), Duration.ofSeconds(60));
 
-  /** Starts it. */
+  private static final List<String> GUIDE_TIMEOUTS =
+      List.of("tickTime=2000", "initLimit=10", "syncLimit=5");
+
+  /**
+   * The leader pings twice per tick, and followers give it up after syncLimit ticks: 50 and 300 ms.
+   * Sessions are limited to 20 ticks unless maxSessionTimeout is set.
+   */
+  private static final List<String> SHORT_TIMEOUTS =
+      List.of("tickTime=100", "initLimit=20", "syncLimit=3", "maxSessionTimeout=40000");
+
+  /** Starts it with the settings of ZooKeeper's guide. */
   public static final class Factory implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
-      ZooKeeper system =
-          new ZooKeeper(new Members(directory), Members.freePorts(MEMBERS * PORTS_EACH));
-      for (int member = 0; member < MEMBERS; member++) {
-        system.configure(member);
-        system.launch(member);
-      }
-      for (int member = 0; member < MEMBERS; member++) {
-        system.awaitServing(member);
-      }
-      return system;
+      return ZooKeeper.start(directory, /* shortTimeouts= */ false);
     }
+  }
+
+  /** Starts it with Holdfast's heartbeat interval and shortest election timeout. */
+  public static final class ShortTimeouts implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return ZooKeeper.start(directory, /* shortTimeouts= */ true);
+    }
+  }
+
+  private static ZooKeeper start(Path directory, boolean shortTimeouts)
+      throws IOException, InterruptedException {
+    List<Integer> ports = Members.freePorts(MEMBERS * PORTS_EACH);
+    ZooKeeper system = new ZooKeeper(new Members(directory), ports, shortTimeouts);
+    for (int member = 0; member < MEMBERS; member++) {
+      system.configure(member);
+      system.launch(member);
+    }
+    for (int member = 0; member < MEMBERS; member++) {
+      system.awaitServing(member);
+    }
+    return system;
   }
 
   private void configure(int member) throws IOException {
     Path data = Files.createDirectories(members.folder(member).resolve("data"));
     Files.writeString(data.resolve("myid"), String.valueOf(member + 1), StandardCharsets.UTF_8);
-    List<String> lines = new ArrayList<>();
-    lines.add("tickTime=2000");
-    lines.add("initLimit=10");
-    lines.add("syncLimit=5");
+    List<String> lines = new ArrayList<>(shortTimeouts ? SHORT_TIMEOUTS : GUIDE_TIMEOUTS);
     lines.add("dataDir=" + data);
     lines.add("clientPort=" + clientPort(member));
     lines.add("clientPortAddress=" + Members.HOST);
@@ -103,7 +124,9 @@ public record ZooKeeper(Members members, List<Integer> ports) implements MemberP
 
   @Override
   public String version() {
-    return "ZooKeeper " + Version.getVersion() + ", Curator InterProcessMutex";
+    return "ZooKeeper "
+        + Version.getVersion()
+        + (shortTimeouts ? ", Holdfast's timeouts" : ", Curator InterProcessMutex");
   }
 
   @Override
