@@ -178,7 +178,16 @@ public final class Holdfast implements LockSystem {
 
     @Override
     public LockClient client(int number, String lock) {
-      return new Competitor(connections.get(number % connections.size()).lock(lock));
+      return new Competitor(lock(number, lock));
+    }
+
+    @Override
+    public LockClient cachedClient(int number, String lock) {
+      return new Competitor(lock(number, lock).cached());
+    }
+
+    private DistributedLock lock(int number, String name) {
+      return connections.get(number % connections.size()).lock(name);
     }
 
     @Override

@@ -32,10 +32,10 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
 
   /**
    * The leader pings twice per tick, and followers give it up after syncLimit ticks: 50 and 300 ms.
-   * Sessions are limited to 20 ticks unless maxSessionTimeout is set.
+   * Sessions are then limited to 20 ticks, which also shortens the clients' connection timeouts.
    */
   private static final List<String> SHORT_TIMEOUTS =
-      List.of("tickTime=100", "initLimit=20", "syncLimit=3", "maxSessionTimeout=40000");
+      List.of("tickTime=100", "initLimit=20", "syncLimit=3");
 
   /** Starts it with the settings of ZooKeeper's guide. */
   public static final class Factory implements LockSystem.Factory {
