@@ -422,6 +422,21 @@ class ClusterTest {
   }
 
   @Test
+  void commandsSayThatALockIsCached() throws Exception {
+    try (HoldfastClient client = clients(Duration.ofSeconds(10)).get();
+        Lease lease = client.lock("reused/a").cached().acquire(PATIENCE)) {
+      StringWriter out = new StringWriter();
+      assertThat(run(out, "locks")).isEqualTo(0);
+      assertThat(run(out, "locks", "reused/")).isEqualTo(0);
+      assertThat(run(out, "acquire", "reused/a")).isEqualTo(ExitCodes.LOCK_NOT_GRANTED);
+      assertThat(out.toString())
+          .containsPattern("reused/a +lock\\(cached\\) +1 +1 +0")
+          .containsPattern("cached by +\\d+ s +1 +" + lease.session())
+          .contains("cached by session " + lease.session());
+    }
+  }
+
+  @Test
   void locksAcquiredTogetherAreHeldTogetherAndInNoOrderDeadlock() throws Exception {
     try (HoldfastClient one = clients(Duration.ofSeconds(20)).get();
         HoldfastClient two = clients(Duration.ofSeconds(20)).get()) {

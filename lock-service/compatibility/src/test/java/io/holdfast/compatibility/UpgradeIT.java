@@ -3,12 +3,17 @@ package io.holdfast.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Lease;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -72,12 +77,67 @@ class UpgradeIT {
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(2);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(3);
 
+      assertCachedLockIsPlain(endpoints);
+
       upgrade(2);
       upgrade(3);
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(3);
       assertThat(client.applyAsLong("release", "throughout")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(2);
+      assertTriesRecallCachedLocks(endpoints, client);
       peers.get(0).await("all peers have the same state", this::digestsAreEqual);
+    }
+  }
+
+  private static HoldfastClient currentClient(String[] endpoints) {
+    return HoldfastClient.builder()
+        .endpoints(endpoints)
+        .sessionTtl(Duration.ofHours(1))
+        .requestTimeout(Duration.ofMinutes(5))
+        .cacheIdleTime(Duration.ofHours(1))
+        .build();
+  }
+
+  private static void assertCachedLockIsPlain(String[] endpoints) throws Exception {
+    try (HoldfastClient current = currentClient(endpoints)) {
+      for (int token = 1; token <= 2; token++) {
+        Lease lease = current.lock("plain").cached().acquire();
+        lease.release();
+        assertThat(lease.token()).isEqualTo(token);
+      }
+    }
+  }
+
+  /** A loaded machine may miss the time for a recall, so each try gets further chances. */
+  private void assertTriesRecallCachedLocks(
+      String[] endpoints, ToLongBiFunction<String, String> old) throws Exception {
+    Peer peer = peers.get(0);
+    AtomicInteger names = new AtomicInteger();
+    try (HoldfastClient current = currentClient(endpoints)) {
+      Callable<String> idleCachedLock =
+          () -> {
+            String name = "cached-" + names.incrementAndGet();
+            current.lock(name).cached().acquire().release();
+            return name;
+          };
+      peer.await(
+          "locks are cached",
+          () -> !current.reads().lock(idleCachedLock.call()).holders().isEmpty());
+      peer.await(
+          "the release's try succeeds", () -> old.applyAsLong("try", idleCachedLock.call()) == 2);
+      String overHttp = "{'ttlMillis':60000}";
+      peer.await(
+          "a try over HTTP succeeds",
+          () ->
+              peer.post("/v1/locks/" + idleCachedLock.call() + "/acquire", overHttp).status()
+                  == 200);
+
+      Lease inUse = current.lock("in-use").cached().acquire();
+      assertThat(old.applyAsLong("try", "in-use")).isZero();
+      Peer.Answer busy = peer.post("/v1/locks/in-use/acquire", overHttp);
+      assertThat(busy.status()).isEqualTo(409);
+      assertThat(busy.json().at("/holders/0/cached").asBoolean()).isTrue();
+      inUse.release();
     }
   }
 

@@ -185,6 +185,7 @@ final class Acquiring {
     int idle = 0;
     String owner = acquire.requester().owner();
     long bytes = Weight.ofWait(owner, locks.length) + locks.length * Weight.ofHold(owner);
+    bytes += Weight.ofUsing(acquire.using());
     for (int at = 0; refusal == null && at < locks.length; at++) {
       LockRecord lock = locks[at];
       if (lock == null) {

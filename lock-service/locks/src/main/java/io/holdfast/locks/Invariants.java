@@ -111,6 +111,7 @@ final class Invariants {
     long permits = 0;
     int exclusive = 0;
     Hold previous = null;
+    int cached = 0;
     for (Hold hold = lock.firstHold; hold != null; hold = hold.nextOfLock) {
       require(hold.previousOfLock == previous && hold.lock == lock, "holders of ", lock.name);
       require(hold.token > token, "tokens do not increase in lock ", lock.name);
@@ -139,12 +140,19 @@ final class Invariants {
       token = hold.token;
       permits += hold.mode.permits();
       exclusive += hold.mode.lockMode().isAlone() ? 1 : 0;
+      cached += hold.cached ? 1 : 0;
+      require(
+          !hold.cached
+              || (hold.actor == null && hold.endsAfterMillis == 0 && lock.semaphoreLimit == 0),
+          "a hold that cannot be cached: ",
+          lock.name);
       found++;
       previous = hold;
     }
     require(lock.lastHold == previous, "the last holder of ", lock.name);
     require(found == lock.holdCount, "holders are miscounted in lock ", lock.name);
     require(exclusive == 0 || lock.holdCount == 1, "an exclusive holder is not alone: ", lock.name);
+    require(cached == lock.cachedCount, "cached holds are miscounted in lock ", lock.name);
     require(permits == lock.permitsOut, "permits are miscounted in lock ", lock.name);
     require(
         permits <= lock.semaphoreLimit || lock.resized, "too many permits are out of ", lock.name);

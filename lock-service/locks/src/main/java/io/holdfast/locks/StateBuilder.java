@@ -275,9 +275,7 @@ final class StateBuilder {
     hold.endsAfterMillis = endsAfterMillis;
     hold.start = endsAfterMillis > 0 ? start(in) : null;
     hold.cached = state.level >= Command.CACHE_LEVEL && in.flag("cached");
-    if (hold.cached && (actor != null || endsAfterMillis > 0 || lock.semaphoreLimit > 0)) {
-      throw new WireException("lock " + lock.name + " has a hold that cannot be cached");
-    }
+
     state.link(hold);
   }
 

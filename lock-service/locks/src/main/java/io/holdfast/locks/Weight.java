@@ -59,7 +59,15 @@ final class Weight {
   }
 
   static long of(Wait wait) {
-    return ofWait(wait.requester.owner(), wait.entries.length);
+    return ofWait(wait.requester.owner(), wait.entries.length) + ofUsing(wait.using);
+  }
+
+  static long ofUsing(List<HoldRef> using) {
+    long bytes = 0;
+    for (HoldRef hold : using) {
+      bytes += TEXT + text(hold.lock().value());
+    }
+    return bytes;
   }
 
   static long ofWait(String owner, int locks) {

@@ -135,6 +135,16 @@ class CachedHoldsTest {
   }
 
   @Test
+  void theHoldsThatAWaitNamesCountTowardsTheSizeOfTheState() {
+    m.lock(x, "a");
+    long before = m.machine.counts().bytes();
+    cache(y, "a");
+    long plain = m.machine.counts().bytes() - before;
+    cache(z, "a", first("n".repeat(500)));
+    assertThat(m.machine.counts().bytes() - before - plain).isGreaterThan(plain + 500);
+  }
+
+  @Test
   void aTryIsNoPartOfADeadlock() {
     cache(x, "a");
     cache(y, "b");
