@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Peers as processes, and the Java client. */
 public final class Holdfast implements LockSystem {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Duration SESSION_TTL = Duration.ofSeconds(15);
 
   private static final Duration PEER_DELAY = Duration.ofMillis(1);
