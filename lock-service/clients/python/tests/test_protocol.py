@@ -257,6 +257,20 @@ class ProtocolTest(unittest.TestCase):
             self.grant(1)
             self.assertIsInstance(working.exception(TIMEOUT), expected)
 
+    def test_a_task_waits_for_the_end_of_a_lease_with_a_timeout(self):
+        lease = self.lease()
+
+        async def watch():
+            self.assertIs(await lease.wait_ended_async(timeout=0.01), False)
+            self.assertIs(await lease.wait_ended_async(0), False)
+            self.peer.event("sessionEnded")
+            self.assertIs(await lease.wait_ended_async(TIMEOUT), True)
+            self.assertIs(await lease.wait_ended_async(), True)
+
+        with mock.patch("asyncio.wrap_future", wraps=asyncio.wrap_future) as wrap:
+            asyncio.run(watch())
+        wrap.assert_called_once()  # Each call would hold memory until the lease ends.
+
     def test_closing_ends_leases_and_waits(self):
         lease, acquiring = self.lease("b"), self.start()
         self.peer.expect("acquire")

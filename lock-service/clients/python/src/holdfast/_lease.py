@@ -2,8 +2,10 @@
 
 import asyncio
 import concurrent.futures
+import math
 import os
 import threading
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -12,7 +14,7 @@ from . import _arguments
 from ._connection import Message
 from ._engine import Engine
 from ._errors import ClientClosedError, LeaseLostError, LossReason, OutcomeUnknownError
-from ._loop import Job, log, notify
+from ._loop import Job, first, log, notify
 from ._session import Hold
 
 
@@ -22,6 +24,7 @@ class Lease:
     def __init__(self, engine: Engine, hold: Hold) -> None:
         self._engine = engine
         self._hold = hold
+        self._ended: dict[asyncio.AbstractEventLoop, asyncio.Future[LossReason | None]] = {}
 
     def __repr__(self) -> str:
         return f"<Lease of {self.lock!r}, token {self.token}, {self.remaining():.3f} s remaining>"
@@ -71,10 +74,15 @@ class Lease:
                 self._hold.ended.result(timeout)
         return not self.is_valid()
 
-    async def wait_ended_async(self) -> None:
-        """Waits until the lease is lost or released."""
+    async def wait_ended_async(self, timeout: float | None = None) -> bool:
+        """As `wait_ended`."""
         if not self._is_inherited():
-            await asyncio.wrap_future(self._hold.ended)
+            loop = asyncio.get_running_loop()
+            if loop not in self._ended:  # A wrapper stays in memory until the lease ends: reuse it.
+                self._ended[loop] = asyncio.wrap_future(self._hold.ended)
+            until = math.inf if timeout is None else time.monotonic() + timeout
+            await first(self._ended[loop], until=until)
+        return not self.is_valid()
 
     def publish(self, value: str) -> None:
         """Sets the value that readers of an exclusive lock see, until the hold ends."""
