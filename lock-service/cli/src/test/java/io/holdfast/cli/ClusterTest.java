@@ -428,7 +428,7 @@ class ClusterTest {
       StringWriter out = new StringWriter();
       assertThat(run(out, "locks")).isEqualTo(0);
       assertThat(run(out, "locks", "reused/")).isEqualTo(0);
-      assertThat(run(out, "acquire", "reused/a")).isEqualTo(ExitCodes.LOCK_NOT_GRANTED);
+      assertThat(run(out, "acquire", "reused/a")).isEqualTo(ExitCodes.REFUSED);
       assertThat(out.toString())
           .containsPattern("reused/a +lock\\(cached\\) +1 +1 +0")
           .containsPattern("cached by +\\d+ s +1 +" + lease.session())
