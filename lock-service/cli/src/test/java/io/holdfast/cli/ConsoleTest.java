@@ -73,6 +73,7 @@ class ConsoleTest {
         dynamicTest("a stuck lock among thousands is found and freed", ConsoleTest::freeStuckLock),
         dynamicTest("a session is ended", ConsoleTest::endSession),
         dynamicTest("a silent client is not said to be alive", ConsoleTest::silentClient),
+        dynamicTest("a cached lock is not said to be in use", ConsoleTest::cachedLock),
         dynamicTest("another peer leads", ConsoleTest::handLeadershipOver),
         dynamicTest("a peer is added and removed", ConsoleTest::changeMembers),
         dynamicTest("who holds up whom is drawn", ConsoleTest::waits),
@@ -128,6 +129,17 @@ class ConsoleTest {
     assertThat(browser.evaluate("document.cookie + location.href + localStorage.length"))
         .doesNotContain("S3cr3t")
         .endsWith("0");
+  }
+
+  private static void cachedLock() throws Exception {
+    try (Session session = client.newSession()) {
+      session.lock("reused").cached().acquire();
+      go("#/lock/reused");
+      browser.await(text(".headline") + ".startsWith('Cached by settlement on app-1')");
+      assertThat(browser.evaluate(text(".holder"))).contains("It may not be in use");
+      go("#/session/" + session.id());
+      browser.await(text("main") + ".includes('(cached)')");
+    }
   }
 
   private static void hostileNames() throws Exception {
