@@ -17,7 +17,7 @@ type Option func(*terms)
 type terms struct {
 	lock, owner, mode string
 	limit, permits    int
-	bounded           bool
+	shared, bounded   bool
 	wait              time.Duration
 	waitEnd           time.Time
 }
@@ -28,7 +28,7 @@ func Wait(wait time.Duration) Option {
 }
 
 // Shared asks for a hold that other shared holders may have at the same time.
-func Shared() Option { return func(t *terms) { t.mode, t.limit, t.permits = "shared", 0, 0 } }
+func Shared() Option { return func(t *terms) { t.shared = true } }
 
 // Semaphore asks for permits of a semaphore, whose first acquire sets the limit.
 func Semaphore(limit, permits int) Option {
@@ -42,6 +42,9 @@ func (t *terms) check() error {
 	if t.wait < 0 {
 		return invalid("the wait must not be negative; it is %v", t.wait)
 	}
+	if t.shared && t.mode == "semaphore" {
+		return invalid("Shared and Semaphore exclude each other")
+	}
 	if t.mode == "semaphore" && (t.permits < 1 || t.permits > t.limit || t.limit > math.MaxInt32) {
 		return invalid("a semaphore needs 1 <= permits <= limit < 2^31; permits is %d, limit %d", t.permits, t.limit)
 	}
@@ -50,6 +53,9 @@ func (t *terms) check() error {
 
 func (t *terms) request() fields {
 	request := fields{"op": "acquire", "lock": t.lock, "mode": t.mode}
+	if t.shared {
+		request["mode"] = "shared"
+	}
 	if left := time.Until(t.waitEnd); !t.bounded || left > waitMax {
 		request["waitMillis"] = -1
 	} else if t.wait > 0 {

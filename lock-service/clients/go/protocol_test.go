@@ -362,6 +362,7 @@ func TestBadArgumentsAreNamed(t *testing.T) {
 		"not valid UTF-8":       acquire("\xff"),
 		"must not be negative":  acquire("a", Wait(-1)),
 		"permits is 3, limit 2": acquire("a", Semaphore(2, 3)),
+		"exclude each other":    acquire("a", Semaphore(2, 1), Shared()),
 	} {
 		assertRefused(t, err, text)
 	}

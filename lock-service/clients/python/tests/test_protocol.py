@@ -70,6 +70,12 @@ class ProtocolTest(unittest.TestCase):
 
         return asyncio.run(run())
 
+    def test_a_listener_that_cannot_be_called_is_refused(self):
+        lease = self.lease()
+        for register in lease.on_lost, lease.on_at_risk:
+            with self.assertRaisesRegex(TypeError, "callback must be callable, not NoneType"):
+                register(None)
+
     def test_validity_counts_from_the_first_attempt_to_open_the_session(self):
         self.peer.manual = {"openSession", "keepAlive"}
         acquiring = self.start()
@@ -306,6 +312,7 @@ class BadInputTest(unittest.TestCase):
             "host:port.*a:70000": lambda: holdfast.Client("a:70000"),
             "ttl must be from": lambda: holdfast.Client("a:1", ttl=0),
             "tls must be": lambda: holdfast.Client("a:1", tls="ca.pem"),
+            "on_session_lost must be callable": lambda: holdfast.Client("a:1", on_session_lost=3),
             "name must be a str": lambda: client.lock(42),
             "name must have 1 to 512 bytes": lambda: client.lock("é" * 257),
             "name is not valid Unicode": lambda: client.lock("\ud800"),

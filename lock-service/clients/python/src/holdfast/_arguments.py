@@ -24,6 +24,11 @@ def text(field: str, value: object, bytes_max: int, bytes_min: int = 1) -> str:
     return value
 
 
+def callback(field: str, value: object) -> None:
+    if not callable(value):
+        raise TypeError(f"{field} must be callable, not {type(value).__name__}")
+
+
 def name(value: object) -> str:
     return text("name", value, NAME_BYTES_MAX)
 

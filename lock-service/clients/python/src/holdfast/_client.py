@@ -65,6 +65,8 @@ class Client:
             raise TypeError(f"tls must be an ssl.SSLContext or a bool, not {type(tls).__name__}")
         if token is not None:
             _arguments.text("token", token, _arguments.TOKEN_BYTES_MAX)
+        if on_session_lost is not None:
+            _arguments.callback("on_session_lost", on_session_lost)
         self._settings = Settings(
             endpoints=_arguments.endpoints(endpoints),
             ttl=_arguments.seconds("ttl", ttl, TTL_SECONDS_MIN, SECONDS_MAX),

@@ -51,12 +51,14 @@ class Lease:
 
     def on_at_risk(self, callback: Callable[[], object]) -> None:
         """Calls back, on a new thread, whenever two thirds of the TTL pass without a renewal."""
+        _arguments.callback("callback", callback)
         if self.is_valid():
             with suppress(ClientClosedError):
                 self._engine.loop.post(partial(self._hold.on_at_risk, callback))
 
     def on_lost(self, callback: Callable[[LossReason], object]) -> None:
         """Calls back once, on a new thread, when the lease is lost; at once if it already is."""
+        _arguments.callback("callback", callback)
 
         def ended(reason: "concurrent.futures.Future[LossReason | None]") -> None:
             if reason.result():
