@@ -30,6 +30,7 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
       Map.of(
           Capability.SHARED, "shared",
           Capability.SEMAPHORES, "semaphore",
+          Capability.CACHING, "cached",
           Capability.READS, "read",
           Capability.FAIRNESS, "read");
 

@@ -192,6 +192,10 @@ public final class DriverServer {
   }
 
   private static LockRequest wanted(JsonNode request) {
+    return request.path("cached").asBoolean() ? plain(request).withCaching() : plain(request);
+  }
+
+  private static LockRequest plain(JsonNode request) {
     String owner = request.path("owner").asText();
     long millis = request.path("waitMillis").asLong();
     Duration timeout = millis < 0 ? WAIT_MAX : Duration.ofMillis(millis);

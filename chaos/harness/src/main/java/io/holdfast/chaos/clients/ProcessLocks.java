@@ -130,6 +130,9 @@ final class ProcessLocks implements LockDriver {
     if (wanted.mode() == LockRequest.Mode.SEMAPHORE) {
       request.put("limit", wanted.limit()).put("permits", wanted.permits());
     }
+    if (wanted.cached()) {
+      request.put("cached", true);
+    }
     long sentNanos = System.nanoTime();
     Call call = process.call(request);
     CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();

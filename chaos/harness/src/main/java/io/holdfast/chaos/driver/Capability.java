@@ -17,5 +17,7 @@ public enum Capability {
   /** Waiters are served in arrival order, and a read returns the length of the queue. */
   FAIRNESS,
   /** A client can be paused and crashed. */
-  CLIENT_FAULTS
+  CLIENT_FAULTS,
+  /** A client can keep a released lock, and take it again with the same token until a recall. */
+  CACHING
 }

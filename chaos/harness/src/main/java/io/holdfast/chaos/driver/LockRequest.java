@@ -11,9 +11,28 @@ import java.time.Duration;
  * @param permits permits requested of a semaphore, otherwise 0
  * @param limit total permits of a semaphore, otherwise 0
  * @param timeout how long to wait; zero tries once
+ * @param cached whether the client may keep the lock after its release; needs {@link
+ *     Capability#CACHING}
  */
 public record LockRequest(
-    String lock, String owner, Mode mode, int permits, int limit, Duration timeout) {
+    String lock,
+    String owner,
+    Mode mode,
+    int permits,
+    int limit,
+    Duration timeout,
+    boolean cached) {
+  /** A request that is not cached. */
+  public LockRequest(
+      String lock, String owner, Mode mode, int permits, int limit, Duration timeout) {
+    this(lock, owner, mode, permits, limit, timeout, false);
+  }
+
+  /** The same for a cached lock. */
+  public LockRequest withCaching() {
+    return new LockRequest(lock, owner, mode, permits, limit, timeout, true);
+  }
+
   /** How a lock is held. */
   public enum Mode {
     EXCLUSIVE,

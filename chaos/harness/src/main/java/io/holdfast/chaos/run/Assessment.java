@@ -195,22 +195,23 @@ final class Assessment {
   /** A run with almost no operations proves almost nothing. */
   private static Optional<String> tooLittle(RunFolder folder, Workload workload, RunRecord record)
       throws IOException {
-    int ok = succeeded(folder.judged().resolve(workload.name() + ".jsonl"));
+    Optional<History> part = read(folder.judged().resolve(workload.name() + ".jsonl"));
+    int ok =
+        part.map(it -> new Figures(it).count(io.holdfast.checker.history.Outcome.OK)).orElse(0);
     double seconds = Math.max(1, record.outcome().healMillis() / 1000.0);
     double least = workload.leastTraffic() * record.settings().rate() * seconds;
     return ok >= least
-        ? Optional.empty()
+        ? part.flatMap(workload::missingEvidence).map(lack -> workload.name() + ": " + lack)
         : Optional.of(
             "%s: too few operations for a verdict: %s succeeded, at least %s are required"
                 .formatted(workload.name(), ok, Math.round(least)));
   }
 
-  private static int succeeded(Path part) throws IOException {
+  private static Optional<History> read(Path part) throws IOException {
     try {
-      History history = HistoryReader.read(part, Optional.of(Format.JSON_LINES)).history();
-      return new Figures(history).count(io.holdfast.checker.history.Outcome.OK);
+      return Optional.of(HistoryReader.read(part, Optional.of(Format.JSON_LINES)).history());
     } catch (InputException noOperations) {
-      return 0;
+      return Optional.empty();
     }
   }
 }

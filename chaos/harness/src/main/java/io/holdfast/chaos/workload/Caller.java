@@ -8,6 +8,7 @@ import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.history.Value;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -105,6 +106,12 @@ final class Caller {
   }
 
   private static @Nullable Map<String, Object> asked(LockRequest wish) {
+    if (wish.cached()) {
+      Map<String, Object> value =
+          new TreeMap<>(Value.mode(wish.mode().name().toLowerCase(Locale.ROOT)));
+      value.put("owner", processOf(wish.owner())); // The same for all threads of one cache.
+      return value;
+    }
     return switch (wish.mode()) {
       case EXCLUSIVE -> null;
       case SHARED -> Value.mode("shared");
@@ -118,7 +125,8 @@ final class Caller {
    */
   private Map<String, Object> granted(Hold hold, LockRequest wish, long invokedNanos) {
     Map<String, Object> value = new TreeMap<>(token(hold));
-    if (wish.mode() == LockRequest.Mode.EXCLUSIVE && context.has(Capability.LEASES)) {
+    boolean timed = wish.mode() == LockRequest.Mode.EXCLUSIVE || wish.cached();
+    if (timed && context.has(Capability.LEASES)) {
       value.put("ttl", certainMillis(hold, invokedNanos));
     }
     return value;

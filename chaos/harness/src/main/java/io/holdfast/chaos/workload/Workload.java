@@ -1,7 +1,9 @@
 package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.checker.history.History;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -50,6 +52,11 @@ public interface Workload {
   /** The part of the wanted rate that must succeed for a run to count. */
   default double leastTraffic() {
     return 0.05;
+  }
+
+  /** What its part of a history lacks for a verdict, besides traffic; the run is then unknown. */
+  default Optional<String> missingEvidence(History history) {
+    return Optional.empty();
   }
 
   /** Begins. Called inside a task, like the methods of the returned object. */

@@ -65,7 +65,7 @@ public final class JavaDriver implements DriverServer.Library {
 
   @Override
   public Set<String> features() {
-    return Set.of("shared", "semaphore", "election", "read", "events", "tls", "token");
+    return Set.of("shared", "semaphore", "election", "read", "events", "tls", "token", "cached");
   }
 
   @Override
@@ -154,7 +154,8 @@ public final class JavaDriver implements DriverServer.Library {
     }
 
     private static DistributedLock lock(Session session, LockRequest request) {
-      DistributedLock lock = session.lock(request.lock()).owner(request.owner());
+      DistributedLock named = session.lock(request.lock()).owner(request.owner());
+      DistributedLock lock = request.cached() ? named.cached() : named;
       return switch (request.mode()) {
         case EXCLUSIVE -> lock;
         case SHARED -> lock.shared();

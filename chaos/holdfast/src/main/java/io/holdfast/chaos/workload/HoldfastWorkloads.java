@@ -22,7 +22,8 @@ public final class HoldfastWorkloads {
               common("session-expiry"),
               common("availability"),
               new ApplicationWorkload(),
-              new ForcedReleaseWorkload()));
+              new ForcedReleaseWorkload(),
+              new CachedWorkload()));
 
   private HoldfastWorkloads() {}
 

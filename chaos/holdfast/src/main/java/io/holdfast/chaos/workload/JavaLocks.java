@@ -74,7 +74,8 @@ public final class JavaLocks implements LockDriver {
   }
 
   private static CompletableFuture<Optional<Hold>> acquire(Session session, LockRequest wish) {
-    DistributedLock lock = session.lock(wish.lock()).owner(wish.owner());
+    DistributedLock named = session.lock(wish.lock()).owner(wish.owner());
+    DistributedLock lock = wish.cached() ? named.cached() : named;
     DistributedLock asked =
         switch (wish.mode()) {
           case EXCLUSIVE -> lock;

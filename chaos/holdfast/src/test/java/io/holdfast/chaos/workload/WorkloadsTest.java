@@ -39,6 +39,7 @@ class WorkloadsTest {
         "fifo",
         "session-expiry",
         "applications",
+        "cached-locks",
         "guarded-set",
         "guarded-counter"
       })

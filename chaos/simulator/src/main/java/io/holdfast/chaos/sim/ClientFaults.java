@@ -58,7 +58,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
   void revoke(Random choices) {
     List<Stake> stakes =
         cluster.truth().ledger().open().stream()
-            .filter(stake -> leases.claimOf(stake).isPresent())
+            .filter(stake -> stake.cached || leases.claimOf(stake).isPresent())
             .toList();
     if (!stakes.isEmpty()) {
       revoke(stakes.get(choices.nextInt(stakes.size())), choices);

@@ -9,6 +9,7 @@ import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.Connector;
 import io.holdfast.raft.sim.EventQueue;
 import io.holdfast.raft.sim.PeerClock;
+import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,12 +63,15 @@ final class ClientHost implements ClientRuntime, Connector {
     this.network = network;
     this.settings = settings;
     this.random = new SplittableRandom(random.nextLong());
+    RandomGenerator cache = world.random().of("cache", settings.number());
     this.client =
         HoldfastClient.builder()
             .endpoints(settings.endpoints().toArray(String[]::new))
             .sessionTtl(settings.sessionTtl())
             .requestTimeout(settings.requestTimeout())
             .ownerName(name())
+            .cacheIdleTime(Duration.ofMillis(SeededRandom.oneOf(cache, 200L, 10_000L, 10_000L)))
+            .cachedLocksMax(SeededRandom.oneOf(cache, 1, 2, 1_024, 1_024))
             .listener(listener)
             .transport(this, this)
             .callbackExecutor(this::execute)

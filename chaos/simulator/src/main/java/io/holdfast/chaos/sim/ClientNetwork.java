@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientNetwork {
   private static final long RETRY_NANOS = 40_000_000;
+  private static final long NEAR_NANOS = 5_000_000;
 
   private final SimWorld world;
   private final Tenancy tenancy;
@@ -88,6 +89,11 @@ final class ClientNetwork {
   /** Learns the owner and the session of each request for a lock when it leaves its client. */
   void onAcquire(ObjLongConsumer<String> listener) {
     acquires = listener;
+  }
+
+  /** Whether clients are as close to the peers as in one data centre. */
+  boolean isNear() {
+    return delayNanosMax < NEAR_NANOS;
   }
 
   LateNews lateNews() {

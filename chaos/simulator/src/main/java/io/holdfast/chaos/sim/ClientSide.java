@@ -16,6 +16,7 @@ final class ClientSide {
   private final Parts parts;
   private final ClientFaults faults;
   private final HiddenGrants hiddenGrants;
+  private final CacheCheck cache;
   private final RetryProbe retries;
   private final ResizeProbe resizes;
 
@@ -31,6 +32,7 @@ final class ClientSide {
     ends = new TimedEnds(world, clocks);
     LeaseCheck leases = new LeaseCheck(world, ledger, clocks);
     ShareCheck shares = new ShareCheck(world, cluster, tenancy, ledger);
+    cache = new CacheCheck(world, ledger, clocks);
     parts = new Parts(tenancy, leases, shares);
     faults = new ClientFaults(world, cluster, plan, parts);
     hiddenGrants = new HiddenGrants(world, cluster, plan, leases, faults);
@@ -40,10 +42,13 @@ final class ClientSide {
     resizes = new ResizeProbe(world, cluster, tenancy);
     TimedFiber.EXCLUSIVE.forEach(truth::followInLedger);
     truth.followInLedger(TimedFiber.PERMITS);
+    CachedFiber.LOCKS.forEach(truth::followInLedger);
+    truth.followInLedger(HandOverProbe.LOCK);
     RetryProbe.LOCKS.forEach(truth::followInLedger);
     List.of(
             ends,
             leases,
+            cache,
             shares,
             new DeadlockCheck(world, truth),
             retries,
@@ -51,7 +56,7 @@ final class ClientSide {
             faults,
             hiddenGrants)
         .forEach(ledger::listen);
-    List.<ClientNetwork.Tap>of(leases, shares, faults, quorum)
+    List.<ClientNetwork.Tap>of(leases, cache, shares, faults, quorum)
         .forEach(cluster.clientNetwork()::tap);
   }
 
@@ -69,6 +74,10 @@ final class ClientSide {
 
   LeaseCheck leases() {
     return parts.leases();
+  }
+
+  CacheCheck cache() {
+    return cache;
   }
 
   ResizeProbe resizes() {

@@ -6,7 +6,9 @@ import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,6 +22,11 @@ final class Clients {
   /** So many of the clients also run a {@link TimedFiber}. */
   private static final int TIMED_CLIENTS = 4;
 
+  /** In this part of the runs, those clients also run {@link CachedFiber}s. */
+  private static final double CACHING_SHARE = 0.5;
+
+  private static final int CACHED_FIBERS = 2;
+
   private final SimWorld world;
   private final Plan plan;
   private final ScheduleFilter kept;
@@ -29,7 +36,9 @@ final class Clients {
   private final List<Place> places = new ArrayList<>();
   private final Observers observers;
   private final Set<Integer> begun = new TreeSet<>();
+  private final Map<Integer, Integer> operationsOfFiber = new HashMap<>();
   private @Nullable LeaseCheck leases;
+  private @Nullable CacheCheck cache;
   private boolean finishing;
 
   /** A place where one client process runs after the other. */
@@ -37,7 +46,6 @@ final class Clients {
     private final int number;
     private final RandomGenerator random;
     private final PeerClock clock;
-    private final int[] operations = new int[FIBERS_MAX];
     private final List<Fiber> fibers = new ArrayList<>();
     private ClientHost host;
     private long holdsUntilNanos;
@@ -88,8 +96,9 @@ final class Clients {
         new Marks(number));
   }
 
-  void start(LeaseCheck check) {
+  void start(LeaseCheck check, CacheCheck cacheCheck) {
     leases = check;
+    cache = SeededRandom.chance(world.random().of("caching", 0), CACHING_SHARE) ? cacheCheck : null;
     places.forEach(this::begin);
   }
 
@@ -100,6 +109,10 @@ final class Clients {
     }
     if (leases != null && place.number < TIMED_CLIENTS) {
       place.fibers.add(new TimedFiber(this, place.host, first + FIBERS_MAX - 1, leases));
+    }
+    for (int i = 0; cache != null && place.number < TIMED_CLIENTS && i < CACHED_FIBERS; i++) {
+      int number = places.size() * FIBERS_MAX + place.number * CACHED_FIBERS + i;
+      place.fibers.add(new CachedFiber(this, place.host, number, cache));
     }
     place.fibers.forEach(Fiber::start);
     observers.begin(place.host);
@@ -127,7 +140,7 @@ final class Clients {
 
   /** The number of the next operation of a fiber; it goes on when the process is replaced. */
   int nextOperation(int fiber) {
-    return places.get(fiber / FIBERS_MAX).operations[fiber % FIBERS_MAX]++;
+    return operationsOfFiber.merge(fiber, 1, Integer::sum) - 1;
   }
 
   boolean isLeftOut(int fiber, int operation) {
@@ -159,6 +172,14 @@ final class Clients {
     for (Place place : places) {
       place.host.resume();
     }
+  }
+
+  /** The running clients; empty in a run without cached locks. */
+  List<ClientHost> caching() {
+    return places.stream()
+        .map(place -> place.host)
+        .filter(host -> cache != null && !host.isDead() && !host.isClosed())
+        .toList();
   }
 
   /** The clients that are still busy; empty if none is. */

@@ -245,7 +245,7 @@ final class Cluster {
   void start(@Nullable ExternalWorkload external) {
     peers.forEach(ServicePeer::start);
     if (external == null) {
-      clients.start(clientSide.leases());
+      clients.start(clientSide.leases(), clientSide.cache());
       clientSide.start();
     } else {
       external.begin(new SimEnvironment(world, clientNetwork, endpoints()));

@@ -37,12 +37,12 @@ final class DeadlockCheck implements Ledger.Listener {
     List<Stake> reached = new ArrayList<>();
     asked.items().forEach(item -> addAhead(item.lock(), Long.MAX_VALUE, reached));
     for (int at = 0; at < reached.size(); at++) {
-      Asked blocker = reached.get(at).asked;
-      if (isSameThread(blocker, asked)) {
+      Stake blocker = reached.get(at);
+      if (mayBelongTo(blocker, asked)) {
         return true;
       }
       for (Stake wait : truth.ledger().open()) {
-        if (!wait.isHold() && isSameThread(wait.asked, blocker)) {
+        if (!wait.isHold() && mayBelongTo(blocker, wait.asked)) {
           addAhead(wait.lock, wait.index, reached);
         }
       }
@@ -58,6 +58,13 @@ final class DeadlockCheck implements Ledger.Listener {
         reached.add(stake);
       }
     }
+  }
+
+  /** Any thread of its session may be using a cached hold. */
+  private static boolean mayBelongTo(Stake stake, Asked thread) {
+    return stake.cached
+        ? stake.session.id() == thread.session()
+        : isSameThread(stake.asked, thread);
   }
 
   private static boolean isSameThread(Asked one, Asked other) {

@@ -25,6 +25,7 @@ final class HiddenGrants implements Ledger.Listener {
   private @Nullable Random newsAmbush;
   private @Nullable Random waitAmbush;
   private int reportsLeft;
+  private int cachedLeft;
 
   HiddenGrants(
       SimWorld world, Cluster cluster, Plan plan, LeaseCheck leases, ClientFaults administrator) {
@@ -43,12 +44,20 @@ final class HiddenGrants implements Ledger.Listener {
       default -> {
         newsAmbush = choices;
         reportsLeft = LATE_REPORTS;
+        cachedLeft = LATE_REPORTS;
       }
     }
   }
 
   @Override
   public void began(Stake stake, Entry entry) {
+    if (stake.cached && newsAmbush != null && cachedLeft > 0 && !cluster.isHealing()) {
+      // A recall may overtake the grant meanwhile.
+      cachedLeft--;
+      int client = ClientHost.numberOf(stake.asked.name());
+      long lateNanos = newsAmbush.nextLong(ttlNanos / 2);
+      cluster.clientNetwork().lateNews().begin(client, LateNews.Kind.GRANTS, lateNanos);
+    }
     Claim claim = leases.claimOf(stake).orElse(null);
     if (claim == null || cluster.isHealing()) {
       return;

@@ -32,6 +32,7 @@ final class LateNews {
                 || message instanceof Event.GrantedAll
                 || message instanceof Event.WaitEnded
                 || message instanceof Event.Revoked
+                || message instanceof Event.Recall
                 || message instanceof Event.HoldsReset
                 || message instanceof Event.SessionEnded;
         case GRANTS ->

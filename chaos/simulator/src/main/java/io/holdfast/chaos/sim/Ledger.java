@@ -98,6 +98,9 @@ final class Ledger {
     /** How long the lock stays taken after its release; 0 before that. */
     long keepMillis;
 
+    /** Whether its client may keep the hold for further leases. */
+    boolean cached;
+
     long beganNanos;
     @Nullable Entry end;
     long endedNanos;
@@ -221,14 +224,15 @@ final class Ledger {
                 .map(it -> it.asked)
                 .filter(it -> it.session() == holder.session() && it.owner().equals(holder.owner()))
                 .findFirst();
-        begin(view.name(), waited.or(() -> Asked.by(entry.command())), holder.mode(), token, entry);
+        begin(
+            view.name(), waited.or(() -> Asked.by(entry.command())), holder.mode(), holder, entry);
       } else if (holder.kept() && !hold.isKept()) {
         keep(hold, entry);
       }
     }
     for (Waiter waiter : view.waiters()) {
       if (waiter.queuedAt() == entry.index()) {
-        begin(view.name(), Asked.by(entry.command()), waiter.mode(), 0, entry);
+        begin(view.name(), Asked.by(entry.command()), waiter.mode(), null, entry);
       }
     }
   }
@@ -239,14 +243,23 @@ final class Ledger {
         : view.waiters().stream().anyMatch(it -> it.queuedAt() == stake.index);
   }
 
+  /**
+   * @param holder null for a wait
+   */
   private void begin(
-      LockName lock, Optional<Asked> asked, AcquireMode mode, long token, Entry entry) {
+      LockName lock,
+      Optional<Asked> asked,
+      AcquireMode mode,
+      @Nullable Holder holder,
+      Entry entry) {
+    long token = holder == null ? 0 : holder.token().value();
     Session session = asked.map(it -> sessions.get(it.session())).orElse(null);
     if (session == null) {
       world.violate("history", entry + " gives " + lock + " a holder or waiter that did not ask");
       return;
     }
     Stake stake = new Stake(lock, asked.orElseThrow(), mode, session, entry.index(), token);
+    stake.cached = holder != null && holder.cached();
     stake.beganNanos = world.now();
     open.add(stake);
     if (stake.isHold()) {

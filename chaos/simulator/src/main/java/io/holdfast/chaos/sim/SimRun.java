@@ -244,7 +244,8 @@ public final class SimRun {
             "watch",
             WATCH_MILLIS_MAX + (plan.identities() - plan.peers()) * WATCH_MILLIS_PER_NEWCOMER,
             () -> cluster.observers().missing().isEmpty(),
-            () -> cluster.observers().missing().orElseThrow())) {
+            () -> cluster.observers().missing().orElseThrow())
+        || !handsOverCachedLock()) {
       return;
     }
     if (runUntil(world.now() + 500 * MILLI)) {
@@ -271,6 +272,16 @@ public final class SimRun {
     }
     world.violate("liveness", "within " + LEADER_MILLIS_MAX + " ms: " + whyNoLeader(core));
     return false;
+  }
+
+  private boolean handsOverCachedLock() {
+    List<ClientHost> hosts = cluster.clients().caching();
+    if (hosts.size() < 2) {
+      return true;
+    }
+    CompletableFuture<?> probe =
+        new HandOverProbe(world, cluster, plan, hosts.get(0), hosts.get(1)).start();
+    return await("I17", REST_MILLIS_MAX, probe::isDone, () -> "no answer about a cached lock");
   }
 
   private boolean endExternal() {

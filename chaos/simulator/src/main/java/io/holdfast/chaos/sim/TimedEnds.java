@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.api.Limits;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.chaos.sim.Ledger.Entry;
 import io.holdfast.chaos.sim.Ledger.Stake;
@@ -73,6 +74,8 @@ final class TimedEnds implements Ledger.Listener {
       start(stake, entry, stake.asked.holdMillis() + stake.session.ttlMillis());
     } else if (!stake.isHold() && stake.asked.waitMillis() > 0) {
       start(stake, entry, stake.asked.waitMillis());
+    } else if (!stake.isHold() && stake.asked.waitMillis() == 0) {
+      start(stake, entry, Limits.RECALL_WAIT_MILLIS); // A try that recalls a cached lock.
     }
   }
 

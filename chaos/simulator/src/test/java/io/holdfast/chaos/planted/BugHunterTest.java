@@ -16,7 +16,16 @@ class BugHunterTest {
   private static final BugHunter HUNTER = new BugHunter(Planter.of(CATALOGUE));
 
   @ParameterizedTest
-  @CsvSource({"M04, I12", "M09, I9", "L11, I16", "B06, quorum", "C07, applications"})
+  @CsvSource({
+    "M04, I12",
+    "M09, I9",
+    "L11, I16",
+    "B06, quorum",
+    "C07, applications",
+    "K01, cached-recall",
+    "K02, cached-alarm",
+    "K03, cached-recall"
+  })
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
     Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS);

@@ -1,0 +1,71 @@
+package io.holdfast.chaos.sim;
+
+import io.holdfast.chaos.sim.CacheCheck.Use;
+import io.holdfast.client.Lease;
+import io.holdfast.raft.sim.SimWorld;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * In a cluster at rest, one client leaves a lock in its cache, and a plain acquire of another must
+ * get it. A single try must do where links and disks are fast enough for a recall.
+ */
+final class HandOverProbe {
+  static final String LOCK = "cached-idle";
+
+  /** Half of the default idle time, after which the holder would release the lock anyway. */
+  private static final Duration WAIT = Duration.ofSeconds(5);
+
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final ClientHost holder;
+  private final ClientHost rival;
+  private final Duration patience;
+
+  HandOverProbe(SimWorld world, Cluster cluster, Plan plan, ClientHost holder, ClientHost rival) {
+    this.world = world;
+    this.cluster = cluster;
+    this.holder = holder;
+    this.rival = rival;
+    boolean fast = cluster.clientNetwork().isNear() && !plan.faults().contains(Fault.SLOW_DISK);
+    this.patience = fast ? Duration.ZERO : WAIT;
+  }
+
+  /** Completes when the probe is over. A failed call, as at a client's share, ends it too. */
+  CompletableFuture<?> start() {
+    return new Use.Terms(LOCK, false, true)
+        .at(holder)
+        .tryAcquireAsync(WAIT)
+        .thenCompose(found -> found.map(this::leave).orElseGet(HandOverProbe::over));
+  }
+
+  private static CompletableFuture<Void> over() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private CompletableFuture<Void> leave(Lease lease) {
+    Ledger.Stake hold = cluster.truth().ledger().hold(LOCK, lease.token()).orElseThrow();
+    long term = term();
+    return lease
+        .releaseAsync()
+        .thenCompose(done -> new Use.Terms(LOCK, false, false).at(rival).tryAcquireAsync(patience))
+        .thenCompose(found -> judge(found, hold, term));
+  }
+
+  private long term() {
+    return cluster.leader().map(leader -> leader.core().currentTerm()).orElse(-1L);
+  }
+
+  private CompletableFuture<Void> judge(Optional<Lease> found, Ledger.Stake hold, long term) {
+    if (found.isEmpty() && term == term()) {
+      world.violate(
+          "cached-hand-over",
+          "%s does not get the lock within %d ms, though %s is idle and the cluster is healthy"
+              .formatted(rival.name(), patience.toMillis(), hold));
+    } else if (found.isPresent() && hold.cached) {
+      world.coverage().mark("cached: idle lock taken by a " + (patience.isZero() ? "try" : "wait"));
+    }
+    return found.map(Lease::releaseAsync).orElseGet(HandOverProbe::over);
+  }
+}
