@@ -24,6 +24,7 @@ public final class ChaosMain {
     try {
       code =
           new CommandLine(new ChaosMain())
+              .setParameterExceptionHandler((mistake, given) -> explain(mistake))
               .setExitCodeExceptionMapper(
                   e ->
                       e instanceof CommandLine.ParameterException ? RunExit.USAGE : RunExit.UNKNOWN)
@@ -34,5 +35,14 @@ public final class ChaosMain {
     } finally {
       System.exit(code);
     }
+  }
+
+  /** Prints the mistake without the long usage text, which would push it off the screen. */
+  private static int explain(CommandLine.ParameterException mistake) {
+    CommandLine command = mistake.getCommandLine();
+    command.getErr().println(mistake.getMessage());
+    CommandLine.UnmatchedArgumentException.printSuggestions(mistake, command.getErr());
+    command.getErr().println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
+    return RunExit.USAGE;
   }
 }

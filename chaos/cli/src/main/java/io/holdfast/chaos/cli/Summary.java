@@ -38,7 +38,9 @@ final class Summary {
 
   private static String counts(RunRecord record) {
     RunRecord.Outcome outcome = record.outcome();
-    long injected = record.faults().stream().filter(fault -> fault.error() == null).count();
+    long failed = record.faults().stream().filter(fault -> fault.error() != null).count();
+    String faults =
+        record.faults().size() + " faults" + (failed == 0 ? "" : ", " + failed + " failed");
     return "%s operations: %s ok, %s refused, %s unknown; %s"
         .formatted(
             outcome.operations(),
@@ -46,7 +48,7 @@ final class Summary {
             outcome.fail(),
             outcome.unknown(),
             record.recordsFaults()
-                ? injected + " faults; " + outcome.leaderChanges().size() + " leaders observed"
+                ? faults + "; " + outcome.leaderChanges().size() + " leaders observed"
                 : "faults not recorded");
   }
 

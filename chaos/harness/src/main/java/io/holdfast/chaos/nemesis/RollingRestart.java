@@ -23,6 +23,8 @@ record RollingRestart(String name, String description) implements Nemesis {
     List<Integer> order = Targets.shuffled(cluster.peers(), choices);
     List<Integer> late = new ArrayList<>();
     for (int peer : order) {
+      // A container's first process ignores SIGTERM until it has installed a handler.
+      boolean unused = Readiness.await(cluster, peer, READY_MILLIS_MAX);
       cluster.stop(peer);
       boolean wasDown = cluster.condition(peer) == Condition.DOWN;
       cluster.start(peer);

@@ -103,7 +103,10 @@ final class Assessment {
         reasons.add(tooLittle.get());
       }
     }
-    Optional<Judged> leaders = TermLeaders.judge(folder, subject.leaderLogLine());
+    Optional<Judged> leaders =
+        subject.system().isEmpty()
+            ? Optional.empty()
+            : TermLeaders.judge(folder, subject.system().get());
     if (leaders.isPresent()) {
       judged.add(leaders.get());
       conclusion = conclusion.and(Verdicts.conclusion(leaders.get()));

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.ExistingCluster;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
@@ -92,7 +93,8 @@ public final class Conductor {
     Files.createDirectories(settings.folder());
     Path work = Files.createTempDirectory("holdfast-chaos");
     progress.say("run directory " + settings.folder());
-    progress.say("seed " + settings.seed() + "; starting " + settings.peers() + " peers");
+    String verb = settings.on().equals(ExistingCluster.ON) ? "using" : "starting";
+    progress.say("seed %s; %s %s peers".formatted(settings.seed(), verb, settings.peers()));
     Course course;
     try (ClusterUnderTest cluster =
         testbed.create(settings.peers(), work, settings.peerSettings())) {

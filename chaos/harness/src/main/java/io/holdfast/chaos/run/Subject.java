@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * What judging a run needs to know of its system. The run's folder keeps name and capabilities, so
  * a stored run can be judged without the system on the class path.
  */
-record Subject(Set<Capability> capabilities, Workloads workloads, Optional<Pattern> leaderLogLine) {
+record Subject(
+    Set<Capability> capabilities, Workloads workloads, Optional<SystemUnderTest> system) {
   private static final String FILE = "system.json";
 
   /** What a folder without that file holds. */
@@ -32,7 +32,7 @@ record Subject(Set<Capability> capabilities, Workloads workloads, Optional<Patte
         settings.folder().resolve(FILE),
         new Stored(settings.system().name(), capabilities.stream().sorted().toList()));
     return new Subject(
-        capabilities, Workloads.with(settings.workloads()), settings.system().leaderLogLine());
+        capabilities, Workloads.with(settings.workloads()), Optional.of(settings.system()));
   }
 
   /** The subject of a stored run. */
@@ -47,6 +47,6 @@ record Subject(Set<Capability> capabilities, Workloads workloads, Optional<Patte
     return new Subject(
         Set.copyOf(stored.capabilities()),
         Workloads.with(system.map(SystemUnderTest::workloads).orElse(List.of())),
-        system.flatMap(SystemUnderTest::leaderLogLine));
+        system);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.checker.verdict.Conclusion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,9 +34,12 @@ final class TermLeaders {
   private TermLeaders() {}
 
   /** Judges a run; empty if no leader is known. */
-  static Optional<Judged> judge(RunFolder folder, Optional<Pattern> logLine) throws IOException {
+  static Optional<Judged> judge(RunFolder folder, SystemUnderTest system) throws IOException {
     TermLeaders known = new TermLeaders();
-    known.readSamples(folder.samples());
+    if (system.hasAtomicStatus()) {
+      known.readSamples(folder.samples());
+    }
+    Optional<Pattern> logLine = system.leaderLogLine();
     if (logLine.isPresent()) {
       known.readLogs(folder.peers(), logLine.get());
     }

@@ -51,6 +51,14 @@ public interface SystemUnderTest {
     return Optional.empty();
   }
 
+  /**
+   * Whether {@link #status} reads role and term at the same instant. Only then do two peers that
+   * report leading the same term count as a violation.
+   */
+  default boolean hasAtomicStatus() {
+    return false;
+  }
+
   /** Matches the log line of a peer that becomes leader: group 1 is the time, group 2 the term. */
   default Optional<Pattern> leaderLogLine() {
     return Optional.empty();

@@ -60,6 +60,11 @@ public final class Holdfast implements SystemUnderTest {
   }
 
   @Override
+  public boolean hasAtomicStatus() {
+    return true;
+  }
+
+  @Override
   public Optional<Pattern> leaderLogLine() {
     return Optional.of(LEADS);
   }

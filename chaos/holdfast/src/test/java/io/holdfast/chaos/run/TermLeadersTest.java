@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.system.SystemUnderTest;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +42,7 @@ class TermLeadersTest {
     log(2, LOGGED.formatted(3, 2, 4));
     sampled("{\"atMillis\":7,\"peer\":1,\"role\":\"leader\",\"term\":5}\n");
 
-    Judged judged = TermLeaders.judge(folder, new Holdfast().leaderLogLine()).orElseThrow();
+    Judged judged = TermLeaders.judge(folder, new Holdfast()).orElseThrow();
     assertThat(judged.conclusion()).isEqualTo("valid");
     assertThat(judged.operations()).isEqualTo(3);
   }
@@ -51,7 +54,7 @@ class TermLeadersTest {
         "{\"atMillis\":9,\"peer\":2,\"role\":\"leader\",\"term\":3}\n"
             + "{\"atMillis\":9,\"peer\":3,\"role\":\"candidate\",\"term\":3}\n");
 
-    Judged judged = TermLeaders.judge(folder, new Holdfast().leaderLogLine()).orElseThrow();
+    Judged judged = TermLeaders.judge(folder, new Holdfast()).orElseThrow();
     assertThat(judged.conclusion()).isEqualTo("invalid");
     assertThat(judged.sentences())
         .singleElement()
@@ -60,8 +63,25 @@ class TermLeadersTest {
   }
 
   @Test
+  void statusThatMayPairARoleWithAStaleTermIsNoEvidence() throws IOException {
+    log(1, LOGGED.formatted(1, 1, 3));
+    sampled("{\"atMillis\":9,\"peer\":2,\"role\":\"leader\",\"term\":3}\n");
+    SystemUnderTest other =
+        (SystemUnderTest)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SystemUnderTest.class},
+                (self, method, arguments) ->
+                    method.getName().equals("leaderLogLine")
+                        ? new Holdfast().leaderLogLine()
+                        : InvocationHandler.invokeDefault(self, method, arguments));
+
+    assertThat(TermLeaders.judge(folder, other).orElseThrow().conclusion()).isEqualTo("valid");
+  }
+
+  @Test
   void nothingIsSaidWhereNothingIsKnown() throws IOException {
     sampled("");
-    assertThat(TermLeaders.judge(folder, new Holdfast().leaderLogLine())).isEmpty();
+    assertThat(TermLeaders.judge(folder, new Holdfast())).isEmpty();
   }
 }

@@ -21,12 +21,15 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 
 /** Debian's etcd with its default settings. {@code --peer-set KEY=VALUE} adds a flag. */
 public final class Etcd implements SystemUnderTest {
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Pattern LEADS =
+      Pattern.compile(".*\"ts\":\"([^\"]+)\".* became leader at term (\\d+)\".*");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** gRPC logs through the JDK, which keeps a level only while the logger is referenced. */
@@ -106,6 +109,12 @@ public final class Etcd implements SystemUnderTest {
             status.path("raftIndex").asLong(),
             status.path("raftAppliedIndex").asLong(),
             null));
+  }
+
+  /** The status pairs the current leader with the term of the last applied entry. */
+  @Override
+  public Optional<Pattern> leaderLogLine() {
+    return Optional.of(LEADS);
   }
 
   private static HttpRequest.Builder request(String endpoint, String path) {
