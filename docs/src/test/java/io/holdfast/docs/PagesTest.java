@@ -78,8 +78,7 @@ class PagesTest {
   @Test
   void theTableOfTheReadmeIsWhatWasMeasured() throws IOException {
     JsonNode measured =
-        new ObjectMapper()
-            .readTree(Page.ROOT.resolve("docs/generated/performance-2026-11-27.json").toFile());
+        new ObjectMapper().readTree(Page.ROOT.resolve("docs/generated/performance.json").toFile());
     List<String> table =
         Page.named("README.md")
             .text()
