@@ -31,6 +31,7 @@ final class JsonOutput {
       throws IOException {
     try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
       json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+      json.setHighestNonEscapedChar(0x7F); // No key can reorder the line on a terminal.
       json.writeStartObject();
       json.writeStringField("conclusion", overall.map(Conclusion::word).orElse("error"));
       json.writeArrayFieldStart("files");

@@ -54,6 +54,8 @@ class CheckCommandTest {
             .getBytes(StandardCharsets.UTF_8);
     assertThat(run("--model", "register", "-")).isEqualTo(1);
     assertThat(text(out)).contains("key a<U+202E>b").doesNotContain(Character.toString(0x202E));
+    assertThat(run("--json", "--model", "register", "-")).isEqualTo(1);
+    assertThat(text(out)).contains("a\\u202Eb").doesNotContain(Character.toString(0x202E));
   }
 
   @Test

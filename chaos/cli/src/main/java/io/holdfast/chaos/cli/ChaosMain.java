@@ -1,5 +1,6 @@
 package io.holdfast.chaos.cli;
 
+import io.holdfast.cli.MaskingWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -11,7 +12,7 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {ChaosCommand.class, SimulateCommand.class})
 public final class ChaosMain {
-  private ChaosMain() {}
+  ChaosMain() {}
 
   /**
    * Runs one command and ends the process with its exit code.
@@ -22,19 +23,23 @@ public final class ChaosMain {
     // An unexpected throwable is no verdict, and picocli's or the JVM's 1 would mean "invalid".
     int code = RunExit.UNKNOWN;
     try {
-      code =
-          new CommandLine(new ChaosMain())
-              .setParameterExceptionHandler((mistake, given) -> explain(mistake))
-              .setExitCodeExceptionMapper(
-                  e ->
-                      e instanceof CommandLine.ParameterException ? RunExit.USAGE : RunExit.UNKNOWN)
-              .execute(args);
+      code = run(new CommandLine(new ChaosMain()), args);
     } catch (Error e) {
       System.err.println("holdfast: unexpected error, no verdict");
       e.printStackTrace(System.err);
     } finally {
       System.exit(code);
     }
+  }
+
+  static int run(CommandLine command, String... args) {
+    return command
+        .setOut(MaskingWriter.around(command.getOut()))
+        .setErr(MaskingWriter.aroundProgress(command.getErr()))
+        .setParameterExceptionHandler((mistake, given) -> explain(mistake))
+        .setExitCodeExceptionMapper(
+            e -> e instanceof CommandLine.ParameterException ? RunExit.USAGE : RunExit.UNKNOWN)
+        .execute(args);
   }
 
   /** Prints the mistake without the long usage text, which would push it off the screen. */

@@ -11,23 +11,31 @@ import java.util.regex.Pattern;
  * bidirectional and other invisible characters are written as JSON escapes, so JSON output keeps
  * its meaning.
  */
-final class MaskingWriter extends Writer {
+public final class MaskingWriter extends Writer {
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
-  private static final Pattern LINE_END = Pattern.compile("(?<=\n)");
+  private static final Pattern LINE_END = Pattern.compile("\r?\n");
+  private static final Pattern LINE_END_OR_RETURN = Pattern.compile("[\r\n]");
 
   private final PrintWriter target;
+  private final Pattern kept;
 
-  private MaskingWriter(PrintWriter target) {
+  private MaskingWriter(PrintWriter target, Pattern kept) {
+    this.kept = kept;
     this.target = target;
   }
 
   /** A writer that masks everything but line ends. */
-  static PrintWriter around(PrintWriter target) {
-    return new PrintWriter(new MaskingWriter(target), true);
+  public static PrintWriter around(PrintWriter target) {
+    return new PrintWriter(new MaskingWriter(target, LINE_END), true);
+  }
+
+  /** The same for a stream whose progress line is redrawn after a carriage return. */
+  public static PrintWriter aroundProgress(PrintWriter target) {
+    return new PrintWriter(new MaskingWriter(target, LINE_END_OR_RETURN), true);
   }
 
   /** The text with every invisible character escaped, line ends included. */
-  static String masked(String text) {
+  public static String masked(String text) {
     return INVISIBLE
         .matcher(text)
         .replaceAll(found -> Matcher.quoteReplacement(escaped(found.group())));
@@ -43,10 +51,12 @@ final class MaskingWriter extends Writer {
 
   @Override
   public void write(char[] text, int offset, int length) {
-    for (String line : LINE_END.split(new String(text, offset, length), -1)) {
-      int end = line.length() - (line.endsWith("\r\n") ? 2 : line.endsWith("\n") ? 1 : 0);
-      target.write(masked(line.substring(0, end)) + line.substring(end));
+    String all = new String(text, offset, length);
+    int from = 0;
+    for (Matcher end = kept.matcher(all); end.find(); from = end.end()) {
+      target.write(masked(all.substring(from, end.start())) + end.group());
     }
+    target.write(masked(all.substring(from)));
   }
 
   @Override
