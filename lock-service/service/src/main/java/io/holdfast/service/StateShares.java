@@ -197,7 +197,8 @@ final class StateShares {
       Command.Item item = wish.locks().get(at);
       Usage.OfLock has = context.machine().usage(client, item.lock());
       newLocks += has.isNothing() ? 1 : 0;
-      if (wish.mayWait()) {
+      // A try queues behind a cached hold, also behind one whose grant is still in flight.
+      if (wish.mayWait() || underWay > 0 || context.machine().isCached(item.lock())) {
         String places = "places in the queue of one lock";
         refusal = refusal(client, has.places(), underWay + 1, Limit.WAITERS_PER_LOCK, places);
       }

@@ -27,7 +27,7 @@ class RecallTest {
   private final long session = holder.openSession("holder", 60_000);
   private final long rivalSession = rival.openSession("rival", 60_000);
 
-  private static Request cached(long session, long sequence, String lock) {
+  static Request cached(long session, long sequence, String lock) {
     return new Request.Acquire(
         session,
         0,

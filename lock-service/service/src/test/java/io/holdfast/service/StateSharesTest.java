@@ -3,12 +3,15 @@ package io.holdfast.service;
 import static io.holdfast.service.ServiceCluster.acquire;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.Limit;
+import io.holdfast.locks.LockName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ class StateSharesTest {
           UnaryOperator.identity(),
           settings ->
               settings
-                  .withLimits(Map.of(Limit.LOCKS, LOCKS))
+                  .withLimits(Map.of(Limit.LOCKS, LOCKS, Limit.WAITERS_PER_LOCK, LOCKS))
                   .withAuthority(Authority.ANYBODY, SHARE));
   private final ServicePeer leader = cluster.settledLeader();
   private final ServiceCluster.Client client = cluster.client(leader);
@@ -73,6 +76,33 @@ class StateSharesTest {
     assertThat(all(2, 0, "a", "b")).isInstanceOf(Reply.GrantedAll.class);
     assertRefused(all(3, 0, "c", "d"), "alice");
     assertThat(all(4, 0, "a", "b", "c")).as("one is new").isInstanceOf(Reply.Busy.class);
+  }
+
+  @Test
+  void triesThatAwaitARecallCountAsWaiters() {
+    HoldsOfClientsTest.activate(cluster);
+    client.call(Reply.Granted.class, RecallTest.cached(open(client, "other"), 1, "x"));
+    for (int i = 1; i <= SHARE + 2; i++) {
+      client.sendAs(
+          "alice",
+          new Request.Acquire(
+              session,
+              0,
+              RequestId.of(i),
+              0,
+              "x",
+              "main",
+              AcquireMode.shared(),
+              0,
+              0,
+              "t" + i,
+              null,
+              false,
+              List.of()));
+    }
+    cluster.world.runMillis(Limits.RECALL_WAIT_MILLIS / 2);
+
+    assertThat(leader.machine().usage("alice", LockName.of("x")).places()).isEqualTo(SHARE);
   }
 
   @Test
