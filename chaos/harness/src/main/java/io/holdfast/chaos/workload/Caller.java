@@ -74,12 +74,12 @@ final class Caller {
   CompletableFuture<Optional<Held>> acquire(LockRequest wish) {
     String function = wish.timeout().isZero() ? "tryAcquire" : "acquire";
     long asking = process;
-    long invokedNanos = context.environment().nowNanos();
     OpenOperation open =
         context
             .recorder()
             .invoke(asking, function, wish.lock(), asked(wish))
             .answeredBy(context.peerOf(driver.answers(), Call.ACQUIRE, wish.lock()));
+    long invokedNanos = context.environment().nowNanos();
     return driver
         .acquire(wish)
         .handle(
@@ -136,9 +136,15 @@ final class Caller {
     return context.has(Capability.TOKENS) ? Value.token(hold.token()) : Map.of();
   }
 
+  /**
+   * Never more than the client claims. A lease that is already lost claims nothing.
+   *
+   * @param sinceNanos read after the invocation was recorded
+   */
   private long certainMillis(Hold hold, long sinceNanos) {
     long now = context.environment().nowNanos();
-    return (now - sinceNanos + hold.remainingNanos()) / NANOS_PER_MILLI;
+    long remainingNanos = hold.remainingNanos();
+    return remainingNanos <= 0 ? 0 : (now - sinceNanos + remainingNanos) / NANOS_PER_MILLI;
   }
 
   /**
@@ -151,11 +157,11 @@ final class Caller {
     if (held.hold().remainingNanos() <= 0) {
       return false;
     }
-    long invokedNanos = context.environment().nowNanos();
     OpenOperation open =
         context
             .recorder()
             .invoke(held.process(), "keepAlive", held.hold().lock(), token(held.hold()));
+    long invokedNanos = context.environment().nowNanos();
     Map<String, Object> lease = granted(held.hold(), held.wish(), invokedNanos);
     if (held.hold().remainingNanos() <= 0) {
       open.info("lost meanwhile");
