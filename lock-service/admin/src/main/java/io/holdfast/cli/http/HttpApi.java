@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,10 @@ public final class HttpApi {
   private static final Duration EVENTS_SILENCE_MAX = Duration.ofMinutes(1);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  private static final String CHECK_PORT =
+      "; check that this is a Holdfast client port, not a peer port, and that the TLS settings"
+          + " match";
 
   private final List<URI> endpoints;
   private final Duration timeout;
@@ -83,7 +88,7 @@ public final class HttpApi {
     try {
       return JSON.writeValueAsString(node);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a JSON tree always has a text", e);
+      throw new IllegalStateException("a JSON tree could not be serialized", e);
     }
   }
 
@@ -237,7 +242,7 @@ public final class HttpApi {
   }
 
   /** If the two sides cannot agree on TLS, no request has arrived, and none ever will. */
-  private static Problem broken(URI endpoint, IOException e) {
+  private Problem broken(URI endpoint, IOException e) {
     String address = endpoint.getAuthority();
     if (e instanceof SocketTimeoutException) {
       return new Problem(Problem.Kind.OUTCOME_UNKNOWN, address + " did not answer in time");
@@ -251,14 +256,27 @@ public final class HttpApi {
               + " FILE and --tls-key FILE");
     }
     if (e instanceof SSLHandshakeException) {
-      return new Problem(Problem.Kind.REFUSED, "no TLS connection to " + address + ": " + message);
+      // The other handshake failures are about certificates or protocols, and say so.
+      String hint = e.getCause() instanceof IOException ? CHECK_PORT : "";
+      return new Problem(
+          Problem.Kind.REFUSED, "no TLS connection to " + address + ": " + message + hint);
     }
     if (endpoint.getScheme().equals("http") && TlsProbe.speaksTls(endpoint)) {
       return new Problem(
           Problem.Kind.REFUSED, address + " uses TLS; pass its CA certificate with --tls-ca FILE");
     }
-    return new Problem(
-        Problem.Kind.OUTCOME_UNKNOWN, "the connection to " + address + " broke: " + message);
+    return new Problem(Problem.Kind.OUTCOME_UNKNOWN, describe(endpoint, e));
+  }
+
+  /** A wrong port is the likely cause, unless the endpoint has just responded in HTTP. */
+  private String describe(URI endpoint, IOException e) {
+    String address = endpoint.getAuthority();
+    if (e instanceof JsonProcessingException) {
+      return address + " did not respond with JSON" + CHECK_PORT;
+    }
+    return endpoint.equals(answering)
+        ? "the connection to " + address + " was lost: " + e.getMessage()
+        : address + " sent no HTTP response (" + e.getMessage() + ")" + CHECK_PORT;
   }
 
   /**
@@ -362,11 +380,15 @@ public final class HttpApi {
     return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.toMillis()));
   }
 
-  private static void connect(HttpURLConnection request, URI endpoint) {
+  private void connect(HttpURLConnection request, URI endpoint) {
     try {
       request.connect();
     } catch (SSLHandshakeException e) {
       throw broken(endpoint, e);
+    } catch (SSLException e) {
+      throw new Problem(
+          Problem.Kind.UNAVAILABLE,
+          "no TLS connection to " + endpoint.getAuthority() + ": " + e.getMessage() + CHECK_PORT);
     } catch (IOException e) {
       throw new Problem(Problem.Kind.UNAVAILABLE, "cannot connect to " + endpoint.getAuthority());
     }
@@ -391,7 +413,7 @@ public final class HttpApi {
   private static void pause() throws InterruptedException {
     boolean neverOpens = new CountDownLatch(1).await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     if (neverOpens) {
-      throw new IllegalStateException("a latch without a count-down has opened");
+      throw new IllegalStateException("a latch opened without a count-down");
     }
   }
 }
