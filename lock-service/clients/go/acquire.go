@@ -43,7 +43,7 @@ func (t *terms) check() error {
 		return invalid("the wait must not be negative; it is %v", t.wait)
 	}
 	if t.shared && t.mode == "semaphore" {
-		return invalid("Shared and Semaphore exclude each other")
+		return invalid("Shared and Semaphore are mutually exclusive")
 	}
 	if t.mode == "semaphore" && (t.permits < 1 || t.permits > t.limit || t.limit > math.MaxInt32) {
 		return invalid("a semaphore needs 1 <= permits <= limit < 2^31; permits is %d, limit %d", t.permits, t.limit)

@@ -95,7 +95,7 @@ func dial(ctx context.Context, address string, config *Config) (*conn, error) {
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
 	err = c.greet(config.Token)
 	if !stop() {
-		err = errors.New("no answer in time; check the port and the TLS settings")
+		err = errors.New("the connection timed out; check the port and the TLS settings")
 	}
 	if err != nil {
 		socket.Close()
@@ -115,7 +115,7 @@ func (c *conn) greet(token string) error {
 		return fmt.Errorf("%w; check the port and the TLS settings", err)
 	}
 	if response.StatusCode != http.StatusSwitchingProtocols || response.Header.Get("Upgrade") != "holdfast/1" {
-		return fmt.Errorf("no Holdfast stream; the answer is %q", response.Status)
+		return fmt.Errorf("not a Holdfast client port; the response is %q", response.Status)
 	}
 	hello := fields{"op": "hello", "protocol": 1, "client": "go"}
 	if token != "" {
@@ -141,7 +141,7 @@ func (c *conn) greet(token string) error {
 	case !welcome.OK:
 		return errors.New(welcome.Message)
 	case welcome.Cluster == "":
-		return errors.New("it names no cluster: it is starting, or below feature level 4")
+		return errors.New("the peer reports no cluster identity: it is starting, or below feature level 4")
 	}
 	return nil
 }
@@ -273,7 +273,7 @@ func (c *conn) close(why error) error {
 	return c.why
 }
 
-var errSilent = errors.New("the peer does not answer")
+var errSilent = errors.New("the peer is not responding")
 
 func (c *conn) closeIfSilent(since time.Time) {
 	c.mu.Lock()

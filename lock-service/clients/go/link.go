@@ -93,7 +93,7 @@ func (l *link) do(ctx context.Context, call *call) (*message, error) {
 		case ctx.Err() != nil:
 			return nil, l.interrupted(ctx, call.uncertain)
 		case err != nil && err != ErrClosed && call.uncertain:
-			return nil, fmt.Errorf("%w: an attempt has no answer (%v)", ErrOutcomeUnknown, err)
+			return nil, fmt.Errorf("%w: an earlier attempt got no response (%v)", ErrOutcomeUnknown, err)
 		case err != nil:
 			return nil, err
 		}
@@ -144,7 +144,7 @@ func (l *link) attempt(ctx context.Context, call *call, c *conn, timeout time.Du
 func (l *link) interrupted(ctx context.Context, uncertain bool) error {
 	var err error = ErrUnavailable
 	if uncertain {
-		err = fmt.Errorf("%w: no final answer in time", ErrOutcomeUnknown)
+		err = fmt.Errorf("%w: timed out waiting for a response", ErrOutcomeUnknown)
 	}
 	var causes []string
 	l.mu.Lock()

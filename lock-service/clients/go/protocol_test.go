@@ -346,7 +346,7 @@ func TestAServerThatIsNoPeerIsNamedWithTheCause(t *testing.T) {
 	defer client.Close()
 	_, err = client.Acquire(background, "a")
 	is(t, err, ErrUnavailable)
-	assertRefused(t, err, address+`: no Holdfast stream; the answer is "404`)
+	assertRefused(t, err, address+`: not a Holdfast client port; the response is "404`)
 }
 
 func TestBadArgumentsAreNamed(t *testing.T) {
@@ -362,7 +362,7 @@ func TestBadArgumentsAreNamed(t *testing.T) {
 		"not valid UTF-8":       acquire("\xff"),
 		"must not be negative":  acquire("a", Wait(-1)),
 		"permits is 3, limit 2": acquire("a", Semaphore(2, 3)),
-		"exclude each other":    acquire("a", Semaphore(2, 1), Shared()),
+		"are mutually exclusive":    acquire("a", Semaphore(2, 1), Shared()),
 	} {
 		assertRefused(t, err, text)
 	}

@@ -63,7 +63,7 @@ class Connection(asyncio.Protocol):
 
     def close_if_silent(self, since: float) -> None:
         if self.received_at < since:
-            self.close("the peer does not answer")
+            self.close("the peer is not responding")
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
@@ -98,7 +98,7 @@ class Connection(asyncio.Protocol):
             return False
         lines = head.decode("latin-1").split("\r\n")
         if " 101 " not in lines[0] or "upgrade: holdfast/1" not in map(str.lower, lines):
-            raise ValueError(f"no Holdfast stream; the answer is {lines[0][:80]!r}")
+            raise ValueError(f"not a Holdfast client port; the response is {lines[0][:80]!r}")
         self._buffer = rest
         self.upgraded.set_result(None)
         return True

@@ -6,8 +6,8 @@ LossReason = Literal["expired", "session-ended", "revoked", "closed", "forked"]
 
 _EXPLANATIONS: dict[LossReason, str] = {
     "expired": "no keep-alive was acknowledged in time",
-    "session-ended": "the service ended the session, or another cluster answers",
-    "revoked": "an administrator took the lock",
+    "session-ended": "the service ended the session, or a different cluster responded",
+    "revoked": "an administrator force-released the lock",
     "closed": "the client was closed",
     "forked": "it belongs to the parent process",
 }

@@ -99,7 +99,7 @@ class Link:
                 connection = await self.connect(deadline, ended)
             except RefusedError as refusal:
                 if call.uncertain:
-                    raise OutcomeUnknownError(f"an attempt has no answer ({refusal})") from None
+                    raise OutcomeUnknownError(f"an earlier attempt got no response ({refusal})") from None
                 raise
             if scope and connection:
                 scope.enter(connection)
@@ -136,7 +136,7 @@ class Link:
             answer.cancel()
         if answer.cancelled():
             if not ended.done():
-                self._troubles[connection.address] = "the peer does not answer"
+                self._troubles[connection.address] = "the peer is not responding"
             if time.monotonic() >= overdue:
                 connection.close_if_silent(sent.monotonic)
             return None
@@ -151,7 +151,7 @@ class Link:
         causes = "; ".join(f"{address}: {why}" for address, why in self._troubles.items())
         causes = f" ({causes})" if causes else ""
         if uncertain:
-            return OutcomeUnknownError(f"no answer in time; the request may take effect{causes}")
+            return OutcomeUnknownError(f"timed out waiting for a response; the request may take effect{causes}")
         return UnavailableError("unavailable", f"no peer served the request in time{causes}")
 
     def note_health(self, connection: Connection, reply: Message) -> None:
@@ -236,7 +236,7 @@ class Link:
             await first(greeting, until=time.monotonic() + timeout)
         finally:
             if greeting.cancel() or greeting.cancelled():
-                connection.close("no answer in time; check the port and the TLS settings")
+                connection.close("the connection timed out; check the port and the TLS settings")
         if not connection.closed.done():
             return connection
         self._troubles[address] = connection.closed.result()
@@ -258,7 +258,7 @@ class Link:
             connection.close(reply["message"])
             return reply if reply["error"] in ("unauthorized", "forbidden") else None
         if reply and "cluster" not in reply:
-            connection.close("it names no cluster: it is starting, or below feature level 4")
+            connection.close("the peer reports no cluster identity: it is starting, or below feature level 4")
         elif reply:
             connection.welcomed(reply)
         return None

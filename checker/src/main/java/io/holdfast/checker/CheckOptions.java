@@ -46,7 +46,7 @@ public record CheckOptions(
   /** Checks the numbers. */
   public CheckOptions {
     if (timeLimit.isNegative()) {
-      throw new IllegalArgumentException("time limit " + timeLimit + "; expected none below 0");
+      throw new IllegalArgumentException("time limit " + timeLimit + "; expected 0 or more");
     }
     if (threads < 1) {
       throw new IllegalArgumentException(threads + " threads; expected at least 1");

@@ -89,14 +89,14 @@ public final class LinearizabilityChecker {
       throw new HistoryException(
           "model "
               + model.name()
-              + " judges by time, but the history's times run backwards in places;"
-              + " expected them never to decrease, or a model without leases");
+              + " depends on time, but the history's timestamps sometimes run backwards;"
+              + " expected non-decreasing timestamps, or a model without leases");
     }
     if (!history.isTimed()) {
       throw new HistoryException(
           "model "
               + model.name()
-              + " judges by time, but the history has no times;"
+              + " depends on time, but the history has no timestamps;"
               + " expected \"time\" in nanoseconds on every event");
     }
   }

@@ -118,8 +118,8 @@ final class PartitionTask<S> {
     } else if (searchIsOutOfMemory) {
       giveUp(
           Cause.MEMORY,
-          ("The searches held as much memory as they may, %s MiB together, after %s steps here;"
-                  + " give more with a higher memory limit.")
+          ("The search reached the memory limit (%s MiB for all keys) after %s steps on this key;"
+                  + " raise the memory limit.")
               .formatted(partition.budget().limitBytes() >> 20, searchedSteps()));
     } else {
       Conclusion found = search.run(STEPS_PER_LOOK).orElse(null);
@@ -193,7 +193,7 @@ final class PartitionTask<S> {
             case VALID -> witness();
             case INVALID -> explain ? counterexample(deadlineNanos) : new Evidence.Unexplained();
             case UNKNOWN ->
-                undecided != null ? undecided : new Undecided(Cause.STOPPED, "Not looked at.");
+                undecided != null ? undecided : new Undecided(Cause.STOPPED, "Not checked.");
           };
     } catch (OutOfMemoryError e) {
       // A refutation stands without its explanation, but a witness counts only once replayed.

@@ -105,7 +105,7 @@ final class Schedule<S> {
         } else {
           task.giveUp(
               Cause.TIME,
-              "No verdict within %s ms, after %s steps; give more with a higher time limit."
+              "No verdict within %s ms, after %s steps; raise the time limit."
                   .formatted(options.timeLimit().toMillis(), task.steps()));
         }
       }

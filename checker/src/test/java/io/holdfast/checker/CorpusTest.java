@@ -64,7 +64,7 @@ class CorpusTest {
       }
       assertThat(why.summary()).isNotBlank();
       assertThat(why.sentences()).hasSizeBetween(1, 5).doesNotHaveDuplicates();
-      assertThat(why.sentences().get(why.steps().size() - 1)).contains("cannot be");
+      assertThat(why.sentences().get(why.steps().size() - 1)).contains("is impossible");
       if (why.decisive() >= 0) {
         assertThat(why.steps()).extracting(Evidence.Moment::operation).contains(why.decisive());
       }

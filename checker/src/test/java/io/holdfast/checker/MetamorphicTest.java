@@ -90,7 +90,7 @@ class MetamorphicTest {
       History history = RandomHistories.history(name, seed);
       Verdict verdict = hasty.check(Models.named(name), history);
       if (verdict.partitions().get(0).evidence() instanceof Counterexample why) {
-        assertThat(why.summary()).as("seed %d", seed).contains("cannot be");
+        assertThat(why.summary()).as("seed %d", seed).contains("is impossible");
         assertThat(why.accused()).isNotNegative();
       }
     }

@@ -224,7 +224,7 @@ public final class CheckCommand {
                 new ReportContext.Fact("Model", result.verdict().model()),
                 new ReportContext.Fact("Operations", result.basis().counts().text()),
                 new ReportContext.Fact(
-                    "Judged at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString()),
+                    "Checked at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString()),
                 ReportContext.version(),
                 ReportContext.machine()),
             result.basis().notes().stream().map(Note::text).toList());
@@ -269,7 +269,7 @@ public final class CheckCommand {
     StackTraceElement[] stack = thrown.getStackTrace();
     return isFullHeap(thrown)
         ? fullHeap()
-        : "internal error, which says nothing about the history: "
+        : "internal error, no verdict: "
             + thrown
             + (stack.length == 0 ? "" : " (in " + stack[0] + ")");
   }
@@ -302,7 +302,7 @@ public final class CheckCommand {
         return ERROR;
       }
     } else if (checked.size() > 1 && failures.isEmpty()) {
-      out.println(overall.word() + "  over all");
+      out.println(overall.word() + "  overall");
     }
     if (!failures.isEmpty()) {
       return ERROR;

@@ -65,7 +65,7 @@ record Checked(String file, Basis basis, Duration reading, Verdict verdict) {
     String text() {
       return String.format(
           Locale.ROOT,
-          "%,d judged, %,d of unknown outcome, %,d without effect or observation",
+          "%,d checked, %,d of unknown outcome, %,d without effect or observation",
           judged,
           unanswered,
           ignored());

@@ -44,7 +44,7 @@ final class HistoryFiles {
           path.toString(),
           0,
           0,
-          "a folder without a history; expected one of "
+          "the directory contains no history; expected one of "
               + String.join(", ", NAMES)
               + " in it or below it, or the name of a file");
     }

@@ -36,7 +36,7 @@ record ModelGuess(String name, List<Note> notes) {
           0,
           "no model fits the operations "
               + String.join(", ", history.functions())
-              + "; expected one to be named with --model");
+              + "; specify one with --model");
     }
     String name = guess.get();
     for (Note note : reading.notes()) {

@@ -48,7 +48,7 @@ public final class Narrator {
     int line = history.invokedLine(id);
     return (isPending ? "invoked at " : "")
         + invoked(id)
-        + (isPending ? ", never answered" : " to " + returned(id))
+        + (isPending ? ", never completed" : " to " + returned(id))
         + (line > 0 ? ", line " + line : "");
   }
 
@@ -87,7 +87,7 @@ public final class Narrator {
 
   private String impossible(String told, int accused, String reason) {
     boolean isSentence = !brief(accused).equals(who(accused) + asked(accused));
-    return told + (isSentence ? ", which cannot be: " : " cannot be: ") + reason;
+    return told + (isSentence ? ", which is impossible: " : " is impossible: ") + reason;
   }
 
   /** The request without the answer. */
@@ -129,8 +129,8 @@ public final class Narrator {
     List<Moment> steps = new ArrayList<>();
     int others = ids.length - told.size() - 1;
     if (others > 0) {
-      String more = others + " other operations take part";
-      steps.add(new Moment(-1, more, more + ", which the report's timeline marks."));
+      String more = others + " other operations are involved";
+      steps.add(new Moment(-1, more, more + "; they are marked in the report's timeline."));
     }
     Collections.sort(told);
     int before = -1;

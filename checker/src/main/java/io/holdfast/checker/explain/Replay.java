@@ -187,7 +187,7 @@ public final class Replay<S> {
         String reason =
             refusal(operation)
                 .map(Step.Refused::reason)
-                .orElse("it would fit, but what must follow would not");
+                .orElse("it is legal here, but a later operation would then be illegal");
         refusals.add(new Refusal(id, reason));
       }
     }
@@ -224,11 +224,11 @@ public final class Replay<S> {
       }
       seen[id] = true;
       if (history.returnedAt(id) <= latestInvocation) {
-        throw noWitness("operation " + id + " out of real time");
+        throw noWitness("operation " + id + " out of real-time order");
       }
       latestInvocation = Math.max(latestInvocation, history.invokedAt(id));
       if (replay.apply(history.operation(id)).isPresent()) {
-        throw noWitness("operation " + id + " where the model refuses it");
+        throw noWitness("operation " + id + " where the model rejects it");
       }
       replay.follow(route.guide, id);
     }

@@ -264,7 +264,7 @@ public final class HistoryBuilder {
     if (timeNanos == LockValue.NONE) {
       if (timed) {
         throw new HistoryException(
-            "an event without time; expected \"time\" in nanoseconds, as earlier events have it");
+            "an event without time; expected \"time\" in nanoseconds, as on earlier events");
       }
       return events;
     }
@@ -279,7 +279,7 @@ public final class HistoryBuilder {
     }
     if (timeNanos < lastNanos) {
       throw new HistoryException(
-          "time %s runs backwards; expected at least %s, the time of the event before"
+          "time %s runs backwards; expected at least %s, the time of the previous event"
               .formatted(timeNanos, lastNanos));
     }
     lastNanos = timeNanos;

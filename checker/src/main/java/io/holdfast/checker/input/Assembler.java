@@ -99,7 +99,7 @@ final class Assembler {
     }
     History history = builder.build();
     if (history.isDisordered()) {
-      notes.add(Kind.TIMES, 0, "times run backwards in places; the order in the file counts");
+      notes.add(Kind.TIMES, 0, "timestamps sometimes run backwards; the order in the file is used");
     }
     return new HistoryReader.Reading(history, format, notes.all());
   }

@@ -117,7 +117,7 @@ final class CsvReader {
       throw assembler.problem(
           groupedLine,
           0,
-          "the point in this time may separate thousands; expected times without separators, or"
+          "the dot in this time may be a thousands separator; expected times without separators, or"
               + " all with decimals");
     }
   }
@@ -171,7 +171,7 @@ final class CsvReader {
       return null;
     }
     if (PLACEHOLDER.matcher(text).matches()) {
-      throw problem(column, text, "an empty cell for no value, or a text in JSON quotes");
+      throw problem(column, text, "an empty cell for no value, or a quoted JSON string");
     }
     boolean value = field == Field.VALUE || field == Field.INPUT || field == Field.OUTPUT;
     if (value && "[{\"".indexOf(text.charAt(0)) >= 0) {
@@ -194,7 +194,7 @@ final class CsvReader {
 
   private void checkTime(int column, String text) {
     if (text.contains("e+")) {
-      throw problem(column, text, "all digits: a spreadsheet rounds numbers that it writes so");
+      throw problem(column, text, "all digits: spreadsheets round numbers in scientific notation");
     }
     if (GROUPED.matcher(text).matches()) {
       groupedLine = groupedLine == 0 ? row.line : groupedLine;

@@ -96,7 +96,7 @@ final class Edn {
     enter();
     Object value =
         switch (next) {
-          case -1 -> throw problem("the text ends in the middle; expected a value");
+          case -1 -> throw problem("unexpected end of input; expected a value");
           case '{' -> map("");
           case '[' -> list(']');
           case '(' -> list(')');
@@ -107,8 +107,7 @@ final class Edn {
             read();
             yield read();
           }
-          default ->
-              throw problem("found " + (char) next + ", which closes nothing; expected a value");
+          default -> throw problem("found an unmatched " + (char) next + "; expected a value");
         };
     depth--;
     return value;
@@ -168,7 +167,7 @@ final class Edn {
   private String character() throws IOException {
     int first = take();
     if (first == -1) {
-      throw problem("the text ends in the middle; expected a character");
+      throw problem("unexpected end of input; expected a character");
     }
     return (char) first + (Character.isLetter(first) ? atom() : "");
   }
@@ -201,7 +200,7 @@ final class Edn {
 
   private void enter() {
     if (++depth > DEPTH_MAX) {
-      throw problem("values or tags nested too deep; expected at most " + DEPTH_MAX + " levels");
+      throw problem("values or tags nested too deeply; expected at most " + DEPTH_MAX + " levels");
     }
   }
 
@@ -210,7 +209,7 @@ final class Edn {
     StringBuilder text = new StringBuilder();
     for (int next = take(); next != '"'; next = take()) {
       if (next == -1) {
-        throw problem("the input ends in a text; expected \"");
+        throw problem("unterminated string; expected \"");
       }
       if (next == '\\' && !unescape) {
         text.append('\\').append((char) take());
@@ -235,7 +234,7 @@ final class Edn {
         for (int i = 0; i < 4; i++) {
           int digit = Character.digit(take(), 16);
           if (digit < 0) {
-            throw problem("a wrong \\u escape; expected four hexadecimal digits");
+            throw problem("an invalid \\u escape; expected four hexadecimal digits");
           }
           code = code * 16 + digit;
         }
@@ -278,7 +277,7 @@ final class Edn {
       case "true" -> true;
       case "false" -> false;
       case "..." ->
-          throw problem("found ..., where Clojure cut a value short; expected the whole value");
+          throw problem("found ..., where Clojure truncated a value; expected the whole value");
       default -> text;
     };
   }

@@ -145,8 +145,8 @@ final class Events {
       throw new HistoryException(
           "process "
               + Values.shown(process)
-              + " completes an operation; expected a number for each client, since a name marks"
-              + " what happened beside the operations");
+              + " completes an operation; expected a number for each client, since"
+              + " named processes only annotate the history");
     }
     builder.mark(
         process,

@@ -5,13 +5,13 @@ import java.util.Optional;
 /** The file formats. */
 public enum Format {
   /** Holdfast's own: one JSON object a line. */
-  JSON_LINES("jsonl", "one JSON object a line"),
+  JSON_LINES("jsonl", "one JSON object per line"),
   /** Jepsen's operation maps in EDN, in a vector or one after another. */
   EDN("edn", "Jepsen's operation maps in EDN"),
   /** Jepsen's {@code jepsen.log}: operations among other log lines. */
   JEPSEN_LOG("jepsen-log", "log lines of jepsen.util or jepsen.print"),
   /** Porcupine's logs of a key-value store: EDN maps with a key, one a line. */
-  KV_LOG("kv-log", "EDN maps with :key, one a line"),
+  KV_LOG("kv-log", "EDN maps with :key, one per line"),
   /** Jepsen's operations in a JSON array, as elle-cli reads them. */
   JSON_ARRAY("json", "a JSON array of objects"),
   /** Jepsen's {@code history.txt}: process, type, function, value and error in columns. */

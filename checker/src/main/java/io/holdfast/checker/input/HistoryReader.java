@@ -108,7 +108,7 @@ public final class HistoryReader {
     } else if (cause instanceof CharacterCodingException) {
       problem = "invalid UTF-8; expected a UTF-8 text file";
     } else if (cause instanceof EOFException) {
-      problem = "the gzip data ends too early; expected a whole file";
+      problem = "the gzip data is truncated; expected a complete file";
     } else if (cause instanceof ZipException) {
       problem = "the gzip data is damaged: " + cause.getMessage();
     }

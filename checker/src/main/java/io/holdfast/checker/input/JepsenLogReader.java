@@ -90,7 +90,7 @@ final class JepsenLogReader {
     boolean client = NUMBER.matcher(parts[0]).matches();
     if (parts.length < (valueOptional || !client ? 3 : 4)) {
       throw assembler.problem(
-          line, column, "the line ends too early; expected process, :type, :function and value");
+          line, column, "unexpected end of line; expected process, :type, :function and value");
     }
     String type = keyword(parts[1]);
     String rest = parts.length < 4 ? "nil" : parts[3];

@@ -64,11 +64,10 @@ final class JsonReader {
     String cause = message.replaceAll("\\s*\\((start marker|for \\w+ starting) at .*", "");
     if (cause.startsWith("Unexpected end-of-input")) {
       return assembler.problem(
-          rowLine, 0, "the file ends in the middle; expected whole JSON objects and arrays");
+          rowLine, 0, "unexpected end of file; expected complete JSON objects and arrays");
     }
     if (at.getLineNr() == rowLine && cause.contains("CTRL-CHAR, code 10")) {
-      return assembler.problem(
-          rowLine, 0, "the line ends in the middle of a text; expected a whole JSON object");
+      return assembler.problem(rowLine, 0, "unterminated string; expected a complete JSON object");
     }
     String open = at.getLineNr() > rowLine ? " in the object that begins at line " + rowLine : "";
     return assembler.problem(

@@ -57,33 +57,33 @@ final class Notes {
     String first = (tally.count == 1 ? " (line " : " (the first at line ") + tally.line + ")";
     return switch (kind) {
       case NO_EFFECT ->
-          "no operation took effect as far as the history shows, so the verdict says little about"
+          "the history shows no operation that took effect, so the verdict says little about"
               + " the service"
               + (tallies.containsKey(Kind.ERRORS) ? "; check the error field" : "");
       case INDEPENDENT_KEYS ->
           "values are read as Jepsen's independent [key value] pairs; --no-independent reads them"
               + " as values of one object";
       case UNSPLIT_PAIRS ->
-          "values that may be [key value] pairs are judged as values of one object; --independent"
+          "values that may be [key value] pairs are treated as values of one object; --independent"
               + " splits them by key";
       case NIL_READS ->
           counted(tally, "read of nil was", "reads of nil were")
-              + " not judged, as in Knossos; with --strict, nil is a value like any other";
+              + " not checked, as in Knossos; with --strict, nil is a value like any other";
       case FAILURES ->
           counted(tally, "failure without an error was", "failures without an error were")
-              + " not judged ("
+              + " not checked ("
               + examples
               + "); with --strict, a failure is an observation";
       case FAILURES_WITH_ERROR ->
           counted(tally, "failure with an error was", "failures with an error were")
-              + " not judged"
+              + " not checked"
               + first
               + ": "
               + examples
               + "; record a refusal by the service without an error";
       case REFUSALS ->
           counted(tally, "failure with an error was", "failures with an error were")
-              + " not judged"
+              + " not checked"
               + first
               + ": "
               + examples
@@ -104,24 +104,24 @@ final class Notes {
               + "; an \"outcome\" field overrides this";
       case UNREAD_OUTPUTS ->
           counted(tally, "output was", "outputs were")
-              + " not understood and not judged"
+              + " not understood and not checked"
               + first
               + ": "
               + examples
               + "; the operation counts as successful unless it is recorded as fail or info";
       case UNTERMINATED ->
-          "the last line has no line break; if the file was cut there, its last value may be"
+          "the last line has no line break; if the file was truncated, its last value may be"
               + " incomplete and the verdict wrong: remove that line";
       case FENCES -> "\"fence\" in a value is read as the fencing token";
       case MISPLACED_FIELDS ->
-          "fields beside the value of a lock operation were not judged"
+          "fields outside the value of a lock operation were not checked"
               + first
               + ": "
               + examples
               + "; they count only inside the value, input or output, as {\"token\": n}";
       case UNREAD_VALUES ->
           counted(tally, "value of a lock operation was", "values of lock operations were")
-              + " not understood and not judged"
+              + " not understood and not checked"
               + first
               + ": "
               + examples
@@ -138,23 +138,23 @@ final class Notes {
           counted(tally, "event", "events")
               + " of "
               + examples
-              + (tally.count == 1 ? " is a mark" : " are marks")
-              + " and not judged";
+              + (tally.count == 1 ? " is an annotation" : " are annotations")
+              + " and not checked";
       case OTHER_LINES ->
           counted(tally, "line without an operation was", "lines without an operation were")
               + " skipped"
               + first;
       case MISSING_KEYS ->
           counted(tally, "operation without a key is", "operations without a key are")
-              + " judged as a separate object"
+              + " treated as a separate object"
               + first;
       case MISSING_VALUES ->
           counted(tally, "write without a value is", "writes without a value are")
-              + " judged as writing null"
+              + " treated as writing null"
               + first;
       case OK_WITH_ERROR ->
-          counted(tally, "ok with an error is", "oks with an error are")
-              + " judged as successful"
+          counted(tally, "ok event with an error is", "ok events with an error are")
+              + " treated as successful"
               + first;
       case REENTRY, TIMES -> examples;
     };

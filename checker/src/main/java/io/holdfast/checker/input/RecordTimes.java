@@ -86,7 +86,8 @@ final class RecordTimes {
       throw fields.unexpected(field, notation + ", like the times before it");
     }
     if (notation != null && unit != unitNanos) {
-      throw new HistoryException("the names of the times give different units; expected one unit");
+      throw new HistoryException(
+          "the names of the time fields imply different units; expected one unit");
     }
     notation = written;
     unitNanos = unit;

@@ -225,7 +225,7 @@ final class Records {
     BigDecimal call = times.read(fields, Field.CALL);
     if (call == null) {
       throw new HistoryException(
-          "an operation without a call time; expected \"call\", as the first operation has it"
+          "an operation without a call time; expected \"call\", as on the first operation"
               + notes.unknownFields());
     }
     hasReturns |= fields.has(Field.RETURN);
@@ -233,7 +233,8 @@ final class Records {
     boolean marked = Objects.equals(fields.get(Field.RETURN), -1L) && call.signum() >= 0;
     entry.returned = marked ? null : times.read(fields, Field.RETURN);
     if (entry.returned != null && entry.returned.compareTo(call) < 0) {
-      throw fields.unexpected(Field.RETURN, "no earlier time than the call, or none if unanswered");
+      throw fields.unexpected(
+          Field.RETURN, "a time at or after the call, or none if it never returned");
     }
   }
 

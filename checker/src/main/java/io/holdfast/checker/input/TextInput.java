@@ -82,7 +82,7 @@ record TextInput(String start, BufferedReader reader, Ending ending) {
             column,
             "a byte of value "
                 + (int) one
-                + ", as binary files have; expected a text file in UTF-8");
+                + ", which suggests a binary file; expected a text file in UTF-8");
       }
     }
   }

@@ -320,7 +320,7 @@ final class Holds {
     long token = rules.tokens() ? history.inputToken(ids[operation]) : NONE;
     if (byService && token == NONE) {
       ambiguous = true;
-      contradict(Violation.NOT_LINEARIZABLE, operation, -1, "the hold it ended cannot be told");
+      contradict(Violation.NOT_LINEARIZABLE, operation, -1, "it is ambiguous which hold it ended");
       return;
     }
     int hold = token == NONE ? latestHold(process(operation)) : find(token);
@@ -336,7 +336,7 @@ final class Holds {
     }
     if (ends[hold] >= 0 && kinds[ends[hold]] == Kind.END) {
       contradict(
-          Violation.RELEASE_BY_NON_HOLDER, operation, ends[hold], "the hold had ended already");
+          Violation.RELEASE_BY_NON_HOLDER, operation, ends[hold], "the hold had already ended");
       return;
     }
     holdOf[operation] = hold;
@@ -391,7 +391,7 @@ final class Holds {
             Violation.TOKEN_GAP,
             grants[hold],
             grants[hold - 1],
-            "it got token " + tokens[hold] + " although none came after " + tokens[hold - 1]);
+            "it got token " + tokens[hold] + ", leaving a gap after token " + tokens[hold - 1]);
       }
     }
   }

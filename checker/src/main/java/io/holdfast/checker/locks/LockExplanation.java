@@ -149,7 +149,7 @@ public final class LockExplanation<S> {
     }
     return switch (violation) {
       case DOUBLE_GRANT, GRANT_BEFORE_EXPIRY, TOKEN_REGRESSION -> blockedReason();
-      case BUSY_WHILE_FREE -> "the lock was free all the while";
+      case BUSY_WHILE_FREE -> "the lock was free the whole time";
       case RELEASE_REFUSED -> heldAllTheWhile();
       default -> observedReason();
     };
@@ -159,7 +159,7 @@ public final class LockExplanation<S> {
   private String blockedReason() {
     int hold = order.stuckWrite >> 1;
     if ((order.stuckWrite & 1) == 0) {
-      return "the smaller token " + holds.token(hold) + " was asked for only afterwards";
+      return "the smaller token " + holds.token(hold) + " was not requested until later";
     }
     String holder = "process " + holds.holder(hold);
     if (awaitsLease(hold)) {
@@ -174,8 +174,8 @@ public final class LockExplanation<S> {
         + " held the lock"
         + tokenText(hold)
         + (end < 0 || holds.ends[hold] == Holds.NO_END
-            ? " and never gave it back"
-            : " and asked to give it back only at " + narrator.invoked(ids[end]));
+            ? " and never released it"
+            : " and did not invoke its release until " + narrator.invoked(ids[end]));
   }
 
   private String observedReason() {
@@ -184,13 +184,13 @@ public final class LockExplanation<S> {
     }
     int hold = holds.holdOf[accused];
     return order.stuckZone == ForcedOrder.NOWHERE
-        ? "the hold" + tokenText(hold) + " was over"
+        ? "the hold" + tokenText(hold) + " had ended"
         : "the hold" + tokenText(hold) + " had not begun";
   }
 
   private String heldAllTheWhile() {
     int hold = zoneBefore >> 1;
-    return "process " + holds.holder(hold) + " held the lock" + tokenText(hold) + " all the while";
+    return "process " + holds.holder(hold) + " held the lock" + tokenText(hold) + " the whole time";
   }
 
   private String tokenText(int hold) {
@@ -357,7 +357,7 @@ public final class LockExplanation<S> {
             replay
                 .refusal(operation)
                 .map(Step.Refused::reason)
-                .orElse("it would fit, but what must follow would not");
+                .orElse("it is legal here, but a later operation would then be illegal");
         refusals.add(new Refusal(ids[i], reason));
       }
     }

@@ -163,7 +163,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
     if (operation.deadlineNanos() < state.clockNanos()) {
       return Step.refused(
           Violation.GRANT_BEFORE_EXPIRY,
-          () -> "it returned before the lease had run out that others saw ended");
+          () -> "it returned before the expiry of a lease that other operations saw as ended");
     }
     boolean failed = operation.outcome() == Outcome.FAIL;
     return switch (operation.function()) {
@@ -198,7 +198,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
     boolean early = rules.leases() && token > state.last();
     return Step.refused(
         early ? Violation.GRANT_BEFORE_EXPIRY : Violation.DOUBLE_GRANT,
-        () -> describeState(state) + (early ? ", whose lease had not run out" : ""));
+        () -> describeState(state) + (early ? ", whose lease had not expired" : ""));
   }
 
   /** A grant of a lock that is free. */
@@ -218,7 +218,12 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
     if (rules.dense() && token - 1 > state.most()) {
       return Step.refused(
           Violation.TOKEN_GAP,
-          () -> "it got token " + token + " although the token after " + state.last() + " was due");
+          () ->
+              "it got token "
+                  + token
+                  + " although the token after "
+                  + state.last()
+                  + " was expected");
     }
     return Step.to(held(state, operation, token, token));
   }
@@ -346,7 +351,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
         : Step.refused(
             Violation.GRANT_BEFORE_EXPIRY,
             () ->
-                "the service ended it before the lease had run out, while " + describeState(state));
+                "the service ended it before the lease had expired, while " + describeState(state));
   }
 
   @Override

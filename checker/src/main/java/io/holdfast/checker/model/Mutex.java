@@ -44,7 +44,7 @@ public final class Mutex implements TriedLock<Boolean> {
           : Step.refused(Violation.BUSY_WHILE_FREE, () -> "it was refused while the lock is free");
     }
     return held
-        ? Step.refused(Violation.DOUBLE_GRANT, () -> "the lock is held already")
+        ? Step.refused(Violation.DOUBLE_GRANT, () -> "the lock is already held")
         : Step.to(true);
   }
 

@@ -26,7 +26,7 @@ final class Problems {
     return switch (operation.outcome()) {
       case OK -> "";
       case FAIL -> " was refused";
-      case NOT_DONE -> " was not done";
+      case NOT_DONE -> " had no effect";
       case UNKNOWN -> " of unknown outcome";
     };
   }

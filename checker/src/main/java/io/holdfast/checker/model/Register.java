@@ -76,7 +76,7 @@ public final class Register implements Model<Register.Value> {
       return equal
           ? Step.refused(
               Violation.STALE_READ,
-              () -> "it found another value than " + pair.get(0) + ", which the register holds")
+              () -> "it found a value other than " + pair.get(0) + ", which the register holds")
           : Step.to(state);
     }
     return equal

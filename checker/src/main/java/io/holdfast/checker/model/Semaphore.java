@@ -129,7 +129,8 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
 
   private static Step<State> busy(State state, Operation operation) {
     return state.shares().isEmpty() && permits(operation) <= limitInForce(state, operation)
-        ? Step.refused(Violation.BUSY_WHILE_FREE, () -> "it was refused although no permit was out")
+        ? Step.refused(
+            Violation.BUSY_WHILE_FREE, () -> "it was refused although no permit was held")
         : Step.to(state);
   }
 
@@ -246,7 +247,7 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
         state.shares().stream()
             .map(share -> "process " + share.process() + " has " + share.permits())
             .collect(Collectors.joining(", "));
-    return "%s of %s permits are out%s"
+    return "%s of %s permits are held%s"
         .formatted(state.used(), state.limit(), shares.isEmpty() ? "" : ": " + shares);
   }
 

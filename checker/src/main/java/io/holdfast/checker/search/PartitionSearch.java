@@ -170,7 +170,8 @@ public final class PartitionSearch<S> {
     Core core = minimizer.minimize(blamed, new int[0], operations.returnedAt[blamed]);
     int[] before = minimizer.orderBefore(core, blamed).orElse(order);
     Optional<Step.Refused<S>> refused = replay(before).refusal(last);
-    String reason = refused.map(Step.Refused::reason).orElse("no order of the others admits it");
+    String reason =
+        refused.map(Step.Refused::reason).orElse("no order of the other operations allows it");
     int decisive = Replay.lastChange(model, history, before);
     Narrator narrator = new Narrator(model, history);
     return new Counterexample(

@@ -268,7 +268,7 @@ public final class LockSweep<S> {
             .toArray();
     return new Finding(
         refused.map(Step.Refused::violation).orElse(Violation.NOT_LINEARIZABLE),
-        refused.map(Step.Refused::reason).orElse("no order of the others admits it"),
+        refused.map(Step.Refused::reason).orElse("no order of the other operations allows it"),
         blamed.id(),
         decisive,
         core);

@@ -139,7 +139,7 @@ final class NeededPermits {
       sum += need.permits() - (before == null ? 0 : before.permits());
       if (sum > limit) {
         String reason =
-            "later releases show that at least %s of %s permits were then out"
+            "later releases show that at least %s of %s permits were held at that time"
                 .formatted(sum, limit);
         return Optional.of(
             new Finding(Violation.TOO_MANY_PERMITS, reason, need.id(), -1, core(current)));

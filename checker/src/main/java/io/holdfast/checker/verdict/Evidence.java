@@ -91,7 +91,7 @@ public sealed interface Evidence {
           Cause.MEMORY,
           "The Java heap of "
               + (Runtime.getRuntime().maxMemory() >> 20)
-              + " MiB is full. Give it more, as with HOLDFAST_JAVA_OPTS=-Xmx8g, or split the"
+              + " MiB is full. Increase it, as in HOLDFAST_JAVA_OPTS=-Xmx8g, or split the"
               + " history by key.");
     }
   }

@@ -1,10 +1,10 @@
 "use strict";
 
-const WORDS = { ok: "done", fail: "refused", not_done: "not judged", unknown: "outcome unknown" };
+const WORDS = { ok: "done", fail: "refused", not_done: "not checked", unknown: "outcome unknown" };
 
 function describeLines(o, timed) {
   const from = formatSpan(o.invoked - origin, timed);
-  const to = o.returned === null ? "never answered" : "answered " + formatSpan(o.returned - origin, timed);
+  const to = o.returned === null ? "never completed" : "answered " + formatSpan(o.returned - origin, timed);
   const lines = [
     "#" + o.id + "  " + (o.process < 0 ? "service" : "process " + o.process) + ": " + o.text,
     "asked " + from + ", " + to + (o.returned === null ? "" : " (took " + formatSpan(o.returned - o.invoked, timed) + ")"),
@@ -65,7 +65,7 @@ function writeHead() {
   document.getElementById("subtitle").textContent =
     "model " + data.model + " · " + data.operationCount.toLocaleString("en") + " operations · " +
     data.partitionCount.toLocaleString("en") + (data.partitionCount === 1 ? " object" : " objects") +
-    " · judged in " + formatSpan(data.elapsedMillis * 1e6, true);
+    " · checked in " + formatSpan(data.elapsedMillis * 1e6, true);
   document.getElementById("notes").hidden = data.notes.length === 0;
   document.getElementById("note-list").append(...data.notes.map((note) => element("li", { textContent: note })));
   document.getElementById("command").textContent = data.command;
@@ -76,7 +76,7 @@ function writeHead() {
   document.getElementById("download-note").textContent =
     data.operationsShown < data.operationCount
       ? data.operationsShown.toLocaleString("en") + " of " + data.operationCount.toLocaleString("en") +
-        " operations are in this file: those around the fault, then the first ones"
+        " operations are in this file: those around the violation, then the first ones"
       : "all operations are in this file";
 }
 
@@ -126,22 +126,22 @@ function writeWhy(partition) {
   why.replaceChildren();
   if (why.hidden) return;
   if (partition.undecided) {
-    why.append(element("h2", { textContent: "Why it is unknown" }), element("p", { textContent: partition.undecided }));
+    why.append(element("h2", { textContent: "Why there is no verdict" }), element("p", { textContent: partition.undecided }));
     return;
   }
   why.append(
-    element("h2", {}, "What went wrong: ", element("span", { className: "violation", textContent: partition.violation }),
+    element("h2", {}, "Violation: ", element("span", { className: "violation", textContent: partition.violation }),
       partition.key ? " on " + partition.key : ""),
     element("p", { className: "summary", textContent: partition.summary }),
     story(partition));
 }
 
 /** Columns whose cells are never broken into lines; a phone has no room for times beside reasons. */
-const SHORT = new Map([["#", "short"], ["Process", "short"], ["Asked", "short time"], ["Answered", "short time"]]);
+const SHORT = new Map([["#", "short"], ["Process", "short"], ["Invoked", "short time"], ["Completed", "short time"]]);
 
 function operationTable(ids, heading, reasons) {
   const table = element("table", { className: reasons ? "reasons" : "" });
-  table.append(element("tr", {}, ...["#", "Process", "Operation", "Asked", "Answered"].concat(reasons ? [heading] : [])
+  table.append(element("tr", {}, ...["#", "Process", "Operation", "Invoked", "Completed"].concat(reasons ? [heading] : [])
     .map((text) => element("th", { className: SHORT.get(text) || "", textContent: text }))));
   ids.forEach((id, index) => {
     const o = byId.get(id);
@@ -168,14 +168,14 @@ function writeEvidence(partition) {
   evidence.append(
     element("h3", { textContent: partition.minimalProven ? "Minimal counterexample" : "Counterexample" }),
     element("p", { className: "quiet", textContent: partition.minimalLength +
-      (partition.minimalLength === 1 ? " operation contradicts" : " operations contradict each other") +
-      " even if nothing were known about all the others" +
-      (partition.minimalProven ? "; leave any one out and the rest fits." : ".") }),
+      (partition.minimalLength === 1 ? " operation is not linearizable" : " operations are not linearizable together") +
+      ", whatever the outcomes of all other operations" +
+      (partition.minimalProven ? "; without any one of them, the rest is linearizable." : ".") }),
     operationTable(partition.minimal, ""));
   const prefix = operationTable(partition.prefix, "");
   evidence.append(
     element("h3", { textContent: "Longest linearizable prefix" }),
-    element("p", { className: "quiet", textContent: partition.prefixLength + " operations fit in this order" +
+    element("p", { className: "quiet", textContent: partition.prefixLength + " operations are linearizable in this order" +
       (partition.prefixLength > partition.prefix.length ? " (the last " + partition.prefix.length + " are shown)" : "") +
       ". After them: " + partition.prefixState }),
     prefix);

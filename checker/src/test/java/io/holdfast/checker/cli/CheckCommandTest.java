@@ -40,7 +40,7 @@ class CheckCommandTest {
         .startsWith("invalid")
         .contains("double grant")
         .contains("Process 2's acquire got token 2")
-        .contains("process 1 held the lock with token 1 and asked to give it back only at");
+        .contains("process 1 held the lock with token 1 and did not invoke its release until");
     assertThat(text(err)).isEmpty();
   }
 
@@ -67,7 +67,7 @@ class CheckCommandTest {
   @Test
   void ofSeveralFilesEachHasItsVerdictAndTheWorstDecides() throws IOException {
     assertThat(run(corpus(GOOD), corpus(BAD))).isEqualTo(1);
-    assertThat(text(out)).contains("valid ").contains("invalid ").endsWith("invalid  over all\n");
+    assertThat(text(out)).contains("valid ").contains("invalid ").endsWith("invalid  overall\n");
     Path empty = Files.createFile(folder.resolve("empty.jsonl"));
     assertThat(run(corpus(BAD), empty.toString())).isEqualTo(2);
     assertThat(text(err)).contains("empty.jsonl: the file is empty");

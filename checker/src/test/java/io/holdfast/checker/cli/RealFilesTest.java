@@ -63,7 +63,7 @@ class RealFilesTest {
     byte[] bytes = packed.toByteArray();
     assertThat(run(new ByteArrayInputStream(bytes), "-")).isEqualTo(1);
     assertThat(run(new ByteArrayInputStream(bytes, 0, bytes.length - 12), "-")).isEqualTo(2);
-    assertThat(err.toString(UTF_8)).contains("gzip data ends too early");
+    assertThat(err.toString(UTF_8)).contains("gzip data is truncated");
     assertThat(run(new ByteArrayInputStream(INVALID.getBytes(UTF_16)), "-")).isEqualTo(1);
   }
 

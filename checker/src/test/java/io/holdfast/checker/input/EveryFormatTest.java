@@ -45,7 +45,7 @@ class EveryFormatTest {
         assertThat(reading.history().size()).as(text).isEqualTo(history.size());
         if (model.equals("leased-lock") && !written.hasTimes()) {
           assertThatThrownBy(() -> judge(model, reading.history()))
-              .hasMessageContaining("the history has no times");
+              .hasMessageContaining("the history has no timestamps");
           continue;
         }
         assertThat(judge(model, reading.history()))

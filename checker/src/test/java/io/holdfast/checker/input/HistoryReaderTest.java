@@ -155,7 +155,8 @@ class HistoryReaderTest {
         .isEqualTo(Conclusion.INVALID);
     assertThatThrownBy(() -> checker.check(Models.named("leased-lock"), history))
         .isInstanceOf(HistoryException.class)
-        .hasMessageContaining("judges by time, but the history's times run backwards");
+        .hasMessageContaining(
+            "depends on time, but the history's timestamps sometimes run backwards");
   }
 
   @Test
@@ -200,8 +201,8 @@ class HistoryReaderTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "`{\"process\":1,\"type\":\"inv`|:2|the line ends in the middle",
-        "`{\"process\":1,\"type\":\"ok\",\"f\":\"acquire\"`|:2|the file ends in the middle",
+        "`{\"process\":1,\"type\":\"inv`|:2|unterminated string",
+        "`{\"process\":1,\"type\":\"ok\",\"f\":\"acquire\"`|:2|unexpected end of file",
         "`{\"process\":2,\"type\":\"ok\",\"f\":\"acquire\",\"time\":6}`|:2|which has no open"
             + " operation; expected an invocation",
         "`{\"process\":1,\"type\":\"invoke\",\"f\":\"read\",\"time\":6}`|:2|while its acquire of"
@@ -242,12 +243,12 @@ class HistoryReaderTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "`[{:process 0, :type :invoke, :f :read`|:1|ends in the middle",
+        "`[{:process 0, :type :invoke, :f :read`|:1|unexpected end of input",
         "`[{:process 0, :type :invoke, :f :read}`|:1|expected ]",
         "`[{:process 0, :type :ok, :f :read}]`|:1:2|expected an invocation",
         "`[{:process 0, :type :invoke, :f :read} 7]`|:1:40|expected an operation map",
         "`[{:process 0, :time :noon}]`|:1|expected time in nanoseconds as an integer",
-        "`INFO jepsen.util - 0 :invoke`|:1:20|the line ends too early",
+        "`INFO jepsen.util - 0 :invoke`|:1:20|unexpected end of line",
         "`INFO jepsen.util - 0 invoke :read nil`|:1:20|expected a keyword",
         "`INFO jepsen.util - 0 :ok :read nil`|:1|expected an invocation",
         "`some other text`|:1:1|no known format",
@@ -268,7 +269,7 @@ class HistoryReaderTest {
     expectProblem(write("blank", " \n \n"), "only whitespace");
     Path binary = folder.resolve("binary");
     Files.write(binary, new byte[] {'{', '"', 10, 0, 1, 2});
-    expectProblem(binary, "as binary files have; expected a text file in UTF-8");
+    expectProblem(binary, "suggests a binary file; expected a text file in UTF-8");
     Path latin = folder.resolve("latin");
     Files.write(
         latin, "[{:process 0, :type :invoke, :f :\u00e9}]".getBytes(StandardCharsets.ISO_8859_1));

@@ -74,7 +74,8 @@ class LockExplanationTest {
     assertThat(found.sentences()).hasSize(3);
     assertThat(found.summary())
         .startsWith("Process 2's tryAcquire got token 2 (")
-        .contains("cannot be: process 1 held the lock with token 1 and asked to give it back only");
+        .contains(
+            "impossible: process 1 held the lock with token 1 and did not invoke its release");
   }
 
   @Test

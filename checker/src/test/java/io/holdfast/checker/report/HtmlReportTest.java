@@ -238,7 +238,9 @@ class HtmlReportTest {
                     "acquire got token 11",
                     "Process 1 was granted token 11 and never released it."),
                 new Evidence.Moment(
-                    41, "the lock is held", "Process 2 was granted token 11, which cannot be.")),
+                    41,
+                    "the lock is held",
+                    "Process 2 was granted token 11, which is impossible.")),
             40,
             new int[] {40, 41},
             true,

@@ -70,7 +70,8 @@ final class JsonFields {
       return false;
     }
     if (size == FIELDS_MAX) {
-      complain(ErrorCode.UNKNOWN_FIELD, name, null, "is one field too many; remove it");
+      complain(
+          ErrorCode.UNKNOWN_FIELD, name, null, "exceeds the maximum number of fields; remove it");
       return false;
     }
     return true;

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  holdfast bench --clients 64 --seconds 20            each client its own lock",
-      "  holdfast bench --clients 16 --locks 1               all want the same lock",
+      "  holdfast bench --clients 16 --locks 1               all contend for one lock",
       "  holdfast bench --rate 2000 --html bench.html        latency at a given load, with a plot"
     })
 final class BenchCommand implements Callable<Integer> {

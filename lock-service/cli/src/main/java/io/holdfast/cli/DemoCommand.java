@@ -52,7 +52,8 @@ final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Keep configuration, data and logs in this new folder (default: remove them).")
+      description =
+          "Keep configuration, data and logs in this new directory (default: remove them).")
   private @Nullable Path directory;
 
   private PrintWriter out;
@@ -95,7 +96,7 @@ final class DemoCommand implements Callable<Integer> {
       Lease first = alice.lock(LOCK).acquire(PATIENCE);
       done(began, "granted with fencing token " + first.token());
 
-      began = begin("bob asks for the same lock and queues");
+      began = begin("bob requests the same lock and queues");
       CompletableFuture<Lease> bobsTurn = bob.lock(LOCK).acquireAsync();
       awaitQueued(alice, bobsTurn);
       done(began, "one holder, one waiter; bob does not poll");
@@ -103,8 +104,8 @@ final class DemoCommand implements Callable<Integer> {
       began = begin("kill -9 the leader");
       killLeader(cluster, alice);
       require(alice.check(LOCK, first.token()), "alice's token is no longer current");
-      require(first.isValid(), "alice's client believes the lease is lost");
-      done(began, "a new leader answers: token " + first.token() + " still holds the lock");
+      require(first.isValid(), "alice's client reports the lease as lost");
+      done(began, "a new leader is elected: token " + first.token() + " still holds the lock");
 
       began = begin("alice releases");
       first.release();
@@ -119,8 +120,8 @@ final class DemoCommand implements Callable<Integer> {
       cluster.startAll();
       cluster.awaitReady(PATIENCE);
       require(bob.check(LOCK, second.token()), "bob's token did not survive the restart");
-      require(!bob.check(LOCK, first.token()), "alice's old token came back");
-      require(second.isValid(), "bob's client believes the lease is lost");
+      require(!bob.check(LOCK, first.token()), "alice's old token is current again");
+      require(second.isValid(), "bob's client reports the lease as lost");
       done(began, "the state was recovered: bob holds token " + second.token());
 
       began = begin("bob releases and takes the lock once more");

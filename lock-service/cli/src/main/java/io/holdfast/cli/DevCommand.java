@@ -210,7 +210,7 @@ final class DevCommand implements Callable<Integer> {
       String stored = membersLine(Files.readAllLines(peer.configurationFile()));
       if (!stored.equals(wanted)) {
         throw usage(
-            "the folder "
+            "the directory "
                 + directory
                 + " holds a cluster with other peers or ports ("
                 + stored

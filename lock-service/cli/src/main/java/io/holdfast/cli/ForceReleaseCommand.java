@@ -33,7 +33,7 @@ final class ForceReleaseCommand extends OneCallCommand {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Do not ask.")
+      description = "Do not prompt for confirmation.")
   private boolean yes;
 
   @Mixin private AuditReason reason;

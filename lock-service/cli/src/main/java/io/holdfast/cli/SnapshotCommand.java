@@ -80,7 +80,7 @@ final class SnapshotCommand {
     @Override
     public Integer call() throws InterruptedException, IOException, BackupException {
       if (Files.exists(file)) {
-        throw new FileAlreadyExistsException(file + " exists; name a new file");
+        throw new FileAlreadyExistsException(file + " already exists; choose another file name");
       }
       Path absolute = file.toAbsolutePath();
       if (!Files.isDirectory(absolute.resolveSibling("."))) {

@@ -57,7 +57,7 @@ class SnapshotTest {
             .contains(
                 "is intact", "trial restore succeeded", "cluster old", "peer-1 peer-2 peer-3");
         assertThat(run("snapshot", "save", backup.toString(), endpoints(old)))
-            .as("overwrites nothing")
+            .as("never overwrites files")
             .isEqualTo(ExitCodes.REFUSED);
         try (HoldfastClient late = client(old, SHORT_TTL)) {
           Lease last = late.lock("jobs/free").acquire(PATIENCE);
@@ -74,7 +74,7 @@ class SnapshotTest {
     ClusterPlan.PeerPlan one = restored.peer(2);
     assertThat(restore(backup, restored, one)).as(err.toString()).isZero();
     assertThat(restore(backup, restored, one))
-        .as("overwrites nothing")
+        .as("never overwrites files")
         .isEqualTo(ExitCodes.REFUSED);
     assertThat(err.toString()).contains("is not empty");
     try (LocalCluster cluster = new LocalCluster(restored, QUICK_START)) {

@@ -201,7 +201,7 @@ class StatusTest {
   void lagOfAPeerThatTheLeaderDoesNotHearIsUnknown() {
     Peer cutOff = peers.get(2);
     cutOff.silentMillis = 40_594;
-    cutOff.obstacle = "follows peer-1, but no read was answered for 40 s";
+    cutOff.obstacle = "follows peer-1, but no read has completed for 40 s";
     assertThat(askSecondPeer()).isEqualTo(ExitCodes.OK);
     assertThat(lineOf("peer-3")).matches("peer-3 .* \\? +" + cutOff.obstacle);
   }

@@ -98,10 +98,7 @@ public final class Candidate implements AutoCloseable {
         case REFUSED -> {
           ClientLog.log(
               Level.WARNING,
-              "cannot stand for election "
-                  + wish.locks().get(0)
-                  + ": "
-                  + failure.detail().message(),
+              "cannot join election " + wish.locks().get(0) + ": " + failure.detail().message(),
               null);
           campaignLater();
         }

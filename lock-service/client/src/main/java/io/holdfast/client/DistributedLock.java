@@ -57,7 +57,7 @@ public final class DistributedLock implements PlainLockSource {
               + name
               + "' cannot be both cached and "
               + (other.holdMillis() != 0 ? "limited by maxHold" : "a semaphore")
-              + "; leave out cached()");
+              + "; remove cached()");
     }
     return new DistributedLock(context, name, other);
   }
@@ -127,7 +127,7 @@ public final class DistributedLock implements PlainLockSource {
               + limit
               + "; it is "
               + permits
-              + ". After a resize, name the new limit");
+              + ". After a resize, pass the new limit");
     }
     return with(terms.in(AcquireMode.semaphore(limit, permits)));
   }

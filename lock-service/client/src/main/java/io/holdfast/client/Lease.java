@@ -345,8 +345,8 @@ public final class Lease implements AutoCloseable {
     return switch (reason) {
       case EXPIRED -> "the session was not kept alive in time";
       case SESSION_ENDED -> "the service ended the session";
-      case REVOKED -> "an administrator took the lock";
-      case HOLD_EXPIRED -> "the longest hold was over";
+      case REVOKED -> "an administrator force-released the lock";
+      case HOLD_EXPIRED -> "the maximum hold time elapsed";
       case CLOSED -> "the session was closed";
       case CLIENT_FAILED -> "the client was reset after an internal error";
     };

@@ -38,7 +38,7 @@ public final class LeaseGroup implements AutoCloseable {
                 new IllegalArgumentException(
                     "lock '"
                         + lock
-                        + "' is not of the group "
+                        + "' is not in the group "
                         + leases.stream().map(Lease::lock).toList()));
   }
 

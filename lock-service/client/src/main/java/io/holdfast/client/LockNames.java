@@ -160,10 +160,10 @@ public final class LockNames {
         && text.contains("@" + Integer.toHexString(value.hashCode()))
         && !hasStableHash(value)) {
       throw new IllegalArgumentException(
-          "the text of a "
+          "the toString() of "
               + type.getTypeName()
-              + " shows its identity, so equal keys would get different locks; use a property that"
-              + " identifies it, or a toString() that shows its content");
+              + " is identity-based, so equal keys would get different locks; use an"
+              + " identifying property, or a toString() that shows its content");
     }
     for (Object part : parts(value)) {
       if (part != null && part != value) {

@@ -31,7 +31,7 @@ public final class LockSet {
     Set<String> distinct = new LinkedHashSet<>();
     for (String name : names) {
       if (!distinct.add(DistributedLock.requireName(name))) {
-        throw new IllegalArgumentException("lock '" + name + "' is named twice");
+        throw new IllegalArgumentException("lock '" + name + "' is listed twice");
       }
     }
     if (distinct.isEmpty() || distinct.size() > Limits.LOCKS_PER_ACQUIRE_MAX) {

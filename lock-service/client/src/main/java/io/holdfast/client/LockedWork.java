@@ -45,7 +45,7 @@ final class LockedWork {
                   "the work returned a "
                       + value.getClass().getName()
                       + ", which the lock cannot cover. Wait for it inside the work, or return a"
-                      + " CompletableFuture of its end, such as mono.toFuture()"),
+                      + " CompletableFuture of its completion, such as mono.toFuture()"),
           future -> {});
 
   private LockedWork() {}

@@ -43,7 +43,7 @@ class HoldTest {
     assertThat(lease.isValid()).isFalse();
     assertThat(told).containsExactly("HOLD_EXPIRED at 30000");
     assertThat(last(Request.Release.class).token()).as("it is given back").isEqualTo(4);
-    assertThatThrownBy(lease::release).hasMessageContaining("longest hold");
+    assertThatThrownBy(lease::release).hasMessageContaining("maximum hold time");
   }
 
   @Test

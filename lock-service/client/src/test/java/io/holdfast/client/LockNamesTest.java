@@ -128,7 +128,7 @@ class LockNamesTest {
             new Blob(new byte[1]))) {
       assertThatThrownBy(() -> LockNames.text(key))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("shows its identity");
+          .hasMessageContaining("is identity-based");
     }
   }
 }

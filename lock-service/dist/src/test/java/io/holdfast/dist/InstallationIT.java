@@ -144,7 +144,7 @@ class InstallationIT {
     Path file = Files.createFile(work.resolve("file"));
 
     assertThat(run(holdfast("chaos", "run", "--out=" + file + "/runs"), 2))
-        .contains("name another with --out");
+        .contains("choose another with --out");
   }
 
   @Test

@@ -116,7 +116,7 @@ public sealed interface Command {
     public OpenSession {
       Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
       if (ttlMillis < 1) {
-        throw new IllegalArgumentException("ttlMillis is " + ttlMillis + "; 1 or more is allowed");
+        throw new IllegalArgumentException("ttlMillis is " + ttlMillis + "; it must be at least 1");
       }
       Names.requireText("metadata", metadata, 0, (int) Limit.METADATA_BYTES.max());
       Names.requireText("principal", principal, 0, PRINCIPAL_BYTES_MAX);
@@ -156,7 +156,12 @@ public sealed interface Command {
       sessions = List.copyOf(sessions);
       if (term < 0 || sessions.isEmpty() || sessions.size() > SESSIONS_MAX) {
         throw new IllegalArgumentException(
-            "sessions has " + sessions.size() + " ids, term is " + term + "; 1 to " + SESSIONS_MAX);
+            "sessions has "
+                + sessions.size()
+                + " ids, term is "
+                + term
+                + "; expected 1 to "
+                + SESSIONS_MAX);
       }
       long previous = 0;
       for (long session : sessions) {
@@ -297,13 +302,13 @@ public sealed interface Command {
     private static List<Item> sorted(List<Item> items) {
       if (items.isEmpty() || items.size() > Limit.LOCKS_PER_REQUEST.max()) {
         throw new IllegalArgumentException(
-            "locks has " + items.size() + " names; 1 to " + Limit.LOCKS_PER_REQUEST.max());
+            "locks has " + items.size() + " names; expected 1 to " + Limit.LOCKS_PER_REQUEST.max());
       }
       List<Item> sorted = new ArrayList<>(items);
       sorted.sort((left, right) -> left.lock().compareTo(right.lock()));
       for (int at = 1; at < sorted.size(); at++) {
         if (sorted.get(at).lock().equals(sorted.get(at - 1).lock())) {
-          throw new IllegalArgumentException("lock " + sorted.get(at).lock() + " is named twice");
+          throw new IllegalArgumentException("lock " + sorted.get(at).lock() + " appears twice");
         }
       }
       return Collections.unmodifiableList(sorted);
@@ -331,7 +336,8 @@ public sealed interface Command {
     public Release {
       requireOwner(owner);
       if (keepMillis < 0) {
-        throw new IllegalArgumentException("keepMillis is " + keepMillis + "; 0 or more");
+        throw new IllegalArgumentException(
+            "keepMillis is " + keepMillis + "; it must not be negative");
       }
     }
 
@@ -365,7 +371,12 @@ public sealed interface Command {
       holds = List.copyOf(holds);
       if (term < 0 || holds.isEmpty() || holds.size() > HOLDS_MAX) {
         throw new IllegalArgumentException(
-            "holds has " + holds.size() + " names, term is " + term + "; 1 to " + HOLDS_MAX);
+            "holds has "
+                + holds.size()
+                + " names, term is "
+                + term
+                + "; expected 1 to "
+                + HOLDS_MAX);
       }
     }
 
@@ -395,7 +406,7 @@ public sealed interface Command {
                 + millis
                 + " after entry "
                 + previous
-                + "; allowed are 0 to "
+                + "; the allowed range is 0 to "
                 + HOLD_MILLIS_MAX);
       }
     }
@@ -413,7 +424,7 @@ public sealed interface Command {
   record Activate(int level) implements Command {
     public Activate {
       if (level < 1) {
-        throw new IllegalArgumentException("level is " + level + "; 1 or more is allowed");
+        throw new IllegalArgumentException("level is " + level + "; it must be at least 1");
       }
     }
 
@@ -457,7 +468,7 @@ public sealed interface Command {
     private static void requireValue(LockValue value) {
       if (value.size() > Limit.VALUE_BYTES.max()) {
         throw new IllegalArgumentException(
-            "value has " + value.size() + " bytes; at most " + Limit.VALUE_BYTES.max());
+            "value has " + value.size() + " bytes; the maximum is " + Limit.VALUE_BYTES.max());
       }
     }
 
@@ -488,7 +499,7 @@ public sealed interface Command {
     public Resize {
       Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
       if (limit < 1) {
-        throw new IllegalArgumentException("limit is " + limit + "; 1 or more is allowed");
+        throw new IllegalArgumentException("limit is " + limit + "; it must be at least 1");
       }
     }
 
@@ -511,7 +522,7 @@ public sealed interface Command {
     public Configure {
       settings = List.copyOf(settings);
       if (settings.isEmpty()) {
-        throw new IllegalArgumentException("settings is empty; name at least one limit");
+        throw new IllegalArgumentException("settings is empty; specify at least one limit");
       }
       for (int at = 0; at < settings.size(); at++) {
         if (at > 0 && settings.get(at).limit().number() <= settings.get(at - 1).limit().number()) {
@@ -549,7 +560,7 @@ public sealed interface Command {
 
     public RaiseTokenFloor {
       if (by < 1 || by > BY_MAX) {
-        throw new IllegalArgumentException("by is " + by + "; allowed are 1 to " + BY_MAX);
+        throw new IllegalArgumentException("by is " + by + "; the allowed range is 1 to " + BY_MAX);
       }
     }
 
@@ -570,23 +581,23 @@ public sealed interface Command {
       throw new IllegalArgumentException(
           "waitMillis is "
               + waitMillis
-              + "; 0 tries, -1 waits for ever, 1 to "
+              + "; use 0 to try once, -1 to wait forever, or 1 to "
               + WAIT_MILLIS_MAX
-              + " is a time");
+              + " ms");
     }
   }
 
   private static void requireHold(long holdMillis) {
     if (holdMillis < 0 || holdMillis > HOLD_MILLIS_MAX) {
       throw new IllegalArgumentException(
-          "holdMillis is " + holdMillis + "; allowed are 0 to " + HOLD_MILLIS_MAX);
+          "holdMillis is " + holdMillis + "; the allowed range is 0 to " + HOLD_MILLIS_MAX);
     }
   }
 
   private static List<HoldRef> checkedUsing(List<HoldRef> using) {
     if (using.size() > Limits.USING_MAX) {
       throw new IllegalArgumentException(
-          "using has " + using.size() + " holds; at most " + Limits.USING_MAX);
+          "using has " + using.size() + " holds; the maximum is " + Limits.USING_MAX);
     }
     return List.copyOf(using);
   }

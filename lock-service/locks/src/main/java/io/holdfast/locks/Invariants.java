@@ -37,13 +37,17 @@ final class Invariants {
       before = name;
       checkLock(lock);
     }
-    require(locks == state.locks.size(), "the name order has other locks than the index: ", locks);
+    require(locks == state.locks.size(), "the sorted names do not match the lock index: ", locks);
     require(holds == state.holdCount, "holds are miscounted: ", holds);
     checkIdleList();
     checkHoldsByAge();
     checkSessions();
-    require(state.tokenFloor >= state.raisedFloor, "the floor is low: ", state.tokenFloor);
-    require(bytes == state.bytes, "its parts do not weigh what the state says: ", state.bytes);
+    require(
+        state.tokenFloor >= state.raisedFloor, "the token floor is too low: ", state.tokenFloor);
+    require(
+        bytes == state.bytes,
+        "the recorded state size differs from the sum of its parts: ",
+        state.bytes);
     state.accounts.forEach(
         (client, account) ->
             require(account.view().equals(usages.remove(account)), "the account of ", client));
@@ -73,7 +77,7 @@ final class Invariants {
     }
     found.forEach(
         (account, usage) -> {
-          require(account.view(lock).equals(usage), "an account is wrong about lock ", lock.name);
+          require(account.view(lock).equals(usage), "wrong client accounting for lock ", lock.name);
           use(account, 0, 1, Weight.of(lock));
         });
   }
@@ -91,16 +95,20 @@ final class Invariants {
   private void checkLock(LockRecord lock) {
     locks++;
     bytes += Weight.of(lock);
-    require(state.locks.get(lock.name) == lock, "the index does not know lock ", lock.name);
-    require(!lock.forgotten && !lock.changing, "a step left its marks on lock ", lock.name);
+    require(state.locks.get(lock.name) == lock, "the index is missing lock ", lock.name);
+    require(
+        !lock.forgotten && !lock.changing, "a command left temporary state on lock ", lock.name);
     checkHolders(lock);
     checkQueue(lock);
     checkUsage(lock);
     require(
         state.awaited.contains(lock) == lock.waiterCount > 0,
-        "the locks with a queue are wrong about ",
+        "the set of locks with waiters is inconsistent for ",
         lock.name);
-    require(lock.inIdleList == lock.isEvictable(), "the idle list is wrong about lock ", lock.name);
+    require(
+        lock.inIdleList == lock.isEvictable(),
+        "the idle list is inconsistent for lock ",
+        lock.name);
     idle += lock.isEvictable() ? 1 : 0;
   }
 
@@ -117,19 +125,19 @@ final class Invariants {
       require(hold.token > token, "tokens do not increase in lock ", lock.name);
       require(
           hold.session.isKeeper() || state.sessions.get(hold.session.id) == hold.session,
-          "a session that ended holds lock ",
+          "an ended session holds lock ",
           lock.name);
       require(
           !state.isFormer()
               || (previous == null && hold.nextOfLock == null)
               || holders.add(new Place(hold.session.id, hold.owner)),
-          "an owner holds twice the lock ",
+          "an owner has two holds of lock ",
           lock.name);
       require(
           lock.resized
               ? hold.mode.permits() > 0 && hold.mode.equals(lock.inForce(hold.mode))
               : lock.acceptsLimitOf(hold.mode),
-          "a hold of another kind: ",
+          "a hold's mode does not match the kind of lock: ",
           lock.name);
       require(hold.value == null || hold.mode.lockMode().isAlone(), "a shared value: ", lock.name);
       require(lock.holdOf(new FencingToken(hold.token)) == hold, "a token of lock ", lock.name);
@@ -151,13 +159,16 @@ final class Invariants {
     }
     require(lock.lastHold == previous, "the last holder of ", lock.name);
     require(found == lock.holdCount, "holders are miscounted in lock ", lock.name);
-    require(exclusive == 0 || lock.holdCount == 1, "an exclusive holder is not alone: ", lock.name);
+    require(
+        exclusive == 0 || lock.holdCount == 1,
+        "an exclusively held lock has other holders: ",
+        lock.name);
     require(cached == lock.cachedCount, "cached holds are miscounted in lock ", lock.name);
     require(permits == lock.permitsOut, "permits are miscounted in lock ", lock.name);
     require(
-        permits <= lock.semaphoreLimit || lock.resized, "too many permits are out of ", lock.name);
+        permits <= lock.semaphoreLimit || lock.resized, "too many permits are held of ", lock.name);
     require(token <= lock.lastToken, "the last token is not the greatest of lock ", lock.name);
-    require(token <= state.tokenMax, "the greatest token is not that of lock ", lock.name);
+    require(token <= state.tokenMax, "the recorded maximum token does not match lock ", lock.name);
     holds += lock.holdCount;
   }
 
@@ -175,7 +186,7 @@ final class Invariants {
       require(entry.wait.queuedAt > queuedAt, "the queue is out of order in lock ", lock.name);
       require(
           requester.session().waitOf(entry.wait.request) == entry.wait,
-          "a session does not know its wait for lock ",
+          "a session has no record of its wait for lock ",
           lock.name);
       require(
           !state.isFormer() || waiters.add(new Place(requester.session().id, requester.owner())),
@@ -185,7 +196,10 @@ final class Invariants {
           !state.isFormer() || lock.holdOf(requester) == null,
           "a holder waits for lock ",
           lock.name);
-      require(lock.acceptsLimitOf(entry.mode), "a wait of another kind: ", lock.name);
+      require(
+          lock.acceptsLimitOf(entry.mode),
+          "a wait's mode does not match the kind of lock: ",
+          lock.name);
       queuedAt = entry.wait.queuedAt;
       previous = entry;
       found++;
@@ -194,7 +208,7 @@ final class Invariants {
     require(found == lock.waiterCount, "waiters are miscounted in lock ", lock.name);
     require(
         lock.firstWaiter == null || !ApplyStep.isReady(lock.firstWaiter.wait),
-        "a waiter that could be granted waits for lock ",
+        "a grantable waiter is still queued for lock ",
         lock.name);
     entries += lock.waiterCount;
   }
@@ -245,14 +259,17 @@ final class Invariants {
       waits += session.waitCount();
       entriesOfSessions += checkWaits(session);
       require(state.byNonce.get(session.nonce) == session, "the nonce of session ", session.id);
-      require(state.ended.get(session.id) == null, "it ended and lives: session ", session.id);
+      require(
+          state.ended.get(session.id) == null,
+          "recorded as both ended and open: session ",
+          session.id);
       require(state.ended.get(session.nonce) == null, "a nonce used twice: session ", session.id);
     }
     require(sessions == state.sessions.size(), "sessions are miscounted: ", sessions);
     require(sessions == state.byNonce.size(), "nonces are miscounted: ", sessions);
     require(
         heldBySessions + kept == holds,
-        "sessions hold other locks than locks say: ",
+        "sessions and locks disagree on the holds: ",
         heldBySessions);
     require(waits == state.waitCount, "waits are miscounted: ", waits);
     require(entriesOfSessions == entries, "queues and sessions differ: ", entriesOfSessions);
@@ -277,7 +294,7 @@ final class Invariants {
     int found = 0;
     long queuedAt = 0;
     for (Wait wait : session.waitsByPlace()) {
-      require(wait.queuedAt > queuedAt, "two waits at one place in session ", session.id);
+      require(wait.queuedAt > queuedAt, "two waits at the same position in session ", session.id);
       require(
           wait.requester.session() == session && session.waitOf(wait.request) == wait,
           "a wait of another session in session ",

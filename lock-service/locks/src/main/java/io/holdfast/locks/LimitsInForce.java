@@ -43,7 +43,13 @@ public final class LimitsInForce {
   public LimitsInForce with(Limit limit, long value) {
     if (value < limit.min() || value > limit.max()) {
       throw new IllegalArgumentException(
-          limit.field() + " is " + value + "; allowed are " + limit.min() + " to " + limit.max());
+          limit.field()
+              + " is "
+              + value
+              + "; the allowed range is "
+              + limit.min()
+              + " to "
+              + limit.max());
     }
     long[] changed = values.clone();
     changed[limit.number()] = value;

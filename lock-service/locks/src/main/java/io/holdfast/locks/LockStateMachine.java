@@ -57,7 +57,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     }
     int level = CommandCodec.levelOf(decoded);
     if (level > state.level && !(decoded instanceof Command.Activate)) {
-      return malformed("the command needs feature level " + level + ", which is not in force");
+      return malformed("the command needs feature level " + level + ", which is not enabled");
     }
     return apply(id, decoded);
   }
@@ -154,7 +154,8 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
 
   private static void requireMax(int max) {
     if (max < 1 || max > QUERY_MAX) {
-      throw new IllegalArgumentException("max is " + max + "; allowed are 1 to " + QUERY_MAX);
+      throw new IllegalArgumentException(
+          "max is " + max + "; the allowed range is 1 to " + QUERY_MAX);
     }
   }
 

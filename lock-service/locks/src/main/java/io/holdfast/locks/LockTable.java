@@ -31,13 +31,13 @@ final class LockTable {
 
   void add(LockRecord lock) {
     if (byName.putIfAbsent(lock.name.value(), lock) != null) {
-      throw new IllegalStateException("lock " + lock.name + " is there already");
+      throw new IllegalStateException("lock " + lock.name + " already exists");
     }
   }
 
   void remove(LockRecord lock) {
     if (!byName.remove(lock.name.value(), lock)) {
-      throw new IllegalStateException("lock " + lock.name + " is not there");
+      throw new IllegalStateException("lock " + lock.name + " does not exist");
     }
     unlinkIdle(lock);
     lock.forgotten = true;

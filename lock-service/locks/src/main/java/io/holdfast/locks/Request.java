@@ -17,7 +17,8 @@ public record Request(long session, RequestId id, long acknowledgedBelow) {
       throw new IllegalArgumentException("session is " + session + "; sessions start at 1");
     }
     if (acknowledgedBelow < 0) {
-      throw new IllegalArgumentException("acknowledged is " + acknowledgedBelow + "; 0 or more");
+      throw new IllegalArgumentException(
+          "acknowledged is " + acknowledgedBelow + "; it must not be negative");
     }
     if (id instanceof RequestId.Sequence sequence && acknowledgedBelow > sequence.number()) {
       throw new IllegalArgumentException(

@@ -98,8 +98,8 @@ final class ResultCodec {
       case ACTIVATED -> out.number(((CommandResult.Activated) result).level());
       case HOLDS_ENDED -> out.number(((CommandResult.HoldsEnded) result).count());
       case TIME_RECORDED -> out.number(((CommandResult.TimeRecorded) result).index());
-      case REPEATED -> throw new IllegalStateException("a state has answers, not repetitions");
-      case REFUSED -> throw new IllegalStateException("a refusal has a codec of its own");
+      case REPEATED -> throw new IllegalStateException("a repeated result cannot be stored");
+      case REFUSED -> throw new IllegalStateException("a refusal needs the refusal codec");
     }
   }
 
@@ -129,8 +129,8 @@ final class ResultCodec {
       case ACTIVATED -> new CommandResult.Activated(count(in));
       case HOLDS_ENDED -> new CommandResult.HoldsEnded(count(in));
       case TIME_RECORDED -> new CommandResult.TimeRecorded(in.number("index"));
-      case REPEATED -> throw new WireException("a state has answers, not repetitions");
-      case REFUSED -> throw new WireException("a refusal does not say why");
+      case REPEATED -> throw new WireException("a repeated result cannot be stored");
+      case REFUSED -> throw new WireException("a refusal has no reason");
     };
   }
 
@@ -242,7 +242,7 @@ final class ResultCodec {
       limits = limits.with(Limit.ofNumber(number), in.number("limit"));
     }
     if (limits.isFormer() != (count == Limit.FORMER_COUNT)) {
-      throw new WireException("limits that are not set stand at the end");
+      throw new WireException("the list of limits ends with unset limits");
     }
     return limits;
   }

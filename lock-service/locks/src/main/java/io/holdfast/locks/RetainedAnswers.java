@@ -164,7 +164,7 @@ final class RetainedAnswers {
   private RequestId newId(WireReader in) {
     RequestId id = Fields.requestId(in);
     if (get(id) != null) {
-      throw new WireException("request " + id + " is answered twice");
+      throw new WireException("request " + id + " has two stored responses");
     }
     return id;
   }

@@ -59,7 +59,11 @@ final class StateBuilder {
   void end(long sessions, long locks) {
     if (lastType == 0 || sessions != state.sessions.size() || locks != state.locks.size()) {
       throw new WireException(
-          "it announces " + sessions + " sessions and " + locks + " locks, and has others");
+          "its header declares "
+              + sessions
+              + " sessions and "
+              + locks
+              + " locks, which does not match its content");
     }
   }
 
@@ -76,7 +80,7 @@ final class StateBuilder {
       idle.stream().filter(LockRecord::isEvictable).forEach(state.locks::linkIdle);
       new Invariants(state).check();
     } catch (IllegalStateException broken) {
-      throw new WireException("the snapshot contradicts itself: " + broken.getMessage(), broken);
+      throw new WireException("the snapshot is inconsistent: " + broken.getMessage(), broken);
     }
     return state;
   }
@@ -89,7 +93,7 @@ final class StateBuilder {
     if (!former) {
       state.level = in.number("level", Integer.MAX_VALUE);
       if (state.level == 0) {
-        throw new WireException("feature level 0 has a version of its own");
+        throw new WireException("feature level 0 is not valid in this format version");
       }
       if (state.level > CommandCodec.LEVEL_MAX) {
         throw new UnknownVersionException("a snapshot", state.level);
@@ -129,7 +133,7 @@ final class StateBuilder {
   private void adminAnswer(WireReader in) {
     String nonce = in.text("nonce", Command.NONCE_BYTES_MAX);
     if (state.adminAnswers.get(nonce) != null) {
-      throw new WireException("the nonce " + nonce + " is answered twice");
+      throw new WireException("the nonce " + nonce + " has two stored responses");
     }
     state.adminAnswers.add(
         new AdminAnswers.AdminAnswer(nonce, ResultCodec.read(in)),
@@ -184,7 +188,7 @@ final class StateBuilder {
     for (int at = 0; at < keys; at++) {
       RequestId key = RequestId.of(in.text("key", Limits.REQUEST_KEY_BYTES_MAX));
       if (answers.get(key) != null) {
-        throw new WireException("key " + key + " is answered twice");
+        throw new WireException("key " + key + " has two stored responses");
       }
       answers.put(key, answer(in), UNBOUNDED);
     }
@@ -287,7 +291,8 @@ final class StateBuilder {
         LockRecord lock = state.locks.get(wait.acquire().lock(at));
         AcquireMode mode = wait.acquire().mode(at);
         if (lock == null || !lock.acceptsLimitOf(mode)) {
-          throw new WireException("request " + wait.request() + " waits for what is not there");
+          throw new WireException(
+              "request " + wait.request() + " waits for a lock that does not exist");
         }
         locks[at] = lock;
       }

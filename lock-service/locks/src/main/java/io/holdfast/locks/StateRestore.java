@@ -57,14 +57,14 @@ final class StateRestore implements Restore {
   @Override
   public void finish() {
     if (finished) {
-      throw new IllegalStateException("the restore is finished already");
+      throw new IllegalStateException("the restore has already finished");
     }
     finished = true;
     if (failure != null) {
       throw failure;
     }
     if (!ended) {
-      throw new WireException("the snapshot is cut off: its end frame is missing");
+      throw new WireException("the snapshot is truncated: its end frame is missing");
     }
     putInForce.accept(builder.build());
   }
@@ -93,7 +93,7 @@ final class StateRestore implements Restore {
     int version = pending[pendingFrom + length - 1];
     byte[] found = Arrays.copyOfRange(pending, pendingFrom, pendingFrom + length - 1);
     if (!Arrays.equals(found, SnapshotFormat.MAGIC) || version < 1) {
-      throw new WireException("it does not begin as a snapshot");
+      throw new WireException("it has no snapshot header");
     }
     if (version > SnapshotFormat.VERSION) {
       throw new UnknownVersionException("a snapshot", version - 1);
@@ -109,7 +109,7 @@ final class StateRestore implements Restore {
       return false;
     }
     if (ended) {
-      throw new WireException("bytes follow its end frame");
+      throw new WireException("there is data after its end frame");
     }
     if (!isPrefixComplete(available)) {
       return false;
@@ -125,7 +125,7 @@ final class StateRestore implements Restore {
     if (type == SnapshotFormat.END) {
       builder.end(fields.number("sessions"), fields.number("locks"));
       if (fields.int32("crc") != (int) crc.getValue()) {
-        throw new WireException("its checksum does not fit its bytes");
+        throw new WireException("checksum mismatch");
       }
       ended = true;
     } else {

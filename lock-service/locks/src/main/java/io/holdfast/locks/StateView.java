@@ -79,7 +79,7 @@ final class StateView implements SnapshotView {
     }
     if (bytesMax < BYTES_MIN) {
       throw new IllegalArgumentException(
-          "bytesMax is " + bytesMax + "; " + BYTES_MIN + " or more is allowed");
+          "bytesMax is " + bytesMax + "; it must be " + BYTES_MIN + " or more");
     }
     byte[] chunk = new byte[bytesMax];
     int filled = 0;

@@ -93,7 +93,7 @@ public record Configuration(
     SortedMap<PeerId, Member> members = new TreeMap<>();
     for (Member member : voters) {
       if (members.put(member.id(), member) != null) {
-        throw new IllegalArgumentException(member.id() + " is named twice");
+        throw new IllegalArgumentException(member.id() + " is listed twice");
       }
     }
     return new Configuration(

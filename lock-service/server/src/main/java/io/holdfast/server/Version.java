@@ -15,7 +15,7 @@ public final class Version {
   public static String current() {
     try (InputStream resource = Version.class.getResourceAsStream(RESOURCE)) {
       if (resource == null) {
-        throw new IllegalStateException("the jar lacks its resource " + RESOURCE);
+        throw new IllegalStateException("the jar is missing the resource " + RESOURCE);
       }
       Properties properties = new Properties();
       properties.load(resource);

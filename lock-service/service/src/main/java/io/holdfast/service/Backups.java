@@ -44,7 +44,7 @@ final class Backups {
   /** Begins a backup. On the loop. */
   void begin(String clusterId, BackupSink sink) {
     if (underWay.size() >= UNDER_WAY_MAX) {
-      sink.failed(Refusals.limit("backup", UNDER_WAY_MAX, "backups at once"));
+      sink.failed(Refusals.limit("backup", UNDER_WAY_MAX, "concurrent backups"));
       return;
     }
     Backup backup = new Backup(clusterId, sink);

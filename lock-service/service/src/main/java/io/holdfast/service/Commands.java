@@ -226,7 +226,7 @@ final class Commands {
           DEMOTE_MEMBER,
           REMOVE_MEMBER,
           TRANSFER ->
-          throw new IllegalStateException(request.op() + " is no command");
+          throw new IllegalStateException(request.op() + " is not a command");
     };
   }
 

@@ -283,7 +283,7 @@ final class Forwarder {
       context.metrics().add(PeerCounter.FORWARD_FRAMES_REFUSED);
       sink.finish(
           call,
-          Refusals.outcomeUnknown("the leader's answer could not be read"),
+          Refusals.outcomeUnknown("the leader's response could not be read"),
           context.appliedIndex());
     }
   }

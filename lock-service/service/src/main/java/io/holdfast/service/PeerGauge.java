@@ -11,7 +11,7 @@ public enum PeerGauge {
   APPLIED_INDEX("applied.index", "Log index applied"),
   SESSIONS("sessions", "Sessions in the replicated state"),
   SESSIONS_WATCHED("sessions.watched", "Sessions whose TTL this peer tracks as leader"),
-  LOCKS("locks", "Locks remembered"),
+  LOCKS("locks", "Locks in the replicated state"),
   HOLDS_CACHED("holds.cached", "Holds that their clients keep between uses"),
   STATE_BYTES("state.bytes", "Estimated heap use of the replicated state (errs high)"),
   WAITS_WATCHED("waits.watched", "Waits whose timeout this peer tracks as leader"),

@@ -279,7 +279,10 @@ final class PendingCalls implements CallSink {
 
   private void timeOut(Call call) {
     if (call.mayHaveEffect()) {
-      finish(call, Refusals.outcomeUnknown("no answer in time"), context.appliedIndex());
+      finish(
+          call,
+          Refusals.outcomeUnknown("timed out waiting for a response"),
+          context.appliedIndex());
     } else {
       refuse(call, ErrorCode.NO_LEADER);
     }

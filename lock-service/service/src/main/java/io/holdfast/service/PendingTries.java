@@ -93,7 +93,7 @@ final class PendingTries {
         answer(pending, answer.get());
       }
     } else if (context.machine().session(session).isPresent()) {
-      finish(pending, Refusals.outcomeUnknown("the answer is no longer stored"));
+      finish(pending, Refusals.outcomeUnknown("the response is no longer stored"));
     } else {
       // The leader closes a session that was opened for a try when the try is refused.
       boolean ownSession = Commands.opensItsSession(pending.call().request());

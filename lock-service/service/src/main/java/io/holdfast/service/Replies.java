@@ -107,7 +107,7 @@ final class Replies {
           ACTIVATED,
           HOLDS_ENDED,
           TIME_RECORDED ->
-          throw new IllegalStateException("no client asks for what results in " + result);
+          throw new IllegalStateException("not the result of a client request: " + result);
     };
   }
 
@@ -267,7 +267,7 @@ final class Replies {
             ErrorCode.HELD_OTHERWISE,
             "locks",
             lock,
-            "this owner holds %s already, but not all of the locks; release it first",
+            "this owner holds %s, but not all of the requested locks; release it first",
             lock);
       }
       case IN_USE -> {
@@ -292,7 +292,8 @@ final class Replies {
             id);
       }
       case STALE_TERM, NO_SUCH_WAIT, MALFORMED ->
-          Reply.Failed.of(ErrorCode.INVALID_REQUEST, "the log refused the request: " + refusal);
+          Reply.Failed.of(
+              ErrorCode.INVALID_REQUEST, "the state machine rejected the request: " + refusal);
     };
   }
 
@@ -335,9 +336,9 @@ final class Replies {
             ? "the waiter already holds '"
                 + deadlock.cycle().get(0).lock().value()
                 + "' and would wait forever; release it first, or share the hold"
-            : "waiting would close a cycle of "
+            : "waiting would create a deadlock cycle of "
                 + length
-                + " in which each waits for the next; release a lock and retry",
+                + " that each wait for the next; release a lock and retry",
         "lock",
         null,
         null,

@@ -199,7 +199,7 @@ final class StateShares {
       newLocks += has.isNothing() ? 1 : 0;
       // A try queues behind a cached hold, also behind one whose grant is still in flight.
       if (wish.mayWait() || underWay > 0 || context.machine().isCached(item.lock())) {
-        String places = "places in the queue of one lock";
+        String places = "waiters for one lock";
         refusal = refusal(client, has.places(), underWay + 1, Limit.WAITERS_PER_LOCK, places);
       }
       if (refusal == null && !item.mode().lockMode().isAlone()) {

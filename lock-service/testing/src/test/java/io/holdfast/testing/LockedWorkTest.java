@@ -167,7 +167,7 @@ class LockedWorkTest {
         };
     assertThatThrownBy(() -> call(form, WAIT, work))
         .isInstanceOf(LeaseLostException.class)
-        .hasMessageContaining("an administrator took the lock");
+        .hasMessageContaining("an administrator force-released the lock");
     assertReleased(form);
   }
 

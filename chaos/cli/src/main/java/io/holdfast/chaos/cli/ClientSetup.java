@@ -57,7 +57,7 @@ final class ClientSetup implements AutoCloseable {
   @Option(
       names = "--driver",
       paramLabel = "COMMAND",
-      description = "Attack the client behind this shell command; see docs/driver-protocol.md.")
+      description = "Test the client that this shell command starts; see docs/driver-protocol.md.")
   private @Nullable String driver;
 
   @Option(
@@ -143,7 +143,7 @@ final class ClientSetup implements AutoCloseable {
       }
     }
     if (endpoints.stream().distinct().count() < endpoints.size()) {
-      throw wrong("--endpoints names a peer twice");
+      throw wrong("--endpoints lists a peer twice");
     }
     for (String option : OF_OWN_PEERS) {
       if (isExternal() && isGiven(option)) {

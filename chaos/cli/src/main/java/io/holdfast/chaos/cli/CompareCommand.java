@@ -28,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command(
     name = "compare",
-    description = "Attack several lock services with the same faults, and print a table.",
+    description = "Test several lock services under the same faults, and print a table.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     footer = {
@@ -68,33 +68,37 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--time-limit",
       paramLabel = "TIME",
-      description = "Of each run. Default: ${DEFAULT-VALUE}")
+      description = "Duration of each run. Default: ${DEFAULT-VALUE}")
   private String timeLimit = "60s";
 
   @Option(
       names = "--every",
       paramLabel = "TIME",
-      description = "From the start of one fault to the next. Default: ${DEFAULT-VALUE}")
+      description = "Interval between the starts of two faults. Default: ${DEFAULT-VALUE}")
   private String every = "10s";
 
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description = "Gives every system the same schedule. Default: ${DEFAULT-VALUE}")
+      description =
+          "Seed of the fault schedule, the same for every system. Default: ${DEFAULT-VALUE}")
   private long seed = 1;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Where the runs and their output go. Default: ${DEFAULT-VALUE}")
+      description = "Directory for the runs and their output. Default: ${DEFAULT-VALUE}")
   private Path out = Path.of("chaos-runs", "compare");
 
   @Option(
       names = "--resume",
-      description = "Use the runs in --out that have the same settings, and make only the others.")
+      description = "Reuse the runs in --out that have the same settings; run only the others.")
   private boolean resume;
 
-  @Option(names = "--markdown", paramLabel = "FILE", description = "Also write the table here.")
+  @Option(
+      names = "--markdown",
+      paramLabel = "FILE",
+      description = "Also write the table to this file.")
   private @Nullable Path markdown;
 
   @Override
@@ -102,7 +106,7 @@ final class CompareCommand implements Callable<Integer> {
     requireDuration("--time-limit", timeLimit);
     requireDuration("--every", every);
     if (markdown != null && !Files.isDirectory(markdown.toAbsolutePath().resolveSibling("."))) {
-      throw wrong("--markdown " + markdown + ": its folder does not exist");
+      throw wrong("--markdown " + markdown + ": its directory does not exist");
     }
     Path checkout = checkout();
     for (String system : systems) {

@@ -142,7 +142,7 @@ record Comparison(String command, List<Cell> cells) {
   }
 
   private static String load(RunRecord.Settings settings) {
-    return "%s peers, %s clients, at most %s operations a second, TTL %s ms"
+    return "%s peers, %s clients, at most %s operations per second, TTL %s ms"
         .formatted(
             settings.peers(),
             settings.clients(),

@@ -48,7 +48,7 @@ final class ConformanceCommand implements Callable<Integer> {
       names = "--scenario",
       paramLabel = "NAME",
       split = ",",
-      description = "Play only these scenarios. Default: all.")
+      description = "Run only these scenarios. Default: all.")
   private List<String> scenarios = Conformance.scenarios();
 
   @Option(names = "--strict", description = "Fail if a driver lacks a feature.")

@@ -251,7 +251,7 @@ final class NightlyCommand implements Callable<Integer> {
     for (NightlyGroup group : groups) {
       if (attempts.stream().noneMatch(it -> it.group().equals(group.name()))) {
         String why =
-            group.faults().isEmpty() ? "needs --on containers" : "the night ended before it";
+            group.faults().isEmpty() ? "needs --on containers" : "not started within --minutes";
         notRun.add(new Fact("group " + group.name(), why));
       }
     }

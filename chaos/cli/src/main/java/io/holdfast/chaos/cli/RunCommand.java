@@ -316,10 +316,11 @@ final class RunCommand implements Callable<Integer> {
     try {
       Files.createDirectories(out);
     } catch (IOException e) {
-      throw wrong("cannot create the folder " + out.toAbsolutePath() + "; name another with --out");
+      throw wrong(
+          "cannot create the directory " + out.toAbsolutePath() + "; choose another with --out");
     }
     if (Files.exists(folder)) {
-      throw wrong("the run folder " + folder + " exists already");
+      throw wrong("the run directory " + folder + " already exists");
     }
     return folder;
   }

@@ -43,7 +43,7 @@ final class ScheduleOptions {
   @Option(
       names = "--schedule",
       paramLabel = "FILE",
-      description = "Replay the faults of a run's schedule.json instead of drawing them.")
+      description = "Replay the faults of a run's schedule.json instead of generating them.")
   private @Nullable Path file;
 
   @Option(

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast simulate}: whole clusters in virtual time, one for each seed. */
 @Command(
     name = "simulate",
-    description = "Run simulated clusters under faults, one for each seed, and judge each.",
+    description = "Run simulated clusters under faults, one per seed, and check each run.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     footer = {
@@ -65,13 +65,13 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--seeds",
       paramLabel = "A..B",
       defaultValue = "1..100",
-      description = "Seeds to run, both included; one number for one seed (default: 1..100).")
+      description = "Inclusive range of seeds to run, or a single seed (default: 1..100).")
   private String seeds;
 
   @Option(
       names = "--minutes",
       paramLabel = "N",
-      description = "Go on behind the last seed until so many minutes have passed.")
+      description = "Continue past the last seed until this many minutes have passed.")
   private @Nullable Double minutes;
 
   @Option(names = "--peers", paramLabel = "N", description = "1, 3 or 5 (default: drawn).")
@@ -83,7 +83,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--faults",
       paramLabel = "A,B",
-      description = "Only these kinds of faults, all in each run; none for none (default: drawn).")
+      description = "Inject exactly these fault types in every run, or 'none' (default: random).")
   private @Nullable String faults;
 
   @Option(
@@ -97,38 +97,38 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--fault-millis",
       paramLabel = "N",
-      description = "Virtual length of the phase with faults (default: drawn).")
+      description = "Simulated duration of the fault phase (default: random).")
   private @Nullable Long faultMillis;
 
   @Option(
       names = "--keep-faults",
       paramLabel = "LIST",
-      description = "Keep only these faults of the schedule, by number, as 3,7-9.")
+      description = "Keep only these faults of the schedule, by number, such as 3,7-9.")
   private @Nullable String keepFaults;
 
   @Option(
       names = "--keep-operations",
       paramLabel = "LIST",
-      description = "Keep only these operations of the clients, by number.")
+      description = "Keep only these client operations, by number.")
   private @Nullable String keepOperations;
 
-  @Option(names = "--trace", description = "Print what happened in each run.")
+  @Option(names = "--trace", description = "Print a trace of each run.")
   private boolean trace;
 
   @Option(names = "--twice", description = "Run each seed twice and compare the hashes.")
   private boolean twice;
 
-  @Option(names = "--keep-going", description = "Go on after a violation.")
+  @Option(names = "--keep-going", description = "Continue after a violation.")
   private boolean keepGoing;
 
-  @Option(names = "--no-minimise", description = "Report a failing schedule as it was drawn.")
+  @Option(names = "--no-minimise", description = "Report a failing schedule without minimising it.")
   private boolean asDrawn;
 
   @Option(
       names = "--reports",
       paramLabel = "DIR",
       defaultValue = "simulation",
-      description = "Folder for the reports of violations (default: simulation).")
+      description = "Directory for violation reports (default: simulation).")
   private Path reports;
 
   @Option(
@@ -142,7 +142,8 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--bugs",
       paramLabel = "NAME[,NAME]",
       split = ",",
-      description = "Plant each of these bugs, or all, and say how many seeds it takes to find it.")
+      description =
+          "Plant each of these bugs, or all, and report how many seeds it takes to find it.")
   private @Nullable List<String> bugs;
 
   @Option(
@@ -160,7 +161,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(names = PlantedBugs.PLANTED, hidden = true)
   private @Nullable String planted;
 
-  @Option(names = "--json", description = "Print one JSON object for each violation and the end.")
+  @Option(names = "--json", description = "Print one JSON object per violation, and a summary.")
   private boolean json;
 
   private final Coverage coverage = new Coverage();
@@ -227,7 +228,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     if (outcome.undecided()) {
       undecided++;
-      out().println("seed " + seed + ": the checker ran out of its budget");
+      out().println("seed " + seed + ": the checker exceeded its budget");
     }
     if (twice && attack.run(seed, options).hash() != outcome.hash()) {
       violations++;
@@ -319,7 +320,7 @@ public final class SimulateCommand implements Callable<Integer> {
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(
-                          "--faults names '"
+                          "--faults contains '"
                               + name
                               + "'; expected none or some of "
                               + Arrays.stream(Fault.values())

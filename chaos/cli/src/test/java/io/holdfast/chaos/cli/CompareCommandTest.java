@@ -96,7 +96,7 @@ class CompareCommandTest {
 
             ## Versions and settings
 
-            - Load: 3 peers, 5 clients, at most 50 operations a second, TTL 3000 ms
+            - Load: 3 peers, 5 clients, at most 50 operations per second, TTL 3000 ms
             - Machine: small
             - **holdfast**
               - Server: holdfast 1.0
@@ -133,7 +133,8 @@ class CompareCommandTest {
     assertThat(compare("--markdown=" + runs.resolve("no/table.md"))).isEqualTo(RunExit.USAGE);
 
     assertThat(output.toString())
-        .contains("--systems consul is unknown", "'30' is not a duration", "folder does not exist");
+        .contains(
+            "--systems consul is unknown", "'30' is not a duration", "directory does not exist");
     assertThat(runs).isEmptyDirectory();
   }
 }

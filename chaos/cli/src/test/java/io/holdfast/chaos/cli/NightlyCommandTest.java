@@ -110,7 +110,9 @@ class NightlyCommandTest {
     nightly(Map.of("crash", "valid"), "--group", "crash,disk", "--minutes", "0");
 
     assertThat(started).hasSize(1);
-    assertThat(out.resolve("summary.md")).content().contains("group disk: the night ended");
+    assertThat(out.resolve("summary.md"))
+        .content()
+        .contains("group disk: not started within --minutes");
   }
 
   @Test

@@ -73,7 +73,7 @@ class ConformanceIT {
     assertThat(report.with(Verdict.FAILED))
         .extracting(Result::detail)
         .satisfiesExactly(
-            seen -> assertThat(seen).contains("count from the sending, not from the answer"),
+            seen -> assertThat(seen).contains("measure from the request, not from the response"),
             seen -> assertThat(seen).contains("retry with the same request id"));
   }
 

@@ -18,12 +18,12 @@ public enum ClientFault {
   KILL("client-kill", "Kills one client process with SIGKILL and restarts it."),
   PAUSE(
       "client-pause",
-      "Stops one client process with SIGSTOP: when it wakes up, it must not believe in a lease"
-          + " that has expired."),
+      "Stops one client process with SIGSTOP: after it resumes, it must not treat an"
+          + " expired lease as valid."),
   PARTITION(
       "client-partition",
-      "Holds back all traffic between one client process and the peers: its leases must end"
-          + " before the service gives them away.");
+      "Blocks all traffic between one client process and the peers: its leases must end"
+          + " before the service grants the locks to others.");
 
   private static final long SILENCE_MILLIS = 200;
   private static final long TRAFFIC_MILLIS_MAX = 10_000;
@@ -123,11 +123,11 @@ public enum ClientFault {
           .call(DriverProcess.request("remaining").put("lease", 0))
           .answer()
           .get(SILENCE_MILLIS, TimeUnit.MILLISECONDS);
-      throw new NemesisException(host + " still answers after SIGSTOP");
+      throw new NemesisException(host + " still responds after SIGSTOP");
     } catch (ExecutionException failed) {
       throw new NemesisException(host + " is not paused: " + failed.getMessage());
     } catch (TimeoutException silent) {
-      return "the process is there and does not answer";
+      return "the process exists and does not respond";
     }
   }
 
@@ -141,16 +141,16 @@ public enum ClientFault {
         () -> {
           for (long waited = 0; network.stopped() == before; waited += LOOK_MILLIS) {
             if (waited > TRAFFIC_MILLIS_MAX) {
-              throw new NemesisException("no traffic of " + host + " reached the cut");
+              throw new NemesisException("no traffic of " + host + " was blocked by the partition");
             }
             Thread.sleep(LOOK_MILLIS);
           }
           if (host.wasServedAfter(cutNanos)) {
             throw new NemesisException(
                 host
-                    + " got a lock during the cut: it connects to addresses that it was not given");
+                    + " acquired a lock during the partition: it connects to addresses that it was not given");
           }
-          return (network.stopped() - before) + " transfers were held back at the cut";
+          return (network.stopped() - before) + " transfers were blocked by the partition";
         },
         network::open);
   }

@@ -139,7 +139,9 @@ public final class DriverProcess implements AutoCloseable {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         if (!line.isBlank() && !dispatch(line)) {
           String quote = line.substring(0, Math.min(line.length(), QUOTE_CHARS_MAX));
-          end("the driver wrote a line that is neither an event nor an expected answer: " + quote);
+          end(
+              "the driver wrote a line that is neither an event nor an expected response: "
+                  + quote);
           return;
         }
       }

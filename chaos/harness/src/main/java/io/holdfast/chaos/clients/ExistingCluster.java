@@ -28,7 +28,7 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
   public static final String ON = "endpoints";
 
   private static final int CONNECT_MILLIS_MAX = 1_000;
-  private static final String NOT_OURS = "the harness does not run this cluster";
+  private static final String NOT_OURS = "the harness does not manage this cluster";
 
   @Override
   public String name() {

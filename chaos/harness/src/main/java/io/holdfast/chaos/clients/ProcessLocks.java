@@ -255,7 +255,8 @@ final class ProcessLocks implements LockDriver {
               if (openedIn != null) {
                 openedIn.call(request("cancel").put("call", id));
               }
-              result.completeExceptionally(unknown("session-lost", "the session ended meanwhile"));
+              result.completeExceptionally(
+                  unknown("session-lost", "the session ended during the request"));
             });
   }
 

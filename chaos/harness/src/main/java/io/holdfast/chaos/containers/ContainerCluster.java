@@ -152,7 +152,7 @@ class ContainerCluster implements ClusterUnderTest {
         last = taken;
       }
     }
-    throw new IOException("no network could be made in 10.213.0.0/16", last);
+    throw new IOException("no network could be created in 10.213.0.0/16", last);
   }
 
   DockerEngine engine() {
@@ -205,7 +205,7 @@ class ContainerCluster implements ClusterUnderTest {
       while (!isReady(peer)) {
         if (System.nanoTime() - deadline > 0 || condition(peer) == Condition.DOWN) {
           throw new IOException(
-              "peer %s does not serve %s s after its start; the end of its log:\n%s"
+              "peer %s is not ready %s s after it started; the end of its log:\n%s"
                   .formatted(peer, patience.toSeconds(), tail(containers(peer).log())));
         }
         DockerEngine.rest();

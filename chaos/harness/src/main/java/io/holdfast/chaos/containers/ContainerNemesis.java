@@ -33,7 +33,7 @@ record ContainerNemesis(
   public Optional<String> unsupportedWhy(ClusterUnderTest cluster) {
     return cluster instanceof ContainerCluster containers
         ? whyNot.apply(containers)
-        : Optional.of("it is made by means of containers; use --on containers");
+        : Optional.of("it requires containers; use --on containers");
   }
 
   @Override

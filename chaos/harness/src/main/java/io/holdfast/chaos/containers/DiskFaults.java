@@ -118,8 +118,8 @@ final class DiskFaults {
             "head -c 8192 /dev/zero >" + PROBE + " && sync " + PROBE);
     if (tried.succeeded() || !tried.output().contains(refusal)) {
       throw new NemesisException(
-          ("a write to the disk of peer %s should fail with '%s'; it ended with exit code %s and"
-                  + " said: %s")
+          ("a write to the disk of peer %s should fail with '%s'; it exited with code %s and"
+                  + " output: %s")
               .formatted(peer.plan().peer(), refusal, tried.exitCode(), tried.output()));
     }
     return "a write fails with '" + refusal + "'";
@@ -188,9 +188,9 @@ final class DiskFaults {
             DockerEngine.rest();
           }
           if (engine.run(peer.disk(), "test", "-e", "/tmp/written").succeeded()) {
-            throw new NemesisException("disk-hang: a write did not wait");
+            throw new NemesisException("disk-hang: a write did not block");
           }
-          return "a write waits";
+          return "a write blocks";
         },
         () -> thaw(engine, peer));
   }

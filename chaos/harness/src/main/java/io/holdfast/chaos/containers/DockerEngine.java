@@ -44,7 +44,7 @@ final class DockerEngine {
       return new DockerEngine(DockerClientFactory.instance().client());
     } catch (RuntimeException e) {
       throw new IOException(
-          "no Docker Engine answers ("
+          "Docker Engine is not reachable ("
               + e.getMessage()
               + "); start it, on a bare Debian machine with docker/start-docker.sh, or use"
               + " --on processes. Without access to a registry, set TESTCONTAINERS_RYUK_DISABLED=true",

@@ -82,7 +82,8 @@ final class Labels {
       LockSupport.parkNanos(PAUSE_NANOS);
       last = sweep(engine.client(), ofRun);
     }
-    last.refusals().forEach(why -> System.err.println("chaos: left in Docker: " + why));
+    last.refusals()
+        .forEach(why -> System.err.println("chaos: Docker resources were not removed: " + why));
   }
 
   /** The number of containers found, and those that could not be removed. */

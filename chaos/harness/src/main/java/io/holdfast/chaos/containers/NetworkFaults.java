@@ -70,7 +70,7 @@ final class NetworkFaults {
                   .formatted(ContainerLinks.LOSS, probability));
     }
     return new Made(
-        "loses " + Math.round(share * 100) + " % of the packets to " + targets.describe(),
+        "drops " + Math.round(share * 100) + " % of the packets to " + targets.describe(),
         () -> seenDropped(cluster, targets),
         () -> {
           for (int peer : targets.peers()) {
@@ -135,7 +135,7 @@ final class NetworkFaults {
         cluster,
         some(cluster, choices),
         "tbf rate " + kilobits + "kbit burst 1600 latency 400ms",
-        "leaves %s a link of " + kilobits + " kbit/s");
+        "limits the bandwidth of %s to " + kilobits + " kbit/s");
   }
 
   private static Nemesis netem(
@@ -148,7 +148,10 @@ final class NetworkFaults {
         (cluster, choices) -> {
           String how = parameters.apply(choices);
           return shape(
-              cluster, some(cluster, choices), "netem " + how, "treats what %s sends: " + how);
+              cluster,
+              some(cluster, choices),
+              "netem " + how,
+              "shapes the outgoing traffic of %s: " + how);
         });
   }
 

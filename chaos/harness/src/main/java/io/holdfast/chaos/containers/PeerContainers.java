@@ -112,7 +112,7 @@ final class PeerContainers {
     String source = engine.must(disk, "findmnt", "-no", "SOURCE", "/data");
     if (!source.startsWith("/dev/loop")) {
       throw new IOException(
-          "the data of a peer lies on " + source + " and not on a loop device; nothing is touched");
+          "the data of a peer is on " + source + " and not on a loop device; nothing was changed");
     }
   }
 

@@ -151,15 +151,15 @@ final class PowerFaults {
       limit(cluster, peer, CPU_PERIOD_MICROS * percent / 100);
     }
     return new Made(
-        "leaves " + targets.describe() + " " + percent + " % of a processor",
+        "limits " + targets.describe() + " to " + percent + " % of a CPU",
         () -> {
           for (int peer : targets.peers()) {
             long times = throttled(cluster, peer);
             if (times == 0) {
-              throw new NemesisException("slow-cpu: peer " + peer + " was never held back");
+              throw new NemesisException("slow-cpu: peer " + peer + " was never throttled");
             }
           }
-          return "the kernel held it back";
+          return "the kernel throttled it";
         },
         () -> {
           for (int peer : targets.peers()) {
@@ -176,7 +176,7 @@ final class PowerFaults {
             .client()
             .updateContainerCmd(cluster.containers(peer).node().getContainerId());
     DockerEngine.ask(
-        "a limit of processor time",
+        "a CPU limit",
         () -> update.withCpuPeriod(CPU_PERIOD_MICROS).withCpuQuota(quotaMicros).exec());
   }
 

@@ -66,7 +66,7 @@ record HammerNemesis(String name, String description) implements Nemesis {
 
     @Override
     public String description() {
-      return "stops " + described + " again and again";
+      return "pauses " + described + " repeatedly";
     }
 
     @Override

@@ -57,7 +57,8 @@ public record Partition(String description, Set<Link> cuts) {
         }
       }
     }
-    return new Partition("left each of peers " + order + " a majority of its own", cuts);
+    return new Partition(
+        "cut links so that each of peers " + order + " sees a different majority", cuts);
   }
 
   /** All messages to one peer, or all messages from it, are lost. */
@@ -68,7 +69,7 @@ public record Partition(String description, Set<Link> cuts) {
     for (int other : others) {
       cuts.add(inbound ? new Link(other, peer) : new Link(peer, other));
     }
-    String what = inbound ? "made deaf " : "made mute ";
+    String what = inbound ? "blocked inbound traffic of " : "blocked outbound traffic of ";
     return new Partition(what + described, cuts);
   }
 

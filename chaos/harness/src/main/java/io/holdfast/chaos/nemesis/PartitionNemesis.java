@@ -63,7 +63,7 @@ record PartitionNemesis(String name, String description, boolean bothWays) imple
     if (counted && lost == 0) {
       throw new NemesisException(name + ": the links were cut, but no message was lost");
     }
-    return counted ? lost + " messages were lost at the cut" : "not counted here";
+    return counted ? lost + " messages were dropped by the partition" : "not counted here";
   }
 
   private static Partition draw(ClusterUnderTest cluster, RandomGenerator choices)

@@ -40,9 +40,9 @@ record RollingRestart(String name, String description) implements Nemesis {
             throw new NemesisException(
                 "rolling-restart: peers "
                     + late
-                    + " did not stop, or did not serve within 90 s of their restart");
+                    + " did not stop, or were not ready within 90 s of their restart");
           }
-          return "each process ended and a new one served";
+          return "each process exited and its replacement became ready";
         },
         () -> {
           for (int peer : order) {

@@ -90,7 +90,7 @@ public record Targets(Kind kind, List<Integer> peers, int leader) {
     }
     String word = kind.name().toLowerCase(Locale.ROOT);
     String chosen = kind == Kind.ALL ? "all" : "a " + word;
-    String besides = peers.contains(leader) && kind != Kind.ALL ? ", with the leader" : "";
+    String besides = peers.contains(leader) && kind != Kind.ALL ? ", including the leader" : "";
     return numbers + " (" + chosen + besides + ")";
   }
 }

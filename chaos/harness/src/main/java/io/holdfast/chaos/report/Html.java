@@ -45,7 +45,7 @@ final class Html {
   private static String resource(Class<?> beside, String name) {
     try (InputStream in = beside.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("the jar lacks its resource " + name);
+        throw new IllegalStateException("the jar is missing the resource " + name);
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

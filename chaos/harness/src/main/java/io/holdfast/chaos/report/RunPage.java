@@ -200,7 +200,7 @@ public final class RunPage {
                     Column.number("Invoked"),
                     Column.number("Returned"),
                     Column.of("Operation"),
-                    Column.nowrap("Answered by"),
+                    Column.nowrap("Served by"),
                     Column.number("Line")),
                 marker.operations().stream().map(RunPage::row).toList()));
       }

@@ -309,7 +309,7 @@ public final class Conductor {
       long left = millis - nowMillis();
       while (left > 0) {
         if (never.await(Math.min(left, TICK_MILLIS), TimeUnit.MILLISECONDS)) {
-          throw new IllegalStateException("a latch without a count-down has opened");
+          throw new IllegalStateException("a latch opened without a count-down");
         }
         Recorder.Counts counts = recorder.counts();
         progress.tick(

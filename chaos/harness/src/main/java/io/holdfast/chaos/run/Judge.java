@@ -146,7 +146,7 @@ public final class Judge {
       if (partition.evidence() instanceof Evidence.Counterexample why) {
         String answered =
             Counterexamples.peer(history, why.accused())
-                .map(peer -> " Answered by peer " + peer + ".")
+                .map(peer -> " Served by peer " + peer + ".")
                 .orElse("");
         sentences.add(
             partition.key() + ": " + why.violation().title() + ". " + why.summary() + answered);

@@ -56,8 +56,8 @@ public final class Availability {
   private static String sentence(Mark spared, Figures.Gap gap) {
     return String.format(
         Locale.ROOT,
-        "from %.1f s to %.1f s no client was granted a lock, for %.1f s, although the fault of that"
-            + " time ('%s') left a majority of the peers alone and connected: they must grant again"
+        "from %.1f s to %.1f s no client was granted a lock, for %.1f s, although the active"
+            + " fault ('%s') left a majority of the peers healthy and connected: grants must resume"
             + " within %d s",
         gap.fromMillis() / 1000.0,
         gap.toMillis() / 1000.0,

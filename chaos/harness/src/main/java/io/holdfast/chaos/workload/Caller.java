@@ -164,7 +164,7 @@ final class Caller {
     long invokedNanos = context.environment().nowNanos();
     Map<String, Object> lease = granted(held.hold(), held.wish(), invokedNanos);
     if (held.hold().remainingNanos() <= 0) {
-      open.info("lost meanwhile");
+      open.info("lease already lost");
       return false;
     }
     open.ok(lease);
@@ -261,7 +261,7 @@ final class Caller {
       context
           .recorder()
           .invoke(open.process(), "release", wish.lock(), value)
-          .info("given back unseen");
+          .info("release not observed");
     }
     becomeAnother();
   }

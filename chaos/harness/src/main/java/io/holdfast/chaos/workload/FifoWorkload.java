@@ -117,7 +117,7 @@ record FifoWorkload() implements Workload {
             if (waits) {
               open.ok(position);
             } else {
-              open.info("not seen to wait");
+              open.info("not observed in the queue");
             }
             return waits;
           });

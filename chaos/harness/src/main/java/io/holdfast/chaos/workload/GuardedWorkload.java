@@ -134,9 +134,9 @@ record GuardedWorkload(String name, String description, boolean counts, boolean 
     /** States in one sentence what the history shows only by comparing many lines. */
     private void confess(Held held, long added) {
       String what =
-          ("process %s wrote %s back under token %s after its lease had run out and a later holder"
-                  + " had been there: what that one changed is lost. A store that checks the token"
-                  + " would have refused it")
+          ("process %s wrote %s back under token %s after its lease had expired, overwriting the"
+                  + " update of a later holder. A store that checks the token would have rejected"
+                  + " the write")
               .formatted(
                   held.process(),
                   workload.counts() ? "the counter" : "the set with " + added,

@@ -116,7 +116,7 @@ public final class MemberAdmin {
   private JsonNode granted(String method, String path, @Nullable JsonNode body)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
-    String last = "no peer runs";
+    String last = "no peer is running";
     while (true) {
       for (int peer : cluster.peers()) {
         if (cluster.condition(peer) == Condition.RUNNING) {
@@ -130,7 +130,7 @@ public final class MemberAdmin {
       }
       if (System.nanoTime() - deadline > 0) {
         throw new IOException(
-            method + " " + path + " was not granted within 120 s; the last answer was: " + last);
+            method + " " + path + " did not succeed within 120 s; the last response was: " + last);
       }
       TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
     }

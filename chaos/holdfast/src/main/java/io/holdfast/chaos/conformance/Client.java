@@ -111,7 +111,7 @@ final class Client {
       } catch (ExecutionException failed) {
         return Optional.ofNullable((OutcomeException) failed.getCause());
       } catch (TimeoutException silent) {
-        throw Violation.certain(op + " got no answer in " + Stage.DEADLINE.toSeconds() + " s");
+        throw Violation.certain(op + " got no response in " + Stage.DEADLINE.toSeconds() + " s");
       }
     }
 
@@ -192,7 +192,7 @@ final class Client {
     void awaitLoss(String situation, String... reasons) throws InterruptedException {
       Stage.await(() -> remainingMillis() == 0, "the lease stayed valid " + situation);
       if (subject.process().features().contains("events")) {
-        Stage.await(() -> !losses().isEmpty(), "no 'lost' event came " + situation);
+        Stage.await(() -> !losses().isEmpty(), "no 'lost' event was reported " + situation);
         Violation.require(
             losses().size() == 1 && List.of(reasons).contains(losses().get(0)),
             "losses reported %s: %s; expected one of %s"

@@ -66,14 +66,14 @@ final class LeaseScenarios {
           long remaining = held.remainingMillis();
           if (remaining == 0) {
             throw Violation.unlessSlow(
-                "a lease was lost while answers took " + delayMillis + " ms");
+                "a lease was lost while responses took " + delayMillis + " ms");
           }
           long believedNanos = askedNanos + MILLISECONDS.toNanos(remaining);
           long excess = believedNanos - (renewals.answeredNanos + stage.shortTtl().toNanos());
           require(
               excess <= 0,
-              ("with answers delayed by %s ms, the lease is valid until %s ms after the session"
-                      + " may have expired: count from the sending, not from the answer")
+              ("with responses delayed by %s ms, the lease is valid until %s ms after the session"
+                      + " may have expired: measure from the request, not from the response")
                   .formatted(delayMillis, NANOSECONDS.toMillis(excess)));
           return askedNanos - grantedNanos > stage.shortTtl().toNanos();
         },
@@ -139,7 +139,7 @@ final class LeaseScenarios {
     client.wire().refuse();
     held.awaitLoss("without any peer", "expired");
     if (!held.events().get(0).equals("atRisk")) {
-      throw Violation.unlessSlow("no 'atRisk' came before the loss: " + held.events());
+      throw Violation.unlessSlow("no 'atRisk' was reported before the loss: " + held.events());
     }
   }
 
@@ -203,7 +203,7 @@ final class LeaseScenarios {
     client.wire().redirect(stage.peers().otherCluster());
     Stage.await(
         () -> held.remainingMillis() == 0,
-        "the client keeps its lease by renewing a stranger's session in another cluster");
+        "the client keeps its lease by renewing another client's session in another cluster");
     held.release().failure();
     client.send(client.own("close")).failure();
     try {
@@ -211,7 +211,7 @@ final class LeaseScenarios {
       require(left.path("holding").asInt() == 1, "the client released a lock of another cluster");
     } catch (Problem ended) {
       throw Violation.certain(
-          "the client ended a stranger's session in another cluster: " + ended.getMessage());
+          "the client ended another client's session in another cluster: " + ended.getMessage());
     }
   }
 }

@@ -39,14 +39,17 @@ final class LockScenarios {
     Client one = stage.client();
     Client other = stage.client();
     Call first = one.take();
-    require(stage.witness().check(stage.lock(), first.token()), "the token is not the service's");
+    require(
+        stage.witness().check(stage.lock(), first.token()),
+        "the token differs from the one that the service granted");
     first.requireValid("right after its grant");
     other.acquire(0).ends("busy", "while another client held the lock");
     one.acquire(0).ends("busy", "while the same client held the lock");
     first.release().answer();
-    require(stage.state().holders().isEmpty(), "release succeeded before the service had done it");
+    require(
+        stage.state().holders().isEmpty(), "release succeeded before the service had applied it");
     require(first.remainingMillis() == 0, "a released lease is still valid");
-    require(other.take().token() > first.token(), "a later grant has no greater token");
+    require(other.take().token() > first.token(), "a later grant does not have a greater token");
     require(first.events().isEmpty(), "a released lease had events: " + first.events());
     one.send(one.acquiring(0).put("lock", "")).fails("invalid-request", true);
   }
@@ -139,7 +142,7 @@ final class LockScenarios {
     Client client = stage.client();
     client.anchor();
     Lease rival = stage.rival();
-    client.acquire(BRIEF_MILLIS).ends("busy", "when its wait was over");
+    client.acquire(BRIEF_MILLIS).ends("busy", "when its wait timed out");
     stage.awaitWaiters(0);
     rival.release();
     stage.awaitFree("a wait that had timed out got the lock and kept it");
@@ -178,8 +181,8 @@ final class LockScenarios {
     if (waiter.result().equals("granted")) {
       waiter.release().answer();
     }
-    stage.awaitFree("a grant that crossed its cancel was not given back");
-    anchor.requireValid("when a late grant was given back");
+    stage.awaitFree("a grant that raced with its cancellation was not released");
+    anchor.requireValid("when a late grant was released");
   }
 
   private static void close(Stage stage) throws IOException, InterruptedException {

@@ -37,7 +37,7 @@ final class RetryScenarios {
     client.take();
     require(
         stage.state().holders().get(0).session() == stage.dropped(opened, "session"),
-        "after a lost answer the client opened a second session: retry with the same nonce");
+        "after a lost response the client opened a second session: retry with the same nonce");
   }
 
   private static void retryAcquire(Stage stage) throws IOException, InterruptedException {
@@ -47,12 +47,12 @@ final class RetryScenarios {
     // A slow machine can cause a retry before the wire has seen any grant.
     require(
         acquire.result().equals("granted"),
-        "acquire answered %s for a lock that nobody else uses: retry with the same request id"
+        "acquire returned %s for a lock that nobody else uses: retry with the same request id"
             .formatted(acquire.answer()));
     long token = stage.dropped(grant, "token");
     require(
         acquire.token() == token,
-        "the answer with token %s was lost, and acquire answered %s: retry with the same request id"
+        "the response with token %s was lost, and acquire returned %s: retry with the same request id"
             .formatted(token, acquire.answer()));
     acquire.release().answer();
     require(stage.state().holders().isEmpty(), "a retried acquire took effect twice");
@@ -71,7 +71,7 @@ final class RetryScenarios {
     rival.release();
     Stage.await(
         () -> !first.isPending() || !second.isPending() || stage.state().waiting() > 1,
-        "a grant that was lost on the way never reached its waiter");
+        "a grant that was lost in transit never reached its waiter");
     client.requireNoFailure();
     require(
         second.isPending() && stage.state().waiting() == 1,
@@ -87,7 +87,7 @@ final class RetryScenarios {
     Call held = client.take();
     Dropped released = client.wire().drop("released", false);
     held.release().answer();
-    require(released.happened(), "release succeeded without an answer of the service");
+    require(released.happened(), "release succeeded without a response from the service");
   }
 
   private static void staleGrant(Stage stage) throws IOException, InterruptedException {
@@ -120,7 +120,7 @@ final class RetryScenarios {
     stage.dropped(grant, "token");
     acquire.fails("outcome-unknown", false);
     client.wire().heal();
-    stage.awaitFree("the grant of an acquire that failed as unknown was not given back");
+    stage.awaitFree("the grant of an acquire with an unknown outcome was not released");
     anchor.requireValid("when another acquire failed");
   }
 
@@ -155,7 +155,8 @@ final class RetryScenarios {
     try {
       held.requireValid("when the leader was killed");
       held.release().answer();
-      require(waiter.granted().token() > held.token(), "a later grant has no greater token");
+      require(
+          waiter.granted().token() > held.token(), "a later grant does not have a greater token");
     } finally {
       cluster.start(leader);
     }

@@ -119,7 +119,7 @@ final class Stage implements AutoCloseable {
 
   /** Waits until the wire has dropped the answer, and returns a number in it. */
   long dropped(Wire.Dropped answer, String field) throws InterruptedException {
-    awaitEffect(answer::happened, "the answer that was to be dropped never came");
+    awaitEffect(answer::happened, "the response to be dropped never arrived");
     return answer.field(field);
   }
 

@@ -49,7 +49,7 @@ public final class ChaosImages {
     if (at == null) {
       throw new IOException(
           SCRIPT
-              + " was not found above the program or the working directory; run from a checkout or a complete installation");
+              + " was not found above the jar or the working directory; run from a checkout or a complete installation");
     }
     return at;
   }

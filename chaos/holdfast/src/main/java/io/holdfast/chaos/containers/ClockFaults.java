@@ -97,7 +97,11 @@ final class ClockFaults {
         "t=$((t + "
             + stepTenths
             + ")); a=${t#-}; s=+; [ $t -ge 0 ] || s=-; put $s$((a / 10)).$((a % 10)); sleep 1",
-        "lets the wall clock of " + targets.describe() + " run " + tenths / 10.0 + " times as fast",
+        "makes the wall clock of "
+            + targets.describe()
+            + " run "
+            + tenths / 10.0
+            + " times as fast",
         () -> seenRate(cluster, targets, stepTenths / 10.0));
   }
 
@@ -182,7 +186,7 @@ final class ClockFaults {
         moved = movedMillis(cluster, peer);
       }
     }
-    return "a program in the peer's container reads a wall clock that is off by about as much";
+    return "a process in the peer's container observes about the same clock offset";
   }
 
   private static String seenRate(ContainerCluster cluster, Targets targets, double gainPerSecond)
@@ -206,7 +210,8 @@ final class ClockFaults {
                 expected,
                 gained));
       }
-      seen.add(String.format(Locale.ROOT, "peer %d's gained %.1f s", peer, gained / 1000));
+      seen.add(
+          String.format(Locale.ROOT, "the clock of peer %d gained %.1f s", peer, gained / 1000));
     }
     return String.join("; ", seen) + " while it was watched";
   }
@@ -246,7 +251,7 @@ final class ClockFaults {
       }
       return wrong.isEmpty()
           ? Optional.empty()
-          : Optional.of("libfaketime does not fit this system: " + String.join("; ", wrong));
+          : Optional.of("libfaketime does not work on this system: " + String.join("; ", wrong));
     } catch (DockerException e) {
       throw DockerEngine.refused("the check of the clock library", e);
     } finally {

@@ -98,12 +98,20 @@ final class SplitVote {
     cut(first, second);
     cluster.kill(decider);
     cluster.start(decider);
-    await(decider, START_MILLIS_MAX, "answers after its restart", status -> true);
+    await(decider, START_MILLIS_MAX, "responds after its restart", status -> true);
     for (int peer : cluster.peers()) {
       cluster.containers(peer).atDisk("fsfreeze -f /data");
     }
-    await(first, CANDIDACY_MILLIS_MAX, "stands in term " + term, status -> stands(status, term));
-    await(second, CANDIDACY_MILLIS_MAX, "stands in term " + term, status -> stands(status, term));
+    await(
+        first,
+        CANDIDACY_MILLIS_MAX,
+        "is a candidate in term " + term,
+        status -> stands(status, term));
+    await(
+        second,
+        CANDIDACY_MILLIS_MAX,
+        "is a candidate in term " + term,
+        status -> stands(status, term));
     await(decider, STEP_MILLIS_MAX, "is in term " + before, status -> status.term() == before);
     DiskFaults.thaw(cluster.engine(), cluster.containers(first));
     await(decider, STEP_MILLIS_MAX, "is in term " + term, status -> status.term() == term);
@@ -115,7 +123,7 @@ final class SplitVote {
     cluster.resume(first);
     await(first, STEP_MILLIS_MAX, "leads term " + term, status -> leads(status, term));
     cluster.start(decider);
-    await(decider, START_MILLIS_MAX, "answers after its restart", status -> true);
+    await(decider, START_MILLIS_MAX, "responds after its restart", status -> true);
     DiskFaults.thaw(cluster.engine(), cluster.containers(second));
     TimeUnit.MILLISECONDS.sleep(STEP_MILLIS_MAX);
     return "peer %s led term %s by the vote of peer %s, which peer %s asked for its vote in the same term"
@@ -141,7 +149,7 @@ final class SplitVote {
     while (last.filter(wanted).isEmpty()) {
       if (System.nanoTime() - deadline > 0) {
         throw new NemesisException(
-            "peer " + peer + " was not seen to be one that " + what + "; it said " + last);
+            "peer " + peer + ": timed out waiting until it " + what + "; last status: " + last);
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       last = cluster.status(peer);

@@ -41,12 +41,12 @@ record MembershipNemesis(String name, String description, String done, Change ch
         new MembershipNemesis(
             "member-demote",
             "Makes one voter or the leader a learner, and later a voter again.",
-            "made a learner of %s",
+            "demoted %s to learner",
             MembershipNemesis::demote),
         new MembershipNemesis(
             "transfer",
             "Transfers leadership to each voter in turn.",
-            "handed leadership to each peer in turn",
+            "transferred leadership to each peer in turn",
             MembershipNemesis::transfer));
   }
 
@@ -73,7 +73,7 @@ record MembershipNemesis(String name, String description, String done, Change ch
     int place = targets.peers().get(0);
     int before = cluster.memberId(place);
     Made.Proof proof = Made.Proof.now(name, () -> change.make(cluster, targets));
-    String who = targets.describe() + (before == place ? "" : ", by now number " + before);
+    String who = targets.describe() + (before == place ? "" : ", now with ID " + before);
     return new Made(String.format(done, who), proof, () -> endWithVoter(cluster, place));
   }
 
@@ -100,7 +100,7 @@ record MembershipNemesis(String name, String description, String done, Change ch
 
   private static String seenGone(Map<Integer, String> members, int member) throws NemesisException {
     if (members.containsKey(member)) {
-      throw new NemesisException("peer " + member + " is a member still: " + members);
+      throw new NemesisException("peer " + member + " is still a member: " + members);
     }
     return "the members are " + members;
   }
@@ -118,13 +118,13 @@ record MembershipNemesis(String name, String description, String done, Change ch
     admin.remove(member);
     int fresh = newcomer(cluster, place);
     if (!Readiness.await(cluster, place, READY_MILLIS_MAX)) {
-      throw new NemesisException("the new peer " + fresh + " does not serve within 90 s");
+      throw new NemesisException("the new peer " + fresh + " was not ready within 90 s");
     }
     Map<Integer, String> members = admin.members();
     if (!VOTER.equals(members.get(fresh))) {
-      throw new NemesisException("peer " + fresh + " is no voter: " + members);
+      throw new NemesisException("peer " + fresh + " is not a voter: " + members);
     }
-    return "a new peer " + fresh + " serves; " + seenGone(members, member);
+    return "the new peer " + fresh + " is ready; " + seenGone(members, member);
   }
 
   /**
@@ -153,7 +153,7 @@ record MembershipNemesis(String name, String description, String done, Change ch
     admin.demote(member);
     Map<Integer, String> members = admin.members();
     if (!LEARNER.equals(members.get(member))) {
-      throw new NemesisException("peer " + member + " is no learner: " + members);
+      throw new NemesisException("peer " + member + " is not a learner: " + members);
     }
     return "the members are " + members;
   }

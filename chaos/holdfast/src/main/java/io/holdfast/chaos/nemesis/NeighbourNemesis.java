@@ -26,7 +26,7 @@ record NeighbourNemesis(String name, String description) implements Nemesis {
     Process neighbour =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     return new Made(
-        "a greedy client came to every peer",
+        "a greedy client flooded every peer",
         true,
         () -> seenAnswered(neighbour),
         () -> neighbour.destroyForcibly().waitFor());

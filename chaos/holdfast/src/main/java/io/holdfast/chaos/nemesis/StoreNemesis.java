@@ -87,7 +87,7 @@ record StoreNemesis(String name, String description, Scope scope, Loss loss) imp
     cluster.start(peer);
     return made(
         "wiped the disk of " + targets.describe(),
-        "peer " + peer + " serves and votes with its new disk",
+        "peer " + peer + " is ready and votes with its new disk",
         whyNotBack(cluster, List.of(peer)));
   }
 
@@ -109,8 +109,8 @@ record StoreNemesis(String name, String description, Scope scope, Loss loss) imp
         cluster.start(peer);
       }
       return made(
-          "lost every disk and restored a backup after " + longestTtlMillis + " ms",
-          "all peers serve and vote in the new cluster",
+          "wiped every disk and restored a backup after " + longestTtlMillis + " ms",
+          "all peers are ready and vote in the new cluster",
           whyNotBack(cluster, cluster.peers()));
     } catch (BackupException refused) {
       throw new IOException("restore: " + refused.getMessage(), refused);
@@ -123,7 +123,7 @@ record StoreNemesis(String name, String description, Scope scope, Loss loss) imp
       throws IOException, InterruptedException {
     for (int peer : peers) {
       if (!Readiness.await(cluster, peer, READY_MILLIS_MAX)) {
-        return Optional.of("peer " + peer + " does not serve within 90 s");
+        return Optional.of("peer " + peer + " was not ready within 90 s");
       }
     }
     MemberAdmin admin = new MemberAdmin(cluster);

@@ -194,10 +194,10 @@ public final class ProcessCluster implements HoldfastCluster {
         LocalPeer life = lives.get(peer);
         if (life == null || !life.isAlive() || System.nanoTime() - deadline > 0) {
           String tail = life == null ? "" : life.logTail();
-          throw new IOException("peer " + peer + " does not serve" + tail);
+          throw new IOException("peer " + peer + " is not ready" + tail);
         }
         if (never.await(PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
-          throw new IllegalStateException("a latch without a count-down has opened");
+          throw new IllegalStateException("a latch opened without a count-down");
         }
       }
     }

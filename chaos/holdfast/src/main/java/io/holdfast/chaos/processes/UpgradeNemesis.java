@@ -34,8 +34,8 @@ record UpgradeNemesis(Path former) implements Nemesis {
 
   @Override
   public String description() {
-    return "Replaces the program of each peer in turn by the present one, takes one back on the"
-        + " way, and tries the former program on the upgraded data at the end.";
+    return "Upgrades each peer in turn to the current version, rolls one back along the"
+        + " way, and finally starts the old version on the upgraded data.";
   }
 
   @Override
@@ -72,10 +72,10 @@ record UpgradeNemesis(Path former) implements Nemesis {
     cluster.stop(peer);
     cluster.install(peer, program);
     cluster.start(peer);
-    String which = program.isPresent() ? "former" : "present";
+    String which = program.isPresent() ? "old" : "current";
     return Readiness.await(cluster, peer, READY_MILLIS_MAX)
         ? List.of()
-        : List.of("peer " + peer + " did not serve with the " + which + " program within 90 s");
+        : List.of("peer " + peer + " was not ready with the " + which + " version within 90 s");
   }
 
   private record Upgraded(
@@ -110,13 +110,16 @@ record UpgradeNemesis(Path former) implements Nemesis {
       while (!refuses() && !PeerProbe.isReady(cluster.clientAddress(last()))) {
         if (System.nanoTime() - deadline > 0 || never.await(100, TimeUnit.MILLISECONDS)) {
           throw new NemesisException(
-              "upgrade: the former program neither refuses the data of peer "
+              "upgrade: the old version neither refused the data of peer "
                   + last()
-                  + " nor serves within 60 s");
+                  + " nor became ready within 60 s");
         }
       }
       String back = refuses() ? "refuses" : "can still read";
-      return "all serve, and the former program " + back + " the upgraded data of peer " + last();
+      return "all peers are ready, and the old version "
+          + back
+          + " the upgraded data of peer "
+          + last();
     }
 
     @Override

@@ -205,7 +205,7 @@ final class Application implements Beliefs.Program {
 
   private void isOver(Lease lease) {
     if (lease.isValid()) {
-      beliefs.violated(lease + " was given back and says that it is valid");
+      beliefs.violated(lease + " was released but reports that it is valid");
     }
   }
 
@@ -441,7 +441,7 @@ final class Application implements Beliefs.Program {
   private CompletableFuture<Void> takeAllPermits(long endNanos) {
     Duration left = Duration.ofNanos(endNanos - context.environment().nowNanos());
     if (left.isNegative() || left.isZero()) {
-      beliefs.violated("permits are held that no application knows of");
+      beliefs.violated("permits are held that no application owns");
       return CompletableFuture.completedFuture(null);
     }
     DistributedLock all = client.api().lock(context.prefix() + POOL).semaphore(PERMITS, PERMITS);

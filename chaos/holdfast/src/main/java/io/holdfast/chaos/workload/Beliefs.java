@@ -89,7 +89,7 @@ final class Beliefs {
     lease.onLost(why -> belief.toldOfLoss = true);
     Kept before = kept.get(lease.lock());
     if (before != null && before.by.token() < lease.token() && now() < before.untilNanos) {
-      violated(lease + " was granted while the lock was kept behind " + before.by);
+      violated(lease + " was granted during the keepFor time of " + before.by);
     }
     look(lease.lock());
   }
@@ -142,7 +142,7 @@ final class Beliefs {
       }
     }
     if ((exclusive && valid.size() > 1) || permits > Application.PERMITS) {
-      violated("leases that exclude each other are valid together: " + valid);
+      violated("conflicting leases are valid at the same time: " + valid);
       valid.forEach(this::drops);
     }
   }
@@ -161,7 +161,7 @@ final class Beliefs {
     } else if (belief.invalidSinceNanos < 0) {
       belief.invalidSinceNanos = now();
     } else if (now() - belief.invalidSinceNanos > graceNanos) {
-      violated("the holder was not told that it lost " + lease);
+      violated("the holder was not notified that it lost " + lease);
       drops(lease);
     }
   }
@@ -190,7 +190,7 @@ final class Beliefs {
               restNanos,
               () -> lookForEnd(caller, what, untilNanos + 2 * stoodStillNanos(dueNanos), call));
     } else if (caller.isAlive()) {
-      violated(caller + ": " + what + " did not end in its time");
+      violated(caller + ": " + what + " did not complete in time");
     }
   }
 }

@@ -23,7 +23,7 @@ public record ForcedReleaseWorkload() implements Workload {
 
   @Override
   public String description() {
-    return "An administrator takes locks from their holders: each holder learns of it within two"
+    return "An administrator force-releases locks: each holder is notified within two"
         + " TTLs, and the next grant has a greater token.";
   }
 
@@ -57,7 +57,8 @@ public record ForcedReleaseWorkload() implements Workload {
       this.administrator =
           HoldfastEnvironment.of(context)
               .http()
-              .orElseThrow(() -> new IllegalStateException("there is no HTTP here"));
+              .orElseThrow(
+                  () -> new IllegalStateException("HTTP is not available in this environment"));
       for (int client = 0; client < context.load().clients(); client++) {
         Caller caller =
             new Caller(context, context.newDriver("client-" + client, context.load().sessionTtl()));

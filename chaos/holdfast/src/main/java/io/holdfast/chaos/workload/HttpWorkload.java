@@ -35,7 +35,8 @@ record HttpWorkload() implements Workload {
     HttpCaller http =
         HoldfastEnvironment.of(context)
             .http()
-            .orElseThrow(() -> new IllegalStateException("there is no HTTP here"));
+            .orElseThrow(
+                () -> new IllegalStateException("HTTP is not available in this environment"));
     return BASE.start(
         context,
         name ->

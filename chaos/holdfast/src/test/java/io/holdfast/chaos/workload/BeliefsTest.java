@@ -35,7 +35,7 @@ class BeliefsTest {
         .singleElement()
         .extracting(Problems.Problem::sentence)
         .asString()
-        .contains("are valid together");
+        .contains("are valid at the same time");
   }
 
   /** Its client had the answer when it died, and the application hears of it afterwards. */

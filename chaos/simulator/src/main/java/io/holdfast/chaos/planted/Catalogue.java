@@ -39,7 +39,7 @@ public final class Catalogue {
     }
     if (root == null) {
       throw new PlantedBugException(
-          "planted bugs are made from sources: run this inside a checkout of the project");
+          "planted bugs are built from source: run this inside a checkout of the project");
     }
     return of(root);
   }

@@ -32,8 +32,8 @@ record Edit(String file, List<String> find, List<String> put) {
     }
     if (places.size() != 1) {
       throw new PlantedBugException(
-          ("bug %s does not fit %s: the lines from '%s' on occur %s; adapt the definition to the"
-                  + " source as it is now")
+          ("bug %s does not match %s: the lines from '%s' on occur %s; adapt the definition to the"
+                  + " current source")
               .formatted(
                   bug,
                   file,

@@ -121,7 +121,7 @@ public record PlantedBug(
       char kind = line.charAt(0);
       if (kind != '-' && kind != '+' && kind != ' ') {
         throw new PlantedBugException(
-            "bug " + bug + ": '" + line + "' begins neither with -, + nor a blank");
+            "bug " + bug + ": '" + line + "' does not begin with -, + or a space");
       }
       if (kind != '+') {
         find.add(line.substring(1));

@@ -67,7 +67,7 @@ public final class Planter {
         Path file = root.resolve(edit.file());
         if (!edit.file().contains(SOURCES) || !Files.isRegularFile(file)) {
           throw new PlantedBugException(
-              "bug " + bug.name() + " names " + edit.file() + ", which is no source file");
+              "bug " + bug.name() + " names " + edit.file() + ", which is not a source file");
         }
         List<String> text = texts.get(edit.file());
         texts.put(

@@ -98,7 +98,8 @@ final class BackupDownload implements BackupSink {
       BackupReader.Backup read =
           BackupReader.read(Path.of("backup"), new ByteArrayInputStream(file.toByteArray()));
       if (!read.machine().stateDigest().equals(digest)) {
-        world.violate("backup", peer.id() + " sent another state than " + read.header().last());
+        world.violate(
+            "backup", peer.id() + " sent a state that differs from " + read.header().last());
       }
       world.coverage().mark("backup: from a " + (peer.isReadyLeader() ? "leader" : "follower"));
       // Below level 4 a restore leaves kept locks taken, which the new cluster's checks do not

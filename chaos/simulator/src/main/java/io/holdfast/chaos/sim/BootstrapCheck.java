@@ -69,7 +69,7 @@ final class BootstrapCheck implements PeerNetwork.Watcher {
     if (silent.size() > silentMax) {
       world.violate(
           "bootstrap",
-          "%s bootstraps a cluster, though %s did not answer twice that they hold nothing"
+          "%s bootstraps a cluster, though %s did not confirm twice that they are empty"
               .formatted(founder, silent));
     }
   }

@@ -164,7 +164,7 @@ final class ClientFiber extends Fiber {
                       && history.areLeasesExact()) {
                     world.violate(
                         "lease",
-                        "%s is told that its token %d is not current while it believes in it for %.1f ms"
+                        "%s is notified that its token %d is not current while its lease is valid for %.1f ms"
                             .formatted(
                                 attempt.owner(),
                                 lease.token(),

@@ -372,7 +372,7 @@ final class ClientNetwork {
       }
       taps.forEach(tap -> tap.arrived(peer, message.request()));
       if (!peer.service().submit(this, tenancy.principal(client.number()), List.of(message))) {
-        reply(message.id(), Reply.Failed.of(ErrorCode.OVERLOADED, "the peer has too much to do"));
+        reply(message.id(), Reply.Failed.of(ErrorCode.OVERLOADED, "the peer is overloaded"));
         flush();
       }
     }

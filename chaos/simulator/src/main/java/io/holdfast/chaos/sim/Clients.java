@@ -201,7 +201,7 @@ final class Clients {
 
   void pause(Random choices, long lastsNanos) {
     Place place = drawn(choices);
-    world.note(place.host.name(), () -> "stands still for " + lastsNanos / 1_000_000 + " ms");
+    world.note(place.host.name(), () -> "is paused for " + lastsNanos / 1_000_000 + " ms");
     place.host.pauseUntil(world.now() + lastsNanos);
   }
 
@@ -251,7 +251,7 @@ final class Clients {
         () -> {
           if (!finishing) {
             place.host = newHost(place.number, place.random, place.clock);
-            world.note(place.host.name(), () -> "starts again");
+            world.note(place.host.name(), () -> "restarts");
             begin(place);
           }
         });

@@ -511,7 +511,7 @@ final class Cluster {
       crash(peer);
       return;
     }
-    world.note("nemesis", () -> peer.id() + " is cut off for good");
+    world.note("nemesis", () -> peer.id() + " is permanently partitioned");
     cutOff(peer);
     peer.resume();
   }

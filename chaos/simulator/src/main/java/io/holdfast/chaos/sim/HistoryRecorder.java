@@ -145,7 +145,7 @@ final class HistoryRecorder implements LockTruth.Listener, ClientNetwork.Tap {
     operations++;
     mix(attempt.process, 1);
     world.note(
-        host.name(), () -> "asks for " + lock + " " + wish.mode() + " as " + attempt.owner());
+        host.name(), () -> "requests " + lock + " " + wish.mode() + " as " + attempt.owner());
     return attempt;
   }
 
@@ -244,8 +244,7 @@ final class HistoryRecorder implements LockTruth.Listener, ClientNetwork.Tap {
     }
     if (attempt.granted) {
       world.violate(
-          "history",
-          attempt.owner() + " was told that it has not got " + attempt.lock + ", which it holds");
+          "history", attempt.owner() + " was refused " + attempt.lock + ", which it holds");
     }
     attempt.state = Attempt.State.REFUSED;
     note(attempt.lock, it -> it.fail(attempt.process, null, world.now()));
@@ -254,13 +253,13 @@ final class HistoryRecorder implements LockTruth.Listener, ClientNetwork.Tap {
   /** The client does not know the outcome. The operation stays open until the log shows it. */
   void unknown(Attempt attempt) {
     mix(attempt.process, 4);
-    world.note(attempt.host.name(), () -> attempt.owner() + " has no certain answer");
+    world.note(attempt.host.name(), () -> attempt.owner() + " has an unknown outcome");
     world.coverage().mark("client: acquire of unknown outcome");
   }
 
   void releases(Attempt attempt) {
     mix(attempt.process, 5);
-    world.note(attempt.host.name(), () -> attempt.owner() + " gives back " + attempt.lock);
+    world.note(attempt.host.name(), () -> attempt.owner() + " releases " + attempt.lock);
     attempt.giveBack(world.now());
     if (attempt.state == Attempt.State.HELD) {
       attempt.state = Attempt.State.RELEASING;
@@ -295,7 +294,7 @@ final class HistoryRecorder implements LockTruth.Listener, ClientNetwork.Tap {
    */
   void releaseFailed(Attempt attempt) {
     mix(attempt.process, 7);
-    world.note(attempt.host.name(), () -> attempt.owner() + " could not give back in time");
+    world.note(attempt.host.name(), () -> attempt.owner() + " could not release in time");
     world.coverage().mark("client: release failed");
     forget(attempt);
     if (attempt.freed) {
@@ -355,7 +354,8 @@ final class HistoryRecorder implements LockTruth.Listener, ClientNetwork.Tap {
     // While the feature level is 0 the log adds the request id to an owner.
     Attempt attempt = byOwner.get(holder.owner().replaceFirst(" #.*", ""));
     if (attempt == null) {
-      world.violate("history", "the log grants " + lock + " to a stranger, " + holder.owner());
+      world.violate(
+          "history", "the log grants " + lock + " to an unknown owner, " + holder.owner());
       return;
     }
     world.note("log", () -> index + " grants " + lock + " to " + holder.owner());
@@ -404,7 +404,7 @@ final class HistoryRecorder implements LockTruth.Listener, ClientNetwork.Tap {
       if (excludes && other != granted && other.isBelieved()) {
         world.violate(
             "lease",
-            "%s is granted to %s while %s believes in its lease for %s more"
+            "%s is granted to %s while the lease of %s is still valid for %s"
                 .formatted(granted.lock, granted.owner(), other.owner(), remaining(other)));
       }
     }
@@ -434,7 +434,7 @@ final class HistoryRecorder implements LockTruth.Listener, ClientNetwork.Tap {
     if (leasesAreExact && attempt.isBelieved()) {
       world.violate(
           "lease",
-          "the log ends the hold of %s by %s, which believes in it for %s more"
+          "the log ends the hold of %s by %s, whose lease is still valid for %s"
               .formatted(lock, attempt.owner(), remaining(attempt)));
     }
     long token = holder.token().value();

@@ -62,13 +62,13 @@ final class Judge {
         if (partition.conclusion() == Conclusion.INVALID) {
           world.violate(
               "linearizability",
-              "the history of %s is not valid by model %s: %s"
+              "the history of %s is not valid under model %s: %s"
                   .formatted(partition.key(), verdict.model(), summary(partition.evidence())));
         }
       }
       return verdict.conclusion() != Conclusion.UNKNOWN;
     } catch (HistoryException odd) {
-      world.violate("linearizability", "the history is no history: " + odd.getMessage());
+      world.violate("linearizability", "the history is malformed: " + odd.getMessage());
       return true;
     }
   }

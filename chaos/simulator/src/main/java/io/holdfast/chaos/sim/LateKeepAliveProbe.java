@@ -139,7 +139,7 @@ final class LateKeepAliveProbe implements AskingChannel {
     if (livedMillis < ttlMillis) {
       world.violate(
           "session",
-          "session %d of %s expired %d ms after the sending of its last acknowledged keep-alive; its TTL is %d ms"
+          "session %d of %s expired %d ms after its last acknowledged keep-alive was sent; its TTL is %d ms"
               .formatted(ofSession, name, livedMillis, ttlMillis));
     }
   }

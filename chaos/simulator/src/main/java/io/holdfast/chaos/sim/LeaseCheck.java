@@ -78,7 +78,7 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       claim.holdEndNanos = host.wallNanos() + terms.holdMillis() * MILLI;
     }
     claims.put(claim.owner, claim);
-    world.note(host.name(), () -> "asks as " + claim);
+    world.note(host.name(), () -> "requests " + claim);
     return claim;
   }
 
@@ -171,7 +171,8 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   private void checkNotReported(Claim claim, Lease lease) {
     if (lease.isValid() && reported.contains(new Report(claim.host, lease.lock(), lease.token()))) {
-      world.violate("lease", claim + " gets " + lease + " after its client was told of the end");
+      world.violate(
+          "lease", claim + " gets " + lease + " after its client was notified that the hold ended");
     }
   }
 

@@ -255,7 +255,7 @@ final class Ledger {
     long token = holder == null ? 0 : holder.token().value();
     Session session = asked.map(it -> sessions.get(it.session())).orElse(null);
     if (session == null) {
-      world.violate("history", entry + " gives " + lock + " a holder or waiter that did not ask");
+      world.violate("history", entry + " gives " + lock + " a holder or waiter without a request");
       return;
     }
     Stake stake = new Stake(lock, asked.orElseThrow(), mode, session, entry.index(), token);

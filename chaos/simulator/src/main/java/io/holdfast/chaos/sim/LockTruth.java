@@ -157,7 +157,7 @@ final class LockTruth {
     try {
       peer.machine().checkInvariants();
     } catch (IllegalStateException broken) {
-      world.violate("I16", peer.id() + " has a broken lock state: " + broken.getMessage());
+      world.violate("I16", peer.id() + " has an inconsistent lock state: " + broken.getMessage());
     }
   }
 
@@ -176,7 +176,8 @@ final class LockTruth {
     String digest = peer.machine().stateDigest();
     String known = digests.putIfAbsent(index, digest);
     if (known != null && !known.equals(digest)) {
-      world.violate("I15", peer.id() + " has another state than others had after entry " + index);
+      world.violate(
+          "I15", peer.id() + " has a different state than other peers after entry " + index);
     }
   }
 
@@ -237,7 +238,7 @@ final class LockTruth {
     // A lowered limit leaves more permits out, but allows no grant.
     boolean granted = view.holders().stream().anyMatch(it -> it.grantedAt() == view.changedAt());
     if ((alone && view.holderCount() > 1) || (granted && used > view.semaphoreLimit())) {
-      world.violate("I16", view.name() + " has holders that exclude each other: " + view.holders());
+      world.violate("I16", view.name() + " has conflicting holders: " + view.holders());
     }
   }
 }

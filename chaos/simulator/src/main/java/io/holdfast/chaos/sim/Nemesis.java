@@ -218,7 +218,7 @@ final class Nemesis {
       case CLIENT_SUSPEND -> cluster.clients().suspend(choices, lastsNanos);
       case CORNER_CASES -> new CornerCases(world, cluster, choices).start();
       case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK, LONG_TURNS, FULL_SEGMENT ->
-          throw new IllegalStateException(action + " is no event");
+          throw new IllegalStateException(action + " is not an event");
     }
   }
 

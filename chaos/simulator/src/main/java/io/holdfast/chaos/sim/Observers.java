@@ -120,7 +120,7 @@ final class Observers implements LockTruth.Listener {
         if (!seen.add(event)) {
           world.violate("watch", host.name() + " saw twice: " + change);
         } else if (!truth.contains(event)) {
-          world.violate("watch", host.name() + " saw what did not happen: " + change);
+          world.violate("watch", host.name() + " saw an event that did not happen: " + change);
         }
       }
     }
@@ -137,7 +137,7 @@ final class Observers implements LockTruth.Listener {
       return truthInOrder.stream()
           .filter(happened -> happened.index() > from && !seen.contains(happened))
           .findFirst()
-          .map(happened -> host.name() + " was never told of " + happened);
+          .map(happened -> host.name() + " was never notified of " + happened);
     }
   }
 
@@ -160,7 +160,7 @@ final class Observers implements LockTruth.Listener {
       }
       last = leader.token();
       if (leader.value().isPresent() && !leader.value().get().equals(value(leader.token()))) {
-        world.violate("election", host.name() + " saw " + leader + " with another's value");
+        world.violate("election", host.name() + " saw " + leader + " with another leader's value");
       }
     }
   }

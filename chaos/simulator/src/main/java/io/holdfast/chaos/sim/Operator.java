@@ -278,7 +278,7 @@ final class Operator implements AskingChannel {
 
   @Override
   public void reply(long id, Reply reply) {
-    world.note("operator", () -> "is told " + reply);
+    world.note("operator", () -> "receives " + reply);
     boolean failed = reply instanceof Reply.Failed;
     if (!failed || ((Reply.Failed) reply).error() != ErrorCode.OUTCOME_UNKNOWN) {
       uncertain.remove(id);
@@ -304,13 +304,13 @@ final class Operator implements AskingChannel {
 
     @Override
     public void changed(Configuration configuration) {
-      world.note("operator", () -> "is told that the members are " + configuration.voters());
+      world.note("operator", () -> "sees the members change to " + configuration.voters());
       uncertain.remove(id);
     }
 
     @Override
     public void failed(ProposalFailure why) {
-      world.note("operator", () -> "is told " + why);
+      world.note("operator", () -> "receives " + why);
       if (why.isDefinite()) {
         uncertain.remove(id);
       }

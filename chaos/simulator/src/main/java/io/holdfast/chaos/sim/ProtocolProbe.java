@@ -162,7 +162,7 @@ final class ProtocolProbe implements AskingChannel {
       current = null;
     } else {
       world.violate(
-          "protocol", of.what() + ": " + wrong + "; asked " + request + ", was told " + reply);
+          "protocol", of.what() + ": " + wrong + "; request " + request + ", response " + reply);
     }
   }
 
@@ -237,7 +237,7 @@ final class ProtocolProbe implements AskingChannel {
             "waits for " + lock,
             () -> acquire(id, lock, owner, AcquireMode.exclusive(), -1),
             (request, reply) ->
-                reply instanceof Reply.Queued ? null : "a lock that is held was not waited for"));
+                reply instanceof Reply.Queued ? null : "an acquire of a held lock was not queued"));
     return id;
   }
 
@@ -245,11 +245,11 @@ final class ProtocolProbe implements AskingChannel {
     RequestId id = nextId();
     script.add(
         new Ask(
-            "gives back " + lock,
+            "releases " + lock,
             () ->
                 new Request.Release(session, id, name(lock), owner, tokens.getOrDefault(owner, 0L)),
             (request, reply) ->
-                reply instanceof Reply.Released ? null : "a hold was not taken back"));
+                reply instanceof Reply.Released ? null : "a hold was not released"));
   }
 
   /** Repeats an old request, which must only get its old answer again. */
@@ -261,7 +261,7 @@ final class ProtocolProbe implements AskingChannel {
         () -> acquire(id, "a", "second", AcquireMode.exclusive(), -1);
     script.add(
         new Ask(
-            "asks how a wait ended",
+            "queries the result of a wait",
             same,
             (request, reply) -> {
               tokens.put("second", reply instanceof Reply.Granted granted ? granted.token() : -1L);
@@ -272,13 +272,13 @@ final class ProtocolProbe implements AskingChannel {
     giveBack("a", "second");
     script.add(
         new Ask(
-            "repeats what is over",
+            "retries a completed request",
             same,
             (request, reply) ->
                 reply instanceof Reply.Granted granted
                         && granted.token() == tokens.getOrDefault("second", 0L)
                     ? null
-                    : "the answer is not that of the first time"));
+                    : "the response differs from the original"));
     take("a", "third", AcquireMode.exclusive());
     giveBack("a", "third");
   }
@@ -291,7 +291,7 @@ final class ProtocolProbe implements AskingChannel {
     RequestId closing = nextId();
     script.add(
         new Ask(
-            "closes a circle of waits",
+            "creates a cycle of waits",
             () -> acquire(closing, "a", "second", AcquireMode.exclusive(), -1),
             (request, reply) ->
                 reply instanceof Reply.Failed failed && failed.error() == ErrorCode.DEADLOCK
@@ -307,7 +307,8 @@ final class ProtocolProbe implements AskingChannel {
         new Ask(
             "withdraws a wait",
             () -> new Request.CancelWait(session, waiting),
-            (request, reply) -> reply instanceof Reply.WaitCancelled ? null : "it was not"));
+            (request, reply) ->
+                reply instanceof Reply.WaitCancelled ? null : "it was not cancelled"));
   }
 
   /** A shared request must wait behind an earlier exclusive one. */
@@ -317,7 +318,7 @@ final class ProtocolProbe implements AskingChannel {
     RequestId passing = nextId();
     script.add(
         new Ask(
-            "asks to share a lock that another waits for",
+            "requests a shared hold of a lock that has a waiter",
             () -> acquire(passing, "a", "third", AcquireMode.shared(), 0),
             (request, reply) -> reply instanceof Reply.Busy ? null : "it was not refused"));
     withdraw(waiting);
@@ -329,7 +330,7 @@ final class ProtocolProbe implements AskingChannel {
     RequestId id = nextId();
     script.add(
         new Ask(
-            "gives back the lock of another",
+            "releases another session's lock",
             () ->
                 cluster
                     .truth()

@@ -187,10 +187,10 @@ final class ResizeProbe implements Ledger.Listener {
           .mark(granted ? "resize: waiter granted" : "resize: lowered below the holders");
     }
     if (granted && out > limit) {
-      violate(entry, "a grant leaves " + out + " permits out");
+      violate(entry, "a grant leaves " + out + " permits held");
     }
     if (!waits.isEmpty() && out + waits.get(0).mode.permits() <= limit) {
-      violate(entry, waits.get(0) + " is not granted, with " + out + " permits out");
+      violate(entry, waits.get(0) + " is not granted, with " + out + " permits held");
     }
     for (Stake wait : waits) {
       if (wait.mode.permits() > limit) {

@@ -183,7 +183,7 @@ final class RetryProbe implements Ledger.Listener {
         release,
         first -> {
           if (!(first instanceof Reply.Released)) {
-            world.violate("retry", release + " of a hold that stands gets " + first);
+            world.violate("retry", release + " of a current hold gets " + first);
           } else if (random.nextInt(3) == 0) {
             flood(false, () -> repeat(release, first, this::next));
           } else if (random.nextInt(3) == 0) {

@@ -81,7 +81,7 @@ public record ScheduleFilter(@Nullable Set<Integer> actions, @Nullable Set<Integ
     for (String part : text.split(",", -1)) {
       if (!part.matches("\\d{1,9}(-\\d{1,9})?")) {
         throw new IllegalArgumentException(
-            "'" + part + "' is no number or range; expected for example 3,7-9");
+            "'" + part + "' is not a number or range; expected for example 3,7-9");
       }
       String[] ends = part.split("-", -1);
       int to = Integer.parseInt(ends[ends.length - 1]);

@@ -123,7 +123,7 @@ final class ServicePeer extends SimPeer {
       boolean isNewer =
           machine().level() > featureLevel() || (featureLevel() == 0 && members.founding() != 0);
       if (isNewer && members.members().containsKey(id())) {
-        world.violate("versions", id() + " is sent what its program cannot read");
+        world.violate("versions", id() + " is sent data that its version cannot read");
       }
     }
   }

@@ -45,7 +45,7 @@ public record SimFailure(
     Violation violation = outcome.violation();
     if (violation == null) {
       throw new IllegalStateException(
-          "seed " + failed.seed() + " fails and does not fail: a run is not deterministic");
+          "seed " + failed.seed() + " fails only sometimes: the run is not deterministic");
     }
     return new SimFailure(
         failed.seed(),

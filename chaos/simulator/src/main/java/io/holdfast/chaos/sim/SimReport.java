@@ -34,7 +34,7 @@ public final class SimReport {
     lines.add("  " + failure.message());
     lines.add("schedule, minimised, with " + failure.operations() + " client operations:");
     failure.schedule().forEach(line -> lines.add("  " + line));
-    lines.add("the last things that happened:");
+    lines.add("last events:");
     List<String> trace = failure.trace();
     trace
         .subList(Math.max(0, trace.size() - TRACE_LINES_SHOWN), trace.size())

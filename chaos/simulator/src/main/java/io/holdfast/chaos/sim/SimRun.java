@@ -232,12 +232,12 @@ public final class SimRun {
             "I17",
             REST_MILLIS_MAX,
             () -> cluster.clients().busy().isEmpty(),
-            () -> "not at rest: " + cluster.clients().busy())
+            () -> "clients are still busy: " + cluster.clients().busy())
         || !await(
             "abandoned",
             REST_MILLIS_MAX,
             () -> cluster.clientSide().abandoned().isEmpty(),
-            () -> "no client knows of " + cluster.clientSide().abandoned())
+            () -> "no client owns " + cluster.clientSide().abandoned())
         || !settles(core)
         || !reachesLevel(core)
         || !await(
@@ -419,13 +419,14 @@ public final class SimRun {
       try {
         peer.machine().checkInvariants();
       } catch (IllegalStateException broken) {
-        world.violate("I16", peer.id() + " has a broken lock state: " + broken.getMessage());
+        world.violate("I16", peer.id() + " has an inconsistent lock state: " + broken.getMessage());
       }
       long applied = peer.core().appliedIndex();
       String digest = peer.machine().stateDigest();
       String known = digests.putIfAbsent(applied, digest);
       if (known != null && !known.equals(digest)) {
-        world.violate("I15", peer.id() + " has another state than others had after " + applied);
+        world.violate(
+            "I15", peer.id() + " has a different state than other peers after " + applied);
       }
     }
   }

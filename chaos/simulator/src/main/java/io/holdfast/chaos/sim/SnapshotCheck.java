@@ -91,7 +91,7 @@ final class SnapshotCheck {
     if (!Arrays.equals(readRest(current.open, current.read), current.snapshot)) {
       violate(current, "is changed by the entries up to " + id + " while it is open");
     } else if (!Arrays.equals(snapshotOf(current.copy), expected)) {
-      violate(current, "leads to another state after entry " + id);
+      violate(current, "leads to a different state after entry " + id);
     }
   }
 

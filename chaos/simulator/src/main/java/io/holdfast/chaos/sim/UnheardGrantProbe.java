@@ -111,7 +111,7 @@ final class UnheardGrantProbe implements AskingChannel {
     if (reply instanceof Reply.KeptAlive) {
       world.violate(
           "unheard",
-          "%s renews session %d and has not told it for %d ms that it holds %s"
+          "%s renews session %d and has not notified it for %d ms that it holds %s"
               .formatted(peer.id(), waiter, unheardMillis, lock));
     } else {
       world.coverage().mark("probe: session with an unheard grant not renewed");

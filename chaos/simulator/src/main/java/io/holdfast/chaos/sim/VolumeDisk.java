@@ -100,7 +100,7 @@ final class VolumeDisk implements DiskBackend {
     }
     String problem = compare(opened, found, flipped);
     if (problem != null) {
-      world.violate("storage", peer + " recovered what was not stored: " + problem);
+      world.violate("storage", peer + " recovered data that was never stored: " + problem);
     }
     image.replace(found);
     found.snapshot().ifPresent(newest -> follow(opened, newest));
@@ -181,7 +181,7 @@ final class VolumeDisk implements DiskBackend {
         id != null
             && written != null
             && !Arrays.equals(written, opened.readSnapshot(id, 0, written.length));
-    return differs ? "other bytes in snapshot " + id : null;
+    return differs ? "different bytes in snapshot " + id : null;
   }
 
   @Override

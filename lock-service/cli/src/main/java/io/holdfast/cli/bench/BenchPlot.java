@@ -56,12 +56,12 @@ public final class BenchPlot {
     StringBuilder body = new StringBuilder();
     Load.Outcome outcome = report.outcome();
     body.append("<header><div><h1>");
-    body.append(String.format(Locale.ROOT, "%,.0f pairs a second", outcome.pairsPerSecond()));
+    body.append(String.format(Locale.ROOT, "%,.0f pairs per second", outcome.pairsPerSecond()));
     body.append("</h1><p>").append(escaped(subtitle())).append("</p></div></header>\n<main>\n");
     verdict(body);
     tiles(body);
     charts(body);
-    body.append("<section class=\"card\"><h2>In words</h2><pre>");
+    body.append("<section class=\"card\"><h2>Summary</h2><pre>");
     body.append(escaped(report.text())).append("</pre></section>\n");
     repeat(body);
     return """
@@ -145,7 +145,7 @@ public final class BenchPlot {
             over(course, "p99", second -> latency(second, 99)),
             over(course, "p50", second -> latency(second, 50)));
     Axis nines = new Axis(NINES.size() - 1, NINES);
-    chart(body, "Pairs a second", "", time, rate);
+    chart(body, "Pairs per second", "", time, rate);
     String legend =
         "<i class=\"swatch p50\"></i> p50 <i class=\"swatch p99\"></i> p99. A gap"
             + " means that no pair completed in that second.";
@@ -159,11 +159,11 @@ public final class BenchPlot {
   }
 
   private void repeat(StringBuilder body) {
-    body.append("<section class=\"card\"><h2>Repeat it</h2><p><code class=\"command\">");
+    body.append("<section class=\"card\"><h2>Reproduce</h2><p><code class=\"command\">");
     body.append(escaped(origin.command())).append("</code></p><table class=\"facts\">\n");
     fact(body, "Measured at", origin.startedAt());
     fact(body, "Version", origin.version());
-    fact(body, "The clients' machine", origin.machine());
+    fact(body, "Client machine", origin.machine());
     body.append("</table></section>\n");
   }
 
@@ -329,7 +329,7 @@ public final class BenchPlot {
   private static String resource(String name) {
     try (InputStream in = BenchPlot.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("the jar lacks its resource " + name);
+        throw new IllegalStateException("the jar is missing the resource " + name);
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

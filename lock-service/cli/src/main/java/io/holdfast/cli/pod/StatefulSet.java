@@ -115,7 +115,7 @@ public final class StatefulSet {
 
   private static IOException unexpected(HttpResponse<String> answer) {
     return new IOException(
-        "the API server answered "
+        "the API server responded to "
             + answer.request().uri()
             + " with "
             + answer.statusCode()

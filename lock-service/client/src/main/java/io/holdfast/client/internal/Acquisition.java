@@ -249,7 +249,7 @@ public final class Acquisition {
       } else if (reply instanceof Reply.Busy) {
         notGranted();
       } else {
-        refused(CallFailure.unknown("the service answered the acquire with " + reply.kind()));
+        refused(CallFailure.unknown("unexpected response to the acquire: " + reply.kind()));
       }
     }
 
@@ -548,7 +548,7 @@ public final class Acquisition {
       return;
     }
     boolean uncertain = forgotten || checking || session.sequence().mayTakeEffect(sequence);
-    String what = "no answer about " + wish.locks() + " in time" + session.trouble();
+    String what = "the acquire of " + wish.locks() + " timed out" + session.trouble();
     withdraw();
     completion.failed(
         uncertain

@@ -157,9 +157,11 @@ final class Call {
     completion.failed(
         hasUnknownOutcome()
             ? CallFailure.unknown(
-                "no answer in time" + trouble + "; the request may or may not take effect")
+                "timed out waiting for a response"
+                    + trouble
+                    + "; the request may or may not take effect")
             : CallFailure.unavailable(
-                "no peer answered in time" + trouble + "; the request was not applied"));
+                "no peer responded in time" + trouble + "; the request was not applied"));
   }
 
   /** Whether an attempt without an answer may have changed something. */

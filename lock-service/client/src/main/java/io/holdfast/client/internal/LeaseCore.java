@@ -304,7 +304,7 @@ public final class LeaseCore implements Holding {
   public void release(long keepForMillis, Completion<Reply> completion) {
     session.checkClock();
     if (state == State.LOST) {
-      completion.failed(CallFailure.sessionLost("the lease of '" + lock() + "' was lost before"));
+      completion.failed(CallFailure.sessionLost("the lease of '" + lock() + "' was already lost"));
       return;
     }
     keepMillis = Math.max(keepMillis, keepForMillis);

@@ -180,7 +180,7 @@ final class Line implements Connector.Listener {
           failed.error() == ErrorCode.UNAUTHORIZED || failed.error() == ErrorCode.FORBIDDEN;
       die(failed.message(), forGood ? failed : null);
     } else {
-      die("the peer did not answer the greeting with a welcome", null);
+      die("the peer sent an unexpected handshake response", null);
     }
   }
 

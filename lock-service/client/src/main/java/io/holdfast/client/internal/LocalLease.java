@@ -153,7 +153,7 @@ public final class LocalLease implements Holding {
   @Override
   public void release(long keepForMillis, Completion<Reply> completion) {
     if (loss() != null) {
-      completion.failed(CallFailure.sessionLost("the lease of '" + lock() + "' was lost before"));
+      completion.failed(CallFailure.sessionLost("the lease of '" + lock() + "' was already lost"));
       return;
     }
     hold.leave(this, completion);

@@ -383,7 +383,7 @@ final class OpenCalls {
 
   private static CallFailure unknownIfSent(Call call, CallFailure failure) {
     return call.hasUnknownOutcome()
-        ? CallFailure.unknown("no answer came before the end: " + failure.detail().message())
+        ? CallFailure.unknown("no response was received: " + failure.detail().message())
         : failure;
   }
 }

@@ -185,7 +185,8 @@ public final class SessionCore {
     @Override
     public void succeeded(Reply reply) {
       if (!(reply instanceof Reply.SessionOpened opened) || call == null) {
-        failed(CallFailure.unknown("the service answered the opening with " + reply.kind()));
+        failed(
+            CallFailure.unknown("unexpected response when opening the session: " + reply.kind()));
       } else if (state == State.ENDED) {
         link.sendOnce(new Request.CloseSession(opened.session()), ignored -> {});
       } else {
@@ -289,7 +290,7 @@ public final class SessionCore {
       return;
     }
     if (link.isReady() && link.lastReceivedNanos() - sentNanos < 0) {
-      link.drop("a keep-alive was not answered");
+      link.drop("a keep-alive was not acknowledged");
     }
     keepAlive();
   }

@@ -17,7 +17,7 @@ public final class StaleTokenException extends RuntimeException {
 
   private StaleTokenException(String lock, long token, long newest, String why) {
     super(
-        "the lock '%s' %s: this transaction came with token %d, and the database has seen %d; roll back"
+        "the lock '%s' %s: this transaction has token %d, and the database has seen %d; roll back"
             .formatted(lock, why, token, newest));
     this.lock = lock;
     this.token = token;

@@ -96,7 +96,7 @@ public final class HoldfastLockService implements LockService {
   }
 
   private Database database() {
-    return Objects.requireNonNull(database, "Liquibase names the database first");
+    return Objects.requireNonNull(database, "Liquibase has not set the database");
   }
 
   /** How long {@link #waitForLock} waits, in minutes. */
@@ -246,7 +246,7 @@ public final class HoldfastLockService implements LockService {
   public void forceReleaseLock() throws LockException {
     try (Access access = Access.open()) {
       for (String name : ChangelogLockNames.of(database())) {
-        ask(access, "take back", it -> it.forceRelease(name));
+        ask(access, "force-release", it -> it.forceRelease(name));
       }
     }
     releaseLock();

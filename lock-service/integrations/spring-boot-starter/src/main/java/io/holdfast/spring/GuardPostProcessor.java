@@ -223,7 +223,7 @@ public final class GuardPostProcessor<A extends Annotation>
       throw GuardedMethod.refusal(
           guarded.keySet().iterator().next(),
           annotation,
-          "Spring cannot make a proxy of a final class or a record. Use a class that is not final");
+          "Spring cannot proxy a final class or a record. Use a class that is not final");
     }
     Object advised = super.postProcessAfterInitialization(bean, beanName);
     if (!guarded.isEmpty() && advised instanceof Advised proxy && proxy.indexOf(outside) >= 0) {

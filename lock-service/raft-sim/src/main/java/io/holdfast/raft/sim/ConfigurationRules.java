@@ -164,7 +164,7 @@ public final class ConfigurationRules {
   private void checkInForce(SimPeer peer, Seen known, Placed newest) {
     EntryId id = newest.entry();
     if (id.index() > 0 && !keeps(peer.core(), id)) {
-      violate(peer, "goes by the configuration of entry %s, which its log does not hold", id);
+      violate(peer, "uses the configuration of entry %s, which its log does not hold", id);
     }
     EntryId last = known.inLog.isEmpty() ? EntryId.NONE : known.inLog.getLast();
     // Entries covered by the snapshot may come from a log that was overwritten.
@@ -174,7 +174,7 @@ public final class ConfigurationRules {
     Configuration stored = written.get(id);
     if (stored != null && !(isCompared(known, newest) && id.equals(known.newest))) {
       if (!stored.equals(newest.configuration())) {
-        violate(peer, "goes by another configuration than the one of entry %s", id);
+        violate(peer, "uses a configuration other than that of entry %s", id);
       }
       known.compared = newest.configuration();
     }
@@ -239,7 +239,7 @@ public final class ConfigurationRules {
     if (!former.equals(next) && !overlap(former, next)) {
       world.violate(
           "I13",
-          "%s has a configuration that can decide without a majority of the one before: %s, then %s"
+          "%s has a configuration that can decide without a majority of the previous one: %s, then %s"
               .formatted(whose, text(former), text(next)));
     }
   }

@@ -236,7 +236,7 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
     long term = peer.core().termAt(index);
     boolean isEntry = index > peer.core().firstEntryPosition().index();
     if (isEntry && !peer.image().holds(new EntryId(term, index))) {
-      violate(peer, "I12", "believes that its own " + term + "/" + index + " is durable");
+      violate(peer, "I12", "wrongly considers its own " + term + "/" + index + " durable");
     }
   }
 
@@ -367,7 +367,7 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
         violate(
             peer,
             "I11",
-            "believes that %s holds %d/%d, which is not durable there"
+            "assumes that %s holds %d/%d, which is not durable there"
                 .formatted(tracker.peer(), term, match));
       }
     }
@@ -393,7 +393,10 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
       if (known == null) {
         written.put(entry.id(), new Written(entry, previousTerm));
       } else if (!sameEntry(known, entry, previousTerm)) {
-        violate(peer, "I5", "stores " + entry + ", which differs from another's of that position");
+        violate(
+            peer,
+            "I5",
+            "stores " + entry + ", which differs from another peer's entry at that position");
       }
       previousTerm = entry.term();
     }
@@ -474,7 +477,7 @@ public final class RaftInvariants implements SimPeer.Watcher, PeerNetwork.Watche
     boolean isKnown = entryTerm > 0 && entryTerm <= term;
     boolean held = isKnown ? image.holds(new EntryId(entryTerm, index)) : image.holdsUpTo(index);
     if (image.hardState().currentTerm() < term || !held) {
-      violate(sender, "I12", "attested its log up to " + index + " before it was durable");
+      violate(sender, "I12", "acknowledged its log up to " + index + " before it was durable");
     }
   }
 

@@ -173,7 +173,7 @@ public abstract class SimPeer {
       world.coverage().mark("disk: damaged data refused");
       damaged = refused.getMessage();
       if (!parts.disk().isDamaged()) {
-        world.violate("storage", id() + " refuses sound data: " + refused.getMessage());
+        world.violate("storage", id() + " rejects intact data: " + refused.getMessage());
       }
       life = null;
       network.died(id());
@@ -302,7 +302,7 @@ public abstract class SimPeer {
       if (life != null) {
         throw new IllegalStateException(id() + " is up");
       }
-      world.note(id(), () -> "gets a former disk");
+      world.note(id(), () -> "has its disk rolled back");
       DiskImage later = new DiskImage(parts.disk().image());
       copy.run();
       watcher.storeLost(this, later);
@@ -471,7 +471,8 @@ public abstract class SimPeer {
       world.coverage().mark("disk: degraded peer");
       life().degraded = reason;
       if (!reason.contains("simulated") && !parts.disk().isDamaged()) {
-        world.violate("I17", id() + " stepped aside although its disk is sound: " + reason);
+        world.violate(
+            "I17", id() + " stopped participating although its disk is healthy: " + reason);
       }
       super.degraded(reason);
     }

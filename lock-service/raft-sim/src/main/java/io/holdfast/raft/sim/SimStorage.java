@@ -264,7 +264,7 @@ public final class SimStorage implements LogStorage {
       this.refused = share > 0 && SeededRandom.chance(random, share);
       if (refused) {
         world.coverage().mark("snapshot: no room");
-        answer(readNanos(), () -> listener().snapshotRejected(draft, "no room"));
+        answer(readNanos(), () -> listener().snapshotRejected(draft, "no space left"));
       }
     }
 

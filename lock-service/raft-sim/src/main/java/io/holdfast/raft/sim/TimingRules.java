@@ -115,7 +115,7 @@ public final class TimingRules {
           peer.id()
               + " leads term "
               + core.currentTerm()
-              + " and has heard no majority of the voters for "
+              + " and has not heard from a majority of the voters for "
               + quietNanosMax / 1_000_000
               + " ms");
     }
@@ -153,7 +153,7 @@ public final class TimingRules {
           peer.id()
               + " waits "
               + (deadline - before.deadlineNanos) / 1_000_000
-              + " ms longer before it campaigns, though no leader spoke and it gave no vote");
+              + " ms longer before it campaigns, though it heard from no leader and granted no vote");
     }
   }
 

@@ -265,7 +265,7 @@ final class LeaderRole {
    */
   @Nullable String transferTo(PeerId target) {
     if (target.equals(state.self)) {
-      return target + " leads already";
+      return target + " is already the leader";
     }
     if (!state.configuration().voters().contains(target)) {
       return target + " is not a voter";
@@ -342,7 +342,11 @@ final class LeaderRole {
   private void onMatched(PeerTracker tracker, long matchIndex) {
     if (matchIndex > state.log().lastIndex()) {
       throw new IllegalStateException(
-          tracker + " attests " + matchIndex + " beyond the leader's log " + state.log().last());
+          tracker
+              + " acknowledged "
+              + matchIndex
+              + " beyond the leader's log "
+              + state.log().last());
     }
     if (tracker.matched(matchIndex, state.log().headIndex())) {
       advanceCommit();
@@ -356,7 +360,7 @@ final class LeaderRole {
       long index = reply.snapshot().last().index();
       if (!state.log().contains(reply.snapshot().last()) && index > state.log().headIndex()) {
         throw new IllegalStateException(
-            tracker + " installed " + reply.snapshot() + ", which is not of this log");
+            tracker + " installed " + reply.snapshot() + ", which does not belong to this log");
       }
       tracker.snapshotInstalled(index);
       advanceCommit();

@@ -66,7 +66,9 @@ final class RaftState {
     if (snapshot == null) {
       if (stored.headIndex() != 0) {
         throw new IllegalArgumentException(
-            "the log starts after " + stored.head() + " and no snapshot covers what came before");
+            "the log starts after "
+                + stored.head()
+                + " and no snapshot covers the earlier entries");
       }
       configurations = new ConfigurationHistory(EntryId.NONE, settings.initialConfiguration());
       log = stored;

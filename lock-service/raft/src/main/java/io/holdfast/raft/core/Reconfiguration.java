@@ -80,7 +80,7 @@ final class Reconfiguration {
     }
     for (PeerId newcomer : change.promoted()) {
       if (!target.voters().contains(newcomer)) {
-        return Plan.refuse("the change gives " + newcomer + " a vote and takes it away again");
+        return Plan.refuse("the change makes " + newcomer + " a voter and then reverts that");
       }
       PeerTracker tracker = trackers.get(newcomer);
       String behind = whyNotCaughtUp(newcomer, tracker);
@@ -91,7 +91,7 @@ final class Reconfiguration {
     }
     if (target.voters().equals(current.voters())) {
       return target.equals(current)
-          ? Plan.refuse("the change would leave the members as they are")
+          ? Plan.refuse("the change would have no effect")
           : new Plan(target, null);
     }
     String unreachable = whyNotReachable(target, trackers);

@@ -152,7 +152,7 @@ final class Replicator {
     for (Entry entry : entries) {
       if (entry.index() != index || !state.log().contains(entry.id())) {
         throw new IllegalStateException(
-            "storage answered entry " + entry.id() + " where " + index + " was asked for");
+            "storage returned entry " + entry.id() + " where " + index + " was requested");
       }
       index++;
     }

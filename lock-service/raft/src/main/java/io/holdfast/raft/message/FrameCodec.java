@@ -172,7 +172,7 @@ public final class FrameCodec {
       return new Sender(peer, marked ? (int) (senderEpoch >>> 32) & 0xFF : 0, 0, 0);
     }
     if (header.remaining() <= SENDER_BYTES) {
-      throw CodecException.malformed("frame: it ends within what it says of its sender");
+      throw CodecException.malformed("frame: it is truncated in the sender section");
     }
     return new Sender(peer, header.get() & 0xFF, header.getLong(), header.getLong());
   }
@@ -192,8 +192,7 @@ public final class FrameCodec {
     Objects.checkFromIndexSize(offset, available, bytes.length);
     ByteBuffer header = ByteBuffer.wrap(bytes, offset, available).slice();
     if (available < Integer.BYTES || header.getInt(0) != MAGIC) {
-      throw new CodecException(
-          Reason.NOT_A_FRAME, available + " bytes that do not start as a frame");
+      throw new CodecException(Reason.NOT_A_FRAME, available + " bytes without a frame header");
     }
     if (available < RECEIVERS_AT) {
       throw CodecException.malformed(
@@ -205,7 +204,7 @@ public final class FrameCodec {
     }
     if (length < RECEIVERS_AT || length > available) {
       throw CodecException.malformed(
-          "frame length: " + length + ", with " + available + " bytes at hand");
+          "frame length: " + length + ", with " + available + " bytes available");
     }
     return length;
   }
@@ -234,7 +233,7 @@ public final class FrameCodec {
     int messageAt = receiversAt + Short.BYTES * count;
     if (messageAt > header.limit()) {
       throw CodecException.malformed(
-          "receivers: " + count + " announced in a frame of " + header.limit() + " bytes");
+          "receivers: " + count + " declared in a frame of " + header.limit() + " bytes");
     }
     for (int at = receiversAt; at < messageAt; at += Short.BYTES) {
       if ((header.getShort(at) & 0xFFFF) == self.value()) {
@@ -247,7 +246,7 @@ public final class FrameCodec {
 
   private static PeerId peer(String field, short value) {
     if (value == 0) {
-      throw CodecException.malformed(field + ": 0 is no peer id");
+      throw CodecException.malformed(field + ": 0 is not a valid peer id");
     }
     return new PeerId(value & 0xFFFF);
   }

@@ -30,7 +30,7 @@ public final class WireReader {
 
   public int u8(String field) {
     if (at >= end) {
-      throw malformed(field, "the bytes end before it");
+      throw malformed(field, "unexpected end of data");
     }
     return bytes[at++] & 0xff;
   }
@@ -152,7 +152,7 @@ public final class WireReader {
   /** Refuses bytes after the last field. */
   public void end(String what) {
     if (at != end) {
-      throw malformed(what, remaining() + " bytes follow its end");
+      throw malformed(what, remaining() + " trailing bytes");
     }
   }
 
@@ -171,7 +171,7 @@ public final class WireReader {
 
   private int requireBytes(String field, int count, int bytesEach) {
     if (count < 0 || (long) count * bytesEach > remaining()) {
-      throw malformed(field, count + " announced, and only " + remaining() + " bytes left");
+      throw malformed(field, count + " declared, but only " + remaining() + " bytes remain");
     }
     return count;
   }

@@ -79,7 +79,7 @@ class FetchTest {
     assertThatThrownBy(
             () -> core.fetched(ticket, List.of(Entry.command(new EntryId(term, 3), new byte[10]))))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("where 2 was asked for");
+        .hasMessageContaining("where 2 was requested");
     bench.collect(1);
     assertThat(bench.underWay()).hasSize(underWay);
   }

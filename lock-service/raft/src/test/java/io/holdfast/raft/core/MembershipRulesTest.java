@@ -57,7 +57,7 @@ class MembershipRulesTest {
   void aChangeThatPromotesAndRemovesOnePeerIsRefused() {
     MembershipChange both =
         MembershipChange.promote(CoreBench.id(4)).and(MembershipChange.remove(CoreBench.id(4)));
-    assertThat(reason(change(withLearner(), both))).contains("takes it away again");
+    assertThat(reason(change(withLearner(), both))).contains("and then reverts that");
   }
 
   @Test

@@ -427,7 +427,7 @@ class RaftPaperTest {
   void impossibleTargetsAreRefused() {
     CoreBench bench = CoreBench.ofFresh(3);
     bench.elect(1);
-    assertThat(bench.core(1).transferLeadership(id(1))).contains("leads already");
+    assertThat(bench.core(1).transferLeadership(id(1))).contains("is already the leader");
     assertThat(bench.core(1).transferLeadership(id(9))).contains("not a voter");
     assertThat(bench.core(2).transferLeadership(id(3))).contains("is not the leader");
     bench.core(1).transferLeadership(id(2));

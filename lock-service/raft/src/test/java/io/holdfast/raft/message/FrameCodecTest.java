@@ -108,7 +108,7 @@ class FrameCodecTest {
     refused(new FrameCodec("invoices", TWO, 1), frame, Reason.FOREIGN_CLUSTER, "'invoices'");
     refused(last, frame, Reason.WRONG_RECEIVER, "peer-1 that was not meant for peer-65535");
     refused(two, with(frame, 4, 3), Reason.UNKNOWN_VERSION, "frame version 3");
-    refused(two, with(frame, 0, 'G'), Reason.NOT_A_FRAME, "do not start as a frame");
+    refused(two, with(frame, 0, 'G'), Reason.NOT_A_FRAME, "without a frame header");
     refused(two, with(frame, frame.length - 1, 6), Reason.BAD_CHECKSUM, "CRC32C");
     refused(two, with(frame, 13, ~frame[13]), Reason.BAD_CHECKSUM, "CRC32C");
     refused(two, Arrays.copyOf(frame, 20), Reason.MALFORMED, "20 bytes");

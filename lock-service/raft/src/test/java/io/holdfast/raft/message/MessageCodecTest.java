@@ -144,7 +144,7 @@ class MessageCodecTest {
     // AppendEntries with term, previous, leaderCommit and round 0, announcing 16,384 entries.
     byte[] bytes = HexFormat.of().parseHex("01050000000000" + "808001" + "000000");
 
-    refused(() -> MessageCodec.decode(bytes), Reason.MALFORMED, "entries", "16384 announced");
+    refused(() -> MessageCodec.decode(bytes), Reason.MALFORMED, "entries", "16384 declared");
   }
 
   @Test
@@ -190,14 +190,14 @@ class MessageCodecTest {
 
   @Test
   void malformedBytesNameTheFieldAndTheByte() {
-    refusedBytes("", Reason.MALFORMED, "message version at byte 0: the bytes end before it");
+    refusedBytes("", Reason.MALFORMED, "message version at byte 0: unexpected end of data");
     refusedBytes("02", Reason.UNKNOWN_VERSION, "message version 2; this binary supports 1");
     refusedBytes("0100", Reason.MALFORMED, "message kind at byte 2: unknown number 0");
     refusedBytes("010f", Reason.MALFORMED, "message kind at byte 2: unknown number 15");
     refusedBytes("010e0506", Reason.MALFORMED, "answer at byte 4: unknown number 6");
-    refusedBytes("010402", Reason.MALFORMED, "granted at byte 3: the bytes end before it");
+    refusedBytes("010402", Reason.MALFORMED, "granted at byte 3: unexpected end of data");
     refusedBytes("01040202", Reason.MALFORMED, "granted at byte 4: 2 is neither 0 nor 1");
-    refusedBytes("0104020101", Reason.MALFORMED, "VOTE_REPLY at byte 4: 1 bytes follow its end");
+    refusedBytes("0104020101", Reason.MALFORMED, "VOTE_REPLY at byte 4: 1 trailing bytes");
     refusedBytes("010b8000", Reason.MALFORMED, "term at byte 4: a number is written in more bytes");
     refusedBytes("010bffffffffffffffffff01", Reason.MALFORMED, "a number exceeds 63 bits");
     refusedBytes("0106010101" + "0600", Reason.MALFORMED, "result at byte 6: unknown number 6");

@@ -108,7 +108,10 @@ public final class BackupRestore {
     PeerId self = target.identity().peerId();
     if (!members.isVoter(self)) {
       throw new BackupException(
-          self + " is not among the members " + members.members().keySet() + "; name it there");
+          self
+              + " is not among the members "
+              + members.members().keySet()
+              + "; add it to the list");
     }
     BackupReader.Backup backup = BackupFile.read(file);
     if (backup.header().clusterId().equals(target.identity().clusterId())) {
@@ -148,7 +151,7 @@ public final class BackupRestore {
                 + directory
                 + " is not empty ("
                 + entry.get().getFileName()
-                + "); a restore overwrites nothing, name a new directory");
+                + "); a restore never overwrites files, so use a new directory");
       }
     } catch (IOException e) {
       throw new BackupException("data directory " + directory + " cannot be read: " + e, e);
@@ -328,8 +331,7 @@ public final class BackupRestore {
     }
     if (!MapDbLogStorage.inspect(target).head().equals(last)) {
       throw new BackupException(
-          target.directory()
-              + " does not hold what was written; delete it, check the disk, restore again");
+          target.directory() + " failed verification; delete it, check the disk and restore again");
     }
   }
 }

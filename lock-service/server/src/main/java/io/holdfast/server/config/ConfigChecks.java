@@ -39,8 +39,8 @@ final class ConfigChecks {
           && peers.byId().size() == 1) {
         report(
             ConfigKeys.CLUSTER_JOIN,
-            "needs the members of the cluster to join in cluster.peers, which names this peer"
-                + " alone; remove this setting");
+            "needs the members of the cluster to join in cluster.peers, which lists only this"
+                + " peer; remove this setting");
       }
     }
   }
@@ -67,7 +67,7 @@ final class ConfigChecks {
     if (usable(lower) && usable(upper) && config.get(upper) - config.get(lower) < differenceMin) {
       report(
           upper,
-          "is too small beside "
+          "is too small relative to "
               + lower
               + " = "
               + config.get(lower)

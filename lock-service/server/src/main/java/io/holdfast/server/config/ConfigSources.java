@@ -150,7 +150,7 @@ public record ConfigSources(
         new ConfigProblem(
             path.toString(),
             "configuration file " + path,
-            "cannot be read: " + reason + "; name another file or leave the option out"));
+            "cannot be read: " + reason + "; specify another file or omit the option"));
     return List.of();
   }
 }

@@ -56,11 +56,11 @@ public record PeerList(SortedMap<Integer, PeerAddress> byId) {
       }
       int id = number(entry, entry.substring(0, equals).strip(), "peer id", PEER_ID_MAX);
       if (peers.put(id, address(entry, entry.substring(equals + 1).strip())) != null) {
-        throw new IllegalArgumentException("peer " + id + " is named twice");
+        throw new IllegalArgumentException("peer " + id + " is listed twice");
       }
     }
     if (peers.size() > PEERS_MAX) {
-      throw new IllegalArgumentException("it names " + peers.size() + " peers");
+      throw new IllegalArgumentException("it lists " + peers.size() + " peers");
     }
     refuseSharedAddresses(peers);
     return new PeerList(peers);

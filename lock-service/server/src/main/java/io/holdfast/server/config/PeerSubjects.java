@@ -31,10 +31,10 @@ public record PeerSubjects(SortedMap<Integer, X500Principal> byId) {
       int id = Integer.parseInt(item.substring(0, equals).strip());
       X500Principal subject = new X500Principal(item.substring(equals + 1).strip());
       if (byId.containsValue(subject)) {
-        throw new IllegalArgumentException("subject " + subject + " is named for two peers");
+        throw new IllegalArgumentException("subject " + subject + " is listed for two peers");
       }
       if (byId.put(id, subject) != null) {
-        throw new IllegalArgumentException("peer " + id + " is named twice");
+        throw new IllegalArgumentException("peer " + id + " is listed twice");
       }
     }
     return new PeerSubjects(byId);

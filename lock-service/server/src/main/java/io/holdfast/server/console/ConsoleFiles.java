@@ -100,7 +100,7 @@ public final class ConsoleFiles {
   private static byte[] read(String name) {
     try (InputStream resource = ConsoleFiles.class.getResourceAsStream(name)) {
       if (resource == null) {
-        throw new IllegalStateException("the jar lacks its resource " + name);
+        throw new IllegalStateException("the jar is missing the resource " + name);
       }
       return resource.readAllBytes();
     } catch (IOException e) {

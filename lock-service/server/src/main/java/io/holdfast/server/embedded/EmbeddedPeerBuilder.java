@@ -149,7 +149,7 @@ public final class EmbeddedPeerBuilder {
     }
     Map<String, String> all = new LinkedHashMap<>(settings);
     if (has(ConfigKeys.CLUSTER_PEERS)) {
-      require(has(ConfigKeys.PEER_ID), "peers are named, but no id says which of them this is");
+      require(has(ConfigKeys.PEER_ID), "peers are configured, but this peer's id is not set");
     } else {
       all.putAll(singleNode());
     }
@@ -172,10 +172,10 @@ public final class EmbeddedPeerBuilder {
       require(
           !has(key),
           key.name()
-              + " is set, but no peers are named; name them, or remove it for a single node");
+              + " is set, but no peers are configured; list them, or remove it for a single node");
     }
     LOG.info(
-        "no peers are named: this is a single node, and its locks exclude only its own clients");
+        "no peers are configured: this is a single node, and its locks exclude only its own clients");
     try (ServerSocket peer = new ServerSocket(0, 1, InetAddresses.forString(LOOPBACK));
         ServerSocket client = new ServerSocket(0, 1, peer.getInetAddress())) {
       return Map.of(

@@ -16,7 +16,7 @@ final class Guard {
     } catch (ProtocolException wrong) {
       call.end(call.parts().undecodable(wrong.failure()));
     } catch (RuntimeException fault) {
-      call.parts().clientLog().broken("while answering " + call.remote(), fault);
+      call.parts().clientLog().broken("while handling " + call.remote(), fault);
       call.end(
           new HttpProblem(
               500,

@@ -47,7 +47,7 @@ final class StatusPages {
   static byte[] openApiDocument() {
     try (InputStream resource = StatusPages.class.getResourceAsStream(OPEN_API_RESOURCE)) {
       if (resource == null) {
-        throw new IllegalStateException("the jar lacks its resource " + OPEN_API_RESOURCE);
+        throw new IllegalStateException("the jar is missing the resource " + OPEN_API_RESOURCE);
       }
       return resource.readAllBytes();
     } catch (IOException e) {

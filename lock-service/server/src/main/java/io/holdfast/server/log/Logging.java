@@ -73,7 +73,8 @@ public final class Logging {
   private static LoggerContext context() {
     ILoggerFactory factory = LoggerFactory.getILoggerFactory();
     if (!(factory instanceof LoggerContext context)) {
-      throw new IllegalStateException("the log is not Logback's but " + factory.getClass());
+      throw new IllegalStateException(
+          "the logging backend is not Logback but " + factory.getClass());
     }
     return context;
   }

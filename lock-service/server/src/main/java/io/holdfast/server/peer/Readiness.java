@@ -31,7 +31,7 @@ final class Readiness implements ClientChannel {
 
   private static final long LONG_START_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private static final String NEVER_ANSWERED = "no read was answered yet";
+  private static final String NEVER_ANSWERED = "no read has completed yet";
   private static final Request QUESTION = new Request.ListSessions(0, 1, false);
 
   private final BiPredicate<ClientChannel, RequestMessage> peer;
@@ -119,7 +119,7 @@ final class Readiness implements ClientChannel {
     long silentNanos = nowNanos - answeredNanos;
     return silentNanos < SILENT_NANOS_MAX
         ? null
-        : "no read was answered for " + TimeUnit.NANOSECONDS.toSeconds(silentNanos) + " s";
+        : "no read has completed for " + TimeUnit.NANOSECONDS.toSeconds(silentNanos) + " s";
   }
 
   private void tell(PeerState state) {

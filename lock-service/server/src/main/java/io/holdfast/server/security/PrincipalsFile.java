@@ -53,7 +53,7 @@ public final class PrincipalsFile {
           "character ('''", "use double quotes",
           "character (']'", "is there a comma after the last element?",
           "character ('}'", "is there a comma after the last field?",
-          "end-of-input", "the file ends too early",
+          "end-of-input", "unexpected end of file",
           "Trailing token", "there is text after the closing brace");
 
   private static final ObjectMapper JSON =
@@ -243,7 +243,7 @@ public final class PrincipalsFile {
 
   private static String text(JsonNode node, String place) {
     if (!node.isTextual()) {
-      throw wrong(place, "a text");
+      throw wrong(place, "a string");
     }
     return node.textValue();
   }

@@ -77,7 +77,7 @@ final class LogCodec {
         operations.add(read(body));
       }
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("an operation is cut off", e);
+      throw new IllegalArgumentException("an operation is truncated", e);
     }
     return operations;
   }

@@ -99,7 +99,9 @@ final class LogEnd {
     } catch (IOException e) {
       String segment = disk.describe(FileNames.segment(position.segment()));
       throw StoreFile.ioFailure(
-          description, "noting record " + position.record() + " of " + segment, e);
+          description,
+          "writing the end marker for record " + position.record() + " of " + segment,
+          e);
     }
   }
 

@@ -100,7 +100,7 @@ public final class MapDbLogStorage implements LogStorage {
               + settings.directory()
               + " cannot be opened: "
               + e
-              + ". Next step: see that it exists and that this user may write to it",
+              + ". Next step: check that it exists and is writable by this user",
           e);
     }
   }
@@ -154,7 +154,7 @@ public final class MapDbLogStorage implements LogStorage {
   @Override
   public void start(Listener listener) {
     if (workers != null) {
-      throw new IllegalStateException("start was called before");
+      throw new IllegalStateException("start was already called");
     }
     workers =
         new Workers(

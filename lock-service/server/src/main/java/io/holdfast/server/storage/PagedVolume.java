@@ -170,7 +170,7 @@ final class PagedVolume extends Volume {
     try {
       file.force();
     } catch (IOException e) {
-      throw new UncheckedIOException("force failed", e);
+      throw new UncheckedIOException("fsync failed", e);
     }
   }
 
@@ -244,7 +244,7 @@ final class PagedVolume extends Volume {
   private void spend(long bytes) {
     readsAllowed -= Math.max(bytes, Long.BYTES);
     if (readsAllowed < 0) {
-      throw new IndexOutOfBoundsException("a record reaches further than its file");
+      throw new IndexOutOfBoundsException("a record extends past the end of its file");
     }
   }
 
@@ -369,7 +369,7 @@ final class PagedVolume extends Volume {
 
   @Override
   public void truncate(long size) {
-    throw new UnsupportedOperationException("files are only ever appended to");
+    throw new UnsupportedOperationException("files are append-only");
   }
 
   @Override

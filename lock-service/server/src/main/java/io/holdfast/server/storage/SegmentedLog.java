@@ -148,8 +148,8 @@ final class SegmentedLog {
               + frame.capacity()
               + " bytes, more than the "
               + RECORD_BYTES_MAX
-              + " a record may have. Nothing of it was stored. Next step: lower the size of what"
-              + " is proposed or replicated at once");
+              + " allowed per record. It was not stored. Next step: reduce the size of"
+              + " proposals and replication batches");
     }
     StoreFile file = segmentFor(frame.capacity());
     file.put(frame);
@@ -243,7 +243,7 @@ final class SegmentedLog {
       disk.rename(blank.name(), name);
       disk.forceDirectory();
     } catch (IOException e) {
-      throw StoreFile.ioFailure(disk.describe(name), "naming the new segment", e);
+      throw StoreFile.ioFailure(disk.describe(name), "renaming the new segment", e);
     }
     active = file;
     activeBytes = 0;
@@ -352,7 +352,7 @@ final class SegmentedLog {
               + batch
               + " "
               + what
-              + ". Nothing of it was stored. Next step: stop this peer and report it; its data is"
+              + ". It was not stored. Next step: stop this peer and report it; its data is"
               + " intact");
     }
   }

@@ -112,7 +112,7 @@ public final class SnapshotFileWriter {
           null,
           "the snapshot is larger than "
               + CHUNKS_MAX * SnapshotStore.CHUNK_BYTES
-              + " bytes, the most a snapshot file holds");
+              + " bytes, the maximum for a snapshot file");
     }
     SnapshotDescriptor snapshot = draft.complete(sizeBytes, (int) crc.getValue());
     if (expected != null && !expected.equals(snapshot.id())) {
@@ -126,7 +126,7 @@ public final class SnapshotFileWriter {
     try {
       snapshots.publish(temporary, snapshot);
     } catch (IOException e) {
-      throw StoreFile.ioFailure(description, "naming the new snapshot", e);
+      throw StoreFile.ioFailure(description, "renaming the new snapshot", e);
     }
     return new Outcome(snapshot, null);
   }

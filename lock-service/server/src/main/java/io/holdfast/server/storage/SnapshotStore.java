@@ -241,7 +241,7 @@ final class SnapshotStore {
           || chunks != records - 2
           || bytes != found.id().sizeBytes()
           || (int) crc.getValue() != found.id().crc32c()) {
-        throw new SnapshotDamage(description, "the manifest does not fit the chunks");
+        throw new SnapshotDamage(description, "the manifest does not match the chunks");
       }
       return found;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
@@ -273,7 +273,8 @@ final class SnapshotStore {
     EntryId configurationEntry = LogCodec.readEntryId(header);
     byte[] configuration = LogCodec.readBytes(header, header.getInt());
     if (!headerLast.equals(last)) {
-      throw new SnapshotDamage(description, "it covers " + headerLast + ", not what its name says");
+      throw new SnapshotDamage(
+          description, "it covers " + headerLast + ", which does not match its name");
     }
     return new SnapshotDescriptor.Draft(
         last, Configuration.decode(configuration), configurationEntry);

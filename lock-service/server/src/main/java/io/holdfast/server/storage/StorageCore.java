@@ -141,7 +141,7 @@ public final class StorageCore {
                 + head
                 + ", but the newest durable snapshot ends at "
                 + snapshots.covered()
-                + ". Nothing of it was stored. Next step: stop this peer and report it; its data"
+                + ". It was not stored. Next step: stop this peer and report it; its data"
                 + " is intact");
       }
     }

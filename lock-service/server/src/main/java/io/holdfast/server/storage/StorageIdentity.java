@@ -18,7 +18,7 @@ public record StorageIdentity(String clusterId, PeerId peerId) {
       throw new IllegalArgumentException(
           "cluster id is "
               + length
-              + " bytes long; give it 1 to "
+              + " bytes long; it must be 1 to "
               + CLUSTER_ID_BYTES_MAX
               + " bytes of UTF-8");
     }

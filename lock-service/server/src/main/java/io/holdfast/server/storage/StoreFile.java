@@ -159,11 +159,11 @@ final class StoreFile implements Closeable {
     if (stored != record) {
       throw new StorageException(
           description
-              + ": MapDB gave record id "
+              + ": MapDB returned record id "
               + stored
               + " where "
               + record
-              + " was due. Stop this peer and report it; its data is left as it is");
+              + " was expected. Stop this peer and report it; its data is unchanged");
     }
     records = record;
   }

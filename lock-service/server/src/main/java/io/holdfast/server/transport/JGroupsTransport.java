@@ -75,7 +75,7 @@ public final class JGroupsTransport implements Transport {
   @Override
   public synchronized void start(Listener listener) {
     if (running != null || closed) {
-      throw new IllegalStateException("a transport is started once");
+      throw new IllegalStateException("the transport was already started");
     }
     try {
       PeerCertificates certificates =

@@ -30,7 +30,7 @@ final class LastingSelector extends LazyThreadFactory {
         loop.run();
         return;
       } catch (RuntimeException e) {
-        LoggerFactory.getLogger(LastingSelector.class).debug("the selector begins again", e);
+        LoggerFactory.getLogger(LastingSelector.class).debug("restarting the selector", e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

@@ -96,7 +96,7 @@ final class NioPeerConnection extends NioConnection implements PeerConnection {
         throw new ClosedChannelException();
       }
       if (!isConnected() && System.nanoTime() - begunNanos > CONNECT_NANOS_MAX) {
-        throw new SocketTimeoutException("nothing answers at " + peer_addr);
+        throw new SocketTimeoutException("no response from " + peer_addr);
       }
       // An interest set while the selector sleeps takes effect when it wakes.
       key().selector().wakeup();

@@ -219,7 +219,7 @@ final class PeerLink {
     }
     long now = System.nanoTime();
     if (now - connectNotBeforeNanos < 0) {
-      throw new ConnectException(peer + " was tried a moment ago");
+      throw new ConnectException(peer + " is in reconnect backoff");
     }
     connectNotBeforeNanos = now + CONNECT_PAUSE_NANOS;
     long connectGeneration = generation.get();
@@ -228,7 +228,7 @@ final class PeerLink {
     openedAtNanos = now;
     connection.set(fresh);
     if (generation.get() != connectGeneration) {
-      throw new IOException(peer + " was dropped while it was connected to");
+      throw new IOException(peer + " was dropped while connecting");
     }
     fresh.open();
     opened.increment();

@@ -92,7 +92,7 @@ final class Refusals {
   void listenerFailed(Throwable failure) {
     long silent = listenerFailures.happened();
     if (silent >= 0) {
-      log.error("the receiver of messages threw; {} more were not logged", silent, failure);
+      log.error("the message handler threw an exception; {} more were not logged", silent, failure);
     }
   }
 

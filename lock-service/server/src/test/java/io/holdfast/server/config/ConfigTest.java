@@ -130,7 +130,7 @@ class ConfigTest {
         "x=h:1:2               | peer id \"x\"",
         "1=h:0:2               | peer port \"0\"",
         "1=h:1:65536           | client port \"65536\"",
-        "1=h:1:2,1=g:1:2       | peer 1 is named twice",
+        "1=h:1:2,1=g:1:2       | peer 1 is listed twice",
         "1=h:1:2,2=h:1:3       | address h:1 is used twice, by peer 1 and peer 2",
         "1=::1:1:2             | write IPv6 addresses in brackets",
         "1=h:1:2,              | has no =",
@@ -148,7 +148,7 @@ class ConfigTest {
         "peer.id=2 | peer.id = 2 is not one of the ids in cluster.peers [1]",
         "raft.heartbeat-millis=101 | raft.election-timeout-min-millis = 300 is less than three",
         "raft.election-timeout-max-millis=300 | use at least 301",
-        "session.ttl-max-millis=999 | session.ttl-max-millis = 999 is too small beside",
+        "session.ttl-max-millis=999 | session.ttl-max-millis = 999 is too small relative to",
         "tls.enabled=true | tls.key-file is not set, but tls.enabled is true",
         "tls.certificate-file=/nowhere/at-all | is not a readable file",
         "tls.client-certificates=required | needs tls.enabled = true",
@@ -159,7 +159,7 @@ class ConfigTest {
         "client.bind-host=:: | IPv6 address in brackets",
         "peer.id= | it is empty",
         "peer.bind-host=0.0.0.0 | set peer.trust-network = true if the network is trusted",
-        "peer-tls.allowed-subjects=1=CN=a;2=CN=a | is named for two peers",
+        "peer-tls.allowed-subjects=1=CN=a;2=CN=a | is listed for two peers",
         "peer-tls.allowed-subjects=CN=a | does not begin with id=",
       })
   void keysThatDoNotFitTogetherAreReported(String flag, String expected) {

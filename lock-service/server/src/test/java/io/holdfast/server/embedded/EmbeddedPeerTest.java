@@ -126,9 +126,9 @@ class EmbeddedPeerTest {
       delimiter = '|',
       textBlock =
           """
-          peer.id              | 2                     | peer.id is set, but no peers are named
+          peer.id              | 2                     | peer.id is set, but no peers are configured
           client.bind-host     | 127.0.0.1             | client.bind-host is set, but no peers
-          cluster.peers        | 1=127.0.0.1:7800:7070 | no id says which of them
+          cluster.peers        | 1=127.0.0.1:7800:7070 | this peer's id is not set
           raft.hartbeat-millis | 50                    | did you mean raft.heartbeat-millis?
           limit.locks          | many                  | limit.locks = "many" is not valid
           audit.file           | audit.log             | configure the loggers

@@ -45,7 +45,7 @@ class ReadinessTest {
   void peerThatOnlyHearsALeaderIsNotReady() {
     assertThat(after(0, FOLLOWS).ready()).isFalse();
     assertThat(after(60_000, FOLLOWS))
-        .isEqualTo(new PeerState(true, false, "follows peer-1, but no read was answered yet"));
+        .isEqualTo(new PeerState(true, false, "follows peer-1, but no read has completed yet"));
   }
 
   @Test
@@ -69,7 +69,7 @@ class ReadinessTest {
     after(1_000, FOLLOWS);
     readiness.reply(asked, Reply.Failed.of(ErrorCode.NO_LEADER, "no answer"));
     assertThat(after(1, FOLLOWS)).as("one answer may be late").isEqualTo(FOLLOWS);
-    assertThat(after(7_000, FOLLOWS).detail()).endsWith("but no read was answered for 8 s");
+    assertThat(after(7_000, FOLLOWS).detail()).endsWith("but no read has completed for 8 s");
     after(20, FOLLOWS);
     answer(0);
     assertThat(after(1, FOLLOWS)).isEqualTo(FOLLOWS);
@@ -82,7 +82,8 @@ class ReadinessTest {
     assertThat(after(1, FOLLOWS)).isEqualTo(FOLLOWS);
 
     assertThat(readiness.of(nowNanos + TimeUnit.SECONDS.toNanos(15), FOLLOWS))
-        .isEqualTo(new PeerState(true, false, "follows peer-1, but no read was answered for 15 s"));
+        .isEqualTo(
+            new PeerState(true, false, "follows peer-1, but no read has completed for 15 s"));
   }
 
   @Test

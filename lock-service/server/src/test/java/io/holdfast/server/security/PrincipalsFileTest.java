@@ -62,14 +62,14 @@ class PrincipalsFileTest {
         "{}                                       | the file.principals: expected an array",
         "{\"principals\":[],\"x\":1}              | not \"x\"",
         "{\"principals\":[],\"principals\":[]}    | a field is repeated at line 1",
-        "{\"principals\":[{}]}                    | principals[0].name: expected a text",
+        "{\"principals\":[{}]}                    | principals[0].name: expected a string",
         "{\"principals\":[{\"name\":\"a b\"}]}    | principals[0].name: expected 1 to 128",
         "{\"principals\":[{\"name\":\"a\",\"permissions\":[]}]} | that identifies it",
         "{\"principals\":[{\"name\":\"a\",\"tokenSha256\":[\"secret\"],\"permissions\":[]}]} | 64 lower-case hex",
         "{\"principals\":[{\"name\":\"a\",\"permission\":[]}]} | not \"permission\"",
         "{\"principals\":[{\"name\":\"a\",\"permissions\":[{\"prefix\":\"\",\"allow\":[\"write\"]}]}]} | one of acquire, read, admin",
         "{\"principals\":[{\"name\":\"a\",\"permissions\":[{\"prefix\":\"\",\"allow\":[]}]}]} | at least one of",
-        "{\"principals\":[{\"name\":\"a\",\"permissions\":[{\"allow\":[\"read\"]}]}]} | prefix: expected a text",
+        "{\"principals\":[{\"name\":\"a\",\"permissions\":[{\"allow\":[\"read\"]}]}]} | prefix: expected a string",
       })
   void aWrongFileIsRefusedWithThePlace(String text, String expected) {
     assertThatIllegalArgumentException()

@@ -58,7 +58,7 @@ class SavedPrincipalsTest {
         "{'principals':[]}                     | use double quotes",
         "{\"principals\":[],}                  | comma after the last field",
         "{\"principals\":[{},]}                | comma after the last element",
-        "{\"principals\":[                     | ends too early",
+        "{\"principals\":[                     | unexpected end of file",
         "{\"principals\":[]}{}                 | text after the closing brace",
         "{\"principals\":[],\"hunter2-x9\":1}  | not (hidden)"
       })

@@ -138,7 +138,7 @@ class MapDbLogStorageTest {
       storage.writeSnapshot(DRAFT).finish(null);
     }
     assertThat(listener.rejected).isEmpty();
-    assertThat(listener.failures).singleElement().asString().contains("naming the new snapshot");
+    assertThat(listener.failures).singleElement().asString().contains("renaming the new snapshot");
   }
 
   private void failEach(Operation failing) {

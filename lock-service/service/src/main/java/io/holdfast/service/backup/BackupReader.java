@@ -136,7 +136,7 @@ public final class BackupReader {
     }
     WireReader end = new WireReader(frame.payload());
     if (end.int64("bytes") != stateBytes || end.int32("crc") != (int) stateCrc.getValue()) {
-      throw damaged("its state is not the one that was written");
+      throw damaged("its state does not match the recorded length and checksum");
     }
     if (in.read() != -1) {
       throw damaged("there is data after its end");

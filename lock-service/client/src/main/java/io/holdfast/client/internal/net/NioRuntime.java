@@ -64,7 +64,7 @@ public final class NioRuntime implements ClientRuntime {
     try {
       selector = Selector.open();
     } catch (IOException broken) {
-      throw new UncheckedIOException("the system gives no selector", broken);
+      throw new UncheckedIOException("cannot open a selector", broken);
     }
     tasks = new SerialTasks(new TaskOwner());
     thread = new Thread(this::run, name);

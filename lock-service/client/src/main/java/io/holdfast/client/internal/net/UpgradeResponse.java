@@ -25,7 +25,7 @@ final class UpgradeResponse {
         return true;
       }
       if (text.length() > BYTES_MAX) {
-        throw new IOException("the answer to the upgrade has no end; is this a Holdfast peer?");
+        throw new IOException("the upgrade response is too long; is this a Holdfast peer?");
       }
     }
     return false;

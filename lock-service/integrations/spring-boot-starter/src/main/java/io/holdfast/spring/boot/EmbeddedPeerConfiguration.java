@@ -93,7 +93,7 @@ class EmbeddedPeerConfiguration {
       peer.close();
       Thread.currentThread().interrupt();
       throw new HoldfastStartException(
-          "The start was interrupted while waiting for the cluster.", "Start again.", interrupted);
+          "Startup was interrupted while waiting for the cluster.", "Start again.", interrupted);
     }
   }
 }

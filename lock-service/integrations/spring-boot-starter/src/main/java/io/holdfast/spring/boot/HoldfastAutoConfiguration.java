@@ -83,7 +83,7 @@ public class HoldfastAutoConfiguration {
     if (endpoints.isEmpty()) {
       throw new HoldfastStartException(
           "The property holdfast.endpoints is not set.",
-          "Name the client ports of your peers, for instance"
+          "List the client ports of your peers, for instance"
               + " holdfast.endpoints=localhost:7070,localhost:7071,localhost:7072. In tests, use"
               + " holdfast.endpoints=in-memory and add holdfast-testing to the test class path.",
           null);
@@ -91,7 +91,7 @@ public class HoldfastAutoConfiguration {
     if (endpoints.contains(IN_MEMORY)) {
       throw new HoldfastStartException(
           "holdfast.endpoints=in-memory needs holdfast-testing on the class path.",
-          "Add io.holdfast:holdfast-testing in scope test, or name the client ports of your peers.",
+          "Add io.holdfast:holdfast-testing in scope test, or list the client ports of your peers.",
           null);
     }
     try {

@@ -10,7 +10,7 @@ final class HoldfastHealthIndicator extends AbstractHealthIndicator {
   private final HoldfastClient client;
 
   HoldfastHealthIndicator(HoldfastClient client) {
-    super("Holdfast does not answer");
+    super("Holdfast is not responding");
     this.client = client;
   }
 

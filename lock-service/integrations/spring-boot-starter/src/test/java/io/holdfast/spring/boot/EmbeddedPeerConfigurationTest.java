@@ -72,7 +72,7 @@ class EmbeddedPeerConfigurationTest {
 
   @Test
   void mistakesAreExplained() {
-    assertFails(application("holdfast.embedded.id=2"), "no peers are named");
+    assertFails(application("holdfast.embedded.id=2"), "no peers are configured");
     assertFails(application("holdfast.embedded.id=1", "holdfast.embedded.peers="), "it is empty");
     assertFails(application("holdfast.embedded.peer=x"), "holdfast.embedded.peer");
     assertFails(application("holdfast.embedded.settings.limit.lock=1"), "did you mean limit.locks");

@@ -40,7 +40,7 @@ public final class Etcd implements SystemUnderTest {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(PROBE_TIMEOUT)
           .build();
-  private volatile String version = "of an unknown version";
+  private volatile String version = "(unknown version)";
 
   @Override
   public String name() {

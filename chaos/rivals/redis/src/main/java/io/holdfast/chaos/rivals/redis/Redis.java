@@ -43,7 +43,7 @@ public class Redis implements SystemUnderTest {
       """;
 
   private final boolean needsReplica;
-  private volatile String version = "of an unknown version";
+  private volatile String version = "(unknown version)";
 
   /** Redis with the safeguards that its manual and Redisson's recommend. */
   public Redis() {
