@@ -39,7 +39,7 @@ class WrongPortTest {
 
   @BeforeEach
   void listen() throws IOException {
-    listener = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     address = "127.0.0.1:" + listener.getLocalPort();
   }
 
