@@ -87,7 +87,7 @@ class ClusterFilesTest {
         "127.0.0.1:34200, '127.0.0.1:34200' is neither HOST nor HOST:PEERPORT:CLIENTPORT",
         "::1, a name or an IPv4 address",
         "--force, is neither HOST",
-        "h:1:1, one port for peers and clients",
+        "h:1:1, the same port for peers and clients",
         "h:1:99999, above 65535",
         "127.0.0.1, two peers cannot listen on 127.0.0.1:7800"
       })

@@ -149,7 +149,7 @@ final class TimedFiber extends Fiber {
   private void failed(Claim claim, @Nullable Throwable failure, RandomGenerator random) {
     world.note(host.name(), () -> claim.owner + " fails: " + failure);
     if (failure instanceof DeadlockException && holding.isEmpty()) {
-      world.violate("deadlock", claim + " holds no lease, and is told: " + failure.getMessage());
+      world.violate("deadlock", claim + " holds no lease, but fails with: " + failure.getMessage());
     }
     // An application backs off at a limit, so no later request acknowledges the refused one.
     long pauseMillis = failure instanceof LimitExceededException ? aroundTtl(random) : 0;
