@@ -19,6 +19,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.api.ServerLimits;
+import io.holdfast.api.WaitEnd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -485,6 +486,55 @@ class RetryTest {
             new Reply.LockState("x", 0, 4, List.of(nobodysHold), List.of(), 0, null, 9));
     assertThat(((Request.Release) script.line().last(Request.Release.class).request()).token())
         .isEqualTo(4);
+  }
+
+  @Test
+  void waitReportedAsCancelledGoesOnIfItsGrantWasForgotten() {
+    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    Request.Acquire first = queueAndReportCancelled();
+    assertThat(acquiring).isNotDone();
+
+    RequestMessage retry = script.line().last(Request.Acquire.class);
+    assertThat(retry.request().requestId()).isEqualTo(first.requestId());
+    script.line().answer(retry, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "forgotten"));
+    Holder forgotten =
+        new Holder(
+            Script.SESSION, first.owner(), new FencingToken(4), AcquireMode.exclusive(), 1, false);
+    script
+        .line()
+        .answer(
+            Request.GetLock.class,
+            new Reply.LockState("x", 0, 4, List.of(forgotten), List.of(), 0, null, 9));
+    assertThat(((Request.Release) script.line().last(Request.Release.class).request()).token())
+        .isEqualTo(4);
+    script.line().answer(Request.Release.class, new Reply.Released("x"));
+    script.line().answer(Request.Acquire.class, granted("x", 5));
+    assertThat(acquiring.join().token()).isEqualTo(5);
+  }
+
+  @Test
+  void waitReportedAsCancelledEndsWhenTheRetryConfirmsIt() {
+    CompletableFuture<Optional<Lease>> acquiring =
+        client.lock("x").tryAcquireAsync(Duration.ofSeconds(60));
+    queueAndReportCancelled();
+    script
+        .line()
+        .answer(
+            Request.Acquire.class,
+            new Reply.WaitCancelled(Reply.CancelOutcome.WITHDRAWN, List.of()));
+    assertThat(acquiring).isCompletedWithValue(Optional.empty());
+  }
+
+  private Request.Acquire queueAndReportCancelled() {
+    RequestMessage sent = script.line().last(Request.Acquire.class);
+    Request.Acquire acquire = (Request.Acquire) sent.request();
+    script.line().answer(sent, new Reply.Queued("x", 0, Script.SESSION));
+    script
+        .line()
+        .tell(
+            new Event.WaitEnded(
+                Script.SESSION, acquire.requestId(), "x", WaitEnd.CANCELLED, List.of()));
+    return acquire;
   }
 
   @Test

@@ -485,8 +485,19 @@ public final class Acquisition {
   /** The service ended the wait. */
   void waitEnded(WaitEnd reason) {
     switch (reason) {
-      case TIMEOUT, CANCELLED, REPLACED -> notGranted();
+      case TIMEOUT, REPLACED -> notGranted();
+      case CANCELLED -> confirmCancellation();
       case SESSION_ENDED -> session.endedAtService(); // This wait ended with it.
+    }
+  }
+
+  /**
+   * A peer also reports a wait as cancelled if its result is no longer stored, and that result may
+   * be a grant. The response to the client's own cancellation, or to a retry, tells them apart.
+   */
+  private void confirmCancellation() {
+    if (!cancelling) {
+      session.sequence().repeat(sequence);
     }
   }
 
