@@ -61,10 +61,17 @@ final class ClientAnswers {
    * <p>Events that this peer applied after the leader's check went to the channel attached before.
    * So the answer lists the session's current holds, and if the session ended meanwhile, that event
    * follows right after the answer ({@link Subscriptions#attachedAsOf}).
+   *
+   * <p>A delayed request from a connection that its client has abandoned may displace the client's
+   * current connection. So a newer connection that is displaced is asked to attach again.
    */
   private Reply attach(ClientChannel channel, Reply.Attached confirmed, long index) {
     long session = confirmed.session();
+    ClientChannel displaced = subscriptions.attachedTo(session);
     subscriptions.attach(session, channel);
+    if (displaced != null && connections.isNewer(displaced, channel)) {
+      subscriptions.resetHolds(session, displaced);
+    }
     boolean isOutdated = context.appliedIndex() > index;
     return isOutdated && context.machine().session(session).isPresent()
         ? queries.answer(new Request.Attach(session), context.appliedIndex())

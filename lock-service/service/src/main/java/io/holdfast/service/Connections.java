@@ -1,8 +1,10 @@
 package io.holdfast.service;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,8 +26,12 @@ final class Connections {
   private final Queue<ClientChannel> went = new ConcurrentLinkedQueue<>();
   private final Queue<ClientChannel> readyAgain = new ConcurrentLinkedQueue<>();
   private final List<ClientChannel> going = new ArrayList<>();
-  private final Set<ClientChannel> channels = new LinkedHashSet<>();
   private final Set<ClientChannel> toFlush = new LinkedHashSet<>();
+
+  /** The open streams, numbered in the order of their arrival. */
+  private final Map<ClientChannel, Long> channels = new LinkedHashMap<>();
+
+  private long arrivals;
 
   /** Any thread. */
   void noteOpened(ClientChannel channel) {
@@ -58,7 +64,7 @@ final class Connections {
     if (hearsAnew) {
       drain(went, going::add);
     }
-    drain(came, channels::add);
+    drain(came, channel -> channels.putIfAbsent(channel, ++arrivals));
     drain(readyAgain, toFlush::add);
   }
 
@@ -86,7 +92,12 @@ final class Connections {
 
   /** The clients of streams; requests over HTTP come and go unannounced. */
   Set<ClientChannel> channels() {
-    return channels;
+    return channels.keySet();
+  }
+
+  /** Whether both are open streams, and the first was opened after the second. */
+  boolean isNewer(ClientChannel one, ClientChannel other) {
+    return channels.getOrDefault(one, 0L) > channels.getOrDefault(other, Long.MAX_VALUE);
   }
 
   void toFlush(ClientChannel channel) {

@@ -91,6 +91,15 @@ final class Subscriptions {
     sessionsOf.computeIfAbsent(channel, key -> new LinkedHashSet<>()).add(session);
   }
 
+  @Nullable ClientChannel attachedTo(long session) {
+    return attached.get(session);
+  }
+
+  /** Asks a client to attach the session again and compare its holds. */
+  void resetHolds(long session, ClientChannel channel) {
+    pusher.accept(channel, new Event.HoldsReset(session));
+  }
+
   boolean isAttached(long session) {
     return attached.containsKey(session);
   }
