@@ -293,6 +293,20 @@ public final class PeerService implements EventLoop {
     return calls.count() == 0 && turns.count() == 0;
   }
 
+  /**
+   * Whether a graceful stop has nothing left to wait for. On the loop.
+   *
+   * <p>A closed node that still leads, because no peer took over, proposes nothing. Once it has
+   * applied its log, waiting would only keep the other peers from electing a leader.
+   */
+  public boolean isReadyToExit() {
+    RaftNode<CommandResult> node = context.node();
+    return node.isClosed()
+        && (isDrained()
+            || (context.isReady()
+                && node.core().appliedIndex() >= node.core().lastEntry().index()));
+  }
+
   /** Answers every request that is left: refused, or with an unknown outcome. On the loop. */
   public void abandonCalls(String reason) {
     admission.stop();

@@ -94,6 +94,41 @@ class RecallTest {
   }
 
   @Test
+  void aLateAttachOfAnOlderConnectionMakesTheNewerOneAttachAgain() {
+    ServiceCluster.Client current = cluster.client(holder.peer());
+    current.call(Reply.Attached.class, new Request.Attach(session));
+    holder.call(Reply.Attached.class, new Request.Attach(session));
+    rival.call(Reply.Queued.class, acquire(rivalSession, 1, "x", -1));
+    assertThat(current.awaitEvent(Event.HoldsReset.class).session()).isEqualTo(session);
+
+    current.call(Reply.Attached.class, new Request.Attach(session));
+    assertThat(current.awaitEvent(Event.Recall.class)).isEqualTo(new Event.Recall(session, "x", 1));
+    assertThat(holder.events(Event.HoldsReset.class)).isEmpty();
+  }
+
+  @Test
+  void aStoppingLeaderThatCannotHandOverDoesNotWaitForATry() {
+    ServicePeer leader = cluster.leader();
+    cluster.client(leader).send(acquire(rivalSession, 1, "x", 0));
+    holder.awaitEvent(Event.Recall.class);
+    cluster.world.isolate(leader.node().core().successor().orElseThrow(), cluster.ids());
+    leader
+        .node()
+        .execute(
+            () -> {
+              leader.service().beginStop();
+              leader.node().beginClose();
+            });
+    cluster.world.runMillis(10);
+    assertThat(leader.service().isReadyToExit()).as("during the transfer").isFalse();
+
+    cluster.world.runMillis(1_500);
+    assertThat(cluster.leader()).isSameAs(leader);
+    assertThat(leader.service().isDrained()).isFalse();
+    assertThat(leader.service().isReadyToExit()).isTrue();
+  }
+
+  @Test
   void aTryOutlivesTheLeaderThatQueuedIt() {
     long trying = rival.send(acquire(rivalSession, 1, "x", 0));
     holder.awaitEvent(Event.Recall.class);

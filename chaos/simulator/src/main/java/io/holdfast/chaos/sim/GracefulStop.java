@@ -68,7 +68,7 @@ final class GracefulStop {
   }
 
   private void closeWhenDrained(long deadlineNanos) {
-    boolean drained = peer.node().isClosed() && peer.service().isDrained();
+    boolean drained = peer.service().isReadyToExit();
     if (peer.isPaused() || (!drained && world.now() < deadlineNanos)) {
       inThisLife(POLL_NANOS, () -> closeWhenDrained(deadlineNanos));
       return;

@@ -300,7 +300,7 @@ public final class Peer implements PeerPort, AutoCloseable {
         service.turn(nowNanos);
         readiness.turn(nowNanos, service.state());
         noteLongTurn(System.nanoTime() - nowNanos);
-        if (node.isClosed() && service.isDrained()) {
+        if (service.isReadyToExit()) {
           settled.countDown();
         }
       } catch (RuntimeException | Error broken) {
