@@ -8,6 +8,7 @@ import io.holdfast.locks.LockName;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The log refuses a request as a deadlock only if its wait would close a cycle. */
 final class DeadlockCheck implements Ledger.Listener {
@@ -25,7 +26,7 @@ final class DeadlockCheck implements Ledger.Listener {
       Asked asked = Asked.by(entry.command()).orElseThrow();
       if (truth.follows(asked.items().get(0).lock())) {
         world.coverage().mark("deadlock: refused by the log");
-        if (!closesCycle(asked)) {
+        if (!closesCycle(asked) && !closesCycleByUsing(asked)) {
           world.violate("deadlock", entry.command() + " closes no cycle, and gets " + refusal);
         }
       }
@@ -36,9 +37,34 @@ final class DeadlockCheck implements Ledger.Listener {
   private boolean closesCycle(Asked asked) {
     List<Stake> reached = new ArrayList<>();
     asked.items().forEach(item -> addAhead(item.lock(), Long.MAX_VALUE, reached));
+    return reaches(reached, blocker -> mayBelongTo(blocker, asked));
+  }
+
+  /**
+   * A request also claims the cached holds in its {@code using} for its thread. That closes a cycle
+   * if another wait of the thread depends on one of them.
+   */
+  private boolean closesCycleByUsing(Asked asked) {
+    List<Stake> reached = new ArrayList<>();
+    for (Stake wait : truth.ledger().open()) {
+      if (!wait.isHold() && isSameThread(wait.asked, asked)) {
+        addAhead(wait.lock, wait.index, reached);
+      }
+    }
+    return reaches(reached, blocker -> isUsedBy(blocker, asked));
+  }
+
+  private static boolean isUsedBy(Stake stake, Asked asked) {
+    return stake.cached
+        && stake.session.id() == asked.session()
+        && asked.using().stream()
+            .anyMatch(it -> it.lock().equals(stake.lock) && it.token().value() == stake.token);
+  }
+
+  private boolean reaches(List<Stake> reached, Predicate<Stake> goal) {
     for (int at = 0; at < reached.size(); at++) {
       Stake blocker = reached.get(at);
-      if (mayBelongTo(blocker, asked)) {
+      if (goal.test(blocker)) {
         return true;
       }
       for (Stake wait : truth.ledger().open()) {

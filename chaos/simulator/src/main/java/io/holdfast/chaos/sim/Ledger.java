@@ -6,6 +6,7 @@ import io.holdfast.api.RequestId;
 import io.holdfast.api.Waiter;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockView;
 import io.holdfast.raft.EntryId;
@@ -38,7 +39,8 @@ final class Ledger {
       List<Command.Item> items,
       long waitMillis,
       long holdMillis,
-      @Nullable String actor) {
+      @Nullable String actor,
+      List<HoldRef> using) {
     static Optional<Asked> by(Command command) {
       if (command instanceof Command.Acquire one) {
         List<Command.Item> items = List.of(new Command.Item(one.lock(), one.mode()));
@@ -51,7 +53,8 @@ final class Ledger {
                 items,
                 one.waitMillis(),
                 one.holdMillis(),
-                one.actor()));
+                one.actor(),
+                one.using()));
       }
       if (command instanceof Command.AcquireAll all) {
         long session = all.request().session();
@@ -63,7 +66,8 @@ final class Ledger {
                 all.items(),
                 all.waitMillis(),
                 all.holdMillis(),
-                all.actor()));
+                all.actor(),
+                all.using()));
       }
       return Optional.empty();
     }
