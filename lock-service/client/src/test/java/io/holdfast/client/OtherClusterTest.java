@@ -80,8 +80,8 @@ class OtherClusterTest {
     Script.Line own = script.line();
     script.cluster = "green";
     own.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1")));
-    assertThat(script.line().address).isEqualTo("b:1");
-    assertThat(script.line().received).hasSize(1);
+    assertThat(script.lines.get(1).address).isEqualTo("b:1");
+    assertThat(script.lines.get(1).received).hasSize(1);
     assertThat(own.open).isTrue();
     assertThat(lease.isValid()).isTrue();
   }

@@ -615,7 +615,7 @@ class RetryTest {
   void peerThatKnowsNoLeaderForLongIsLeft() {
     CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
     Script.Line first = script.line();
-    for (int round = 0; round < 30 && script.lines.size() == 1; round++) {
+    for (int round = 0; round < 30 && first.open; round++) {
       first.answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.NO_LEADER, "cut off"));
       script.advanceMillis(500);
     }

@@ -103,9 +103,13 @@ final class Script implements Connector {
     return acquiring.join();
   }
 
-  /** The newest line. */
+  /** The newest line, apart from one that only asks for the leader beside an open one. */
   Line line() {
-    return lines.get(lines.size() - 1);
+    Line newest = lines.get(lines.size() - 1);
+    if (!answersGreetings || newest.received.size() > 1) {
+      return newest;
+    }
+    return lines.stream().filter(it -> it.open).findFirst().orElse(newest);
   }
 
   @Override

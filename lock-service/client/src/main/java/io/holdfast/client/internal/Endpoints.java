@@ -126,6 +126,17 @@ final class Endpoints {
     return rotate();
   }
 
+  /** The next address in turn that is not the given one; null if there is none. */
+  @Nullable String nextExcept(String excluded) {
+    for (int tried = 0; tried < all.size(); tried++) {
+      String address = rotate();
+      if (!address.equals(excluded)) {
+        return address;
+      }
+    }
+    return null;
+  }
+
   private String rotate() {
     String address = all.get(next % all.size());
     next = (next + 1) % all.size();

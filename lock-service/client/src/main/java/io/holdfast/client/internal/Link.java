@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * possible. One line is active; a second one is opened beside it to move to the leader or away from
  * a peer that stops, and takes over when it is ready.
  */
-final class Link implements Line.Owner, OpenCalls.Carrier {
+final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
   private static final long RECONNECT_FIRST_NANOS = 50_000_000L;
   private static final long RECONNECT_MAX_NANOS = 1_000_000_000L;
   private static final long CONNECT_TIMEOUT_NANOS = 2_000_000_000L;
@@ -55,6 +55,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
   private final Endpoints endpoints;
   private final Troubles troubles;
   private final OpenCalls calls;
+  private final LeaderProbe probe;
   private @Nullable Line active;
   private @Nullable Line candidate;
   private @Nullable Cancellable reconnect;
@@ -80,6 +81,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
     this.endpoints = new Endpoints(settings.endpoints());
     this.troubles = new Troubles(listener);
     this.calls = new OpenCalls(runtime, settings, this);
+    this.probe = new LeaderProbe(runtime, connector, settings, endpoints, this);
   }
 
   boolean isReady() {
@@ -142,6 +144,29 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
     return isReady() ? active : null;
   }
 
+  @Override
+  public void sent() {
+    probe.watch();
+  }
+
+  @Override
+  public long silentNanos() {
+    return calls.silentNanos();
+  }
+
+  @Override
+  public void ping() {
+    askForMembers();
+  }
+
+  @Override
+  public void leaderFound(LeaderHint leader, @Nullable String named) {
+    if (named == null || cluster == null || named.equals(cluster)) {
+      endpoints.leader(leader);
+      followLeader();
+    }
+  }
+
   /** Gives up the line in use and connects anew, to another peer if there is one. */
   @Override
   public void drop(String reason) {
@@ -175,6 +200,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
     candidate = null;
     cancel(reconnect);
     cancel(lookForMembers);
+    probe.close();
     calls.stop();
     calls.interrupted();
     calls.failAll(CallFailure.closed());
@@ -183,6 +209,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
   /** Sends no call any more. */
   void stop() {
     closed = true;
+    probe.close();
     calls.stop();
   }
 
@@ -253,8 +280,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier {
   }
 
   /** Asks for the members, now and regularly while the line lasts. */
-  @Override
-  public void askForMembers() {
+  private void askForMembers() {
     cancel(lookForMembers);
     boolean asked =
         sendOnce(

@@ -38,11 +38,11 @@ final class OpenCalls {
     /** The line in use if it is ready, or null. */
     @Nullable Line readyLine();
 
+    /** A call was sent on the line in use. */
+    void sent();
+
     /** Gives the line in use up. */
     void drop(String reason);
-
-    /** Asks what a healthy peer can answer even if the other requests take long. */
-    void askForMembers();
 
     /** Why no peer serves, in brackets after a space; empty if one does. */
     String trouble();
@@ -59,6 +59,7 @@ final class OpenCalls {
   private final Map<Long, Call> underWay = new HashMap<>();
   private final Map<Long, Consumer<Reply>> oneShots = new HashMap<>();
   private long lastId = 1;
+  private long owedSinceNanos;
   private @Nullable Cancellable sweep;
   private boolean stopped;
 
@@ -269,8 +270,22 @@ final class OpenCalls {
     if (call.attempts++ == 0) {
       call.firstSentNanos = now;
     }
+    if (underWay.isEmpty()) {
+      owedSinceNanos = now;
+    }
     underWay.put(call.wireId, call);
     line.send(call.wireId, call.request());
+    carrier.sent();
+  }
+
+  /** How long the peer has sent nothing while it owes a response; negative if it owes none. */
+  long silentNanos() {
+    Line line = carrier.readyLine();
+    if (line == null || underWay.isEmpty()) {
+      return -1;
+    }
+    long now = runtime.nanoTime();
+    return Math.min(now - owedSinceNanos, now - line.lastReceivedNanos);
   }
 
   private void sweepIfNeeded() {
@@ -311,14 +326,9 @@ final class OpenCalls {
 
   /** If answers are missing, the peer is either silent, and the client leaves it, or slow. */
   private void doubt(Line line, List<Call> unanswered, long now) {
-    long silentNanos = now - line.lastReceivedNanos;
-    if (silentNanos >= settings.attemptTimeoutNanos()) {
+    if (now - line.lastReceivedNanos >= settings.attemptTimeoutNanos()) {
       carrier.drop("the peer stopped responding with requests in flight");
       return;
-    }
-    if (silentNanos >= settings.attemptTimeoutNanos() / 2) {
-      carrier
-          .askForMembers(); // A healthy peer can answer this even if the other requests take long.
     }
     for (Call call : unanswered) {
       if (now - call.attemptSentNanos >= patienceNanos(call)) {
