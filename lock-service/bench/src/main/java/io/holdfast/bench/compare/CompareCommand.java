@@ -29,10 +29,10 @@ import picocli.CommandLine.Spec;
     description = "Measure Holdfast and other lock services with the same load, in turns.",
     footer = {
       "",
-      "Every system has three members on this machine and a client process of its own, with the"
-          + " same JVM options. They are loaded in turns, round by round; the others are idle"
-          + " meanwhile. A client is a thread that acquires a lock, releases it and begins again. No"
-          + " grant may overlap another.",
+      "Every system runs three members and one client process on this machine, with the same"
+          + " JVM options. Each round loads one system at a time while the others idle. A client is"
+          + " a thread that acquires and releases a lock in a loop. Overlapping grants fail the"
+          + " run.",
       "",
       "Exit codes: 0 done, 1 a system failed or granted a lock twice, 2 usage.",
       "",
@@ -63,7 +63,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "CLIENTSxLOCKS",
       split = ",",
       defaultValue = "1x1,16x16,64x64,16x1",
-      description = "Kinds of load (default: ${DEFAULT-VALUE}).")
+      description = "Loads to measure (default: ${DEFAULT-VALUE}).")
   private List<String> columns;
 
   @Option(
@@ -71,35 +71,35 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       defaultValue = "1,16,128",
-      description = "Commands under way in replicated logs (default: ${DEFAULT-VALUE}).")
+      description = "Commands in flight in replicated logs (default: ${DEFAULT-VALUE}).")
   private List<String> inFlight;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How often each system has its turn (default: ${DEFAULT-VALUE}).")
+      description = "Number of rounds for each system (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
       names = "--seconds",
       paramLabel = "SECONDS",
       defaultValue = "5",
-      description = "Time that counts in each turn (default: ${DEFAULT-VALUE}).")
+      description = "Measured time per system and round (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
       defaultValue = "2",
-      description = "Load before each turn counts (default: ${DEFAULT-VALUE}).")
+      description = "Warm-up before each measurement (default: ${DEFAULT-VALUE}).")
   private int warmUp;
 
   @Option(
       names = "--first-warm-up",
       paramLabel = "SECONDS",
       defaultValue = "10",
-      description = "Load before the first round, for the compilers (default: ${DEFAULT-VALUE}).")
+      description = "JIT warm-up before the first round (default: ${DEFAULT-VALUE}).")
   private int firstWarmUp;
 
   @Option(
@@ -115,7 +115,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--extra-seconds",
       paramLabel = "SECONDS",
       description = {
-        "Most time added to a turn to replace seconds that other processes disturbed",
+        "Maximum extra time per measurement, to replace seconds that other processes disturbed",
         "(default: twice --seconds)."
       })
   private @Nullable Integer extraSeconds;
@@ -160,7 +160,7 @@ public final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where data is kept meanwhile, on the disk to measure (default: /var/tmp).")
+      description = "Directory for temporary data, on the disk to measure (default: /var/tmp).")
   private @Nullable Path data;
 
   @Option(
@@ -194,7 +194,7 @@ public final class CompareCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (!ProcessCpu.isKnown()) {
-      throw new IOException("processor time is read from /proc, which this system does not have");
+      throw new IOException("CPU time is read from /proc, which this system does not have");
     }
     Plan plan = plan();
     Results results = new Results();
@@ -223,7 +223,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   private Plan plan() {
     if (full && parts != null) {
-      throw new ParameterException(spec.commandLine(), "--full and --parts exclude each other");
+      throw new ParameterException(spec.commandLine(), "--full and --parts are mutually exclusive");
     }
     Set<Part> chosen =
         full ? EnumSet.allOf(Part.class) : EnumSet.of(Part.THROUGHPUT, Part.FAILOVER);
@@ -277,7 +277,7 @@ public final class CompareCommand implements Callable<Integer> {
     try {
       Folders.delete(directory);
     } catch (IOException e) {
-      System.err.println(directory + " is left behind: " + e);
+      System.err.println(directory + " could not be deleted: " + e);
     }
   }
 
@@ -306,7 +306,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
     Path root = Path.of("/var/tmp");
     if (Files.getFileStore(root).type().equals("tmpfs")) {
-      throw new IOException("/var/tmp is in memory; name a folder on a disk with --data");
+      throw new IOException("/var/tmp is in memory; use --data to choose a directory on a disk");
     }
     return root;
   }

@@ -41,7 +41,7 @@ record Requirement(String program, String debianPackage, String module) {
     }
     if (!module.isEmpty() && !Files.isDirectory(libraries(rivals))) {
       return Optional.of(
-          "its libraries are not here; './holdfast compare' fetches them from Maven Central when"
+          "its libraries are missing; './holdfast compare' fetches them from Maven Central when"
               + " it is online");
     }
     return Optional.empty();

@@ -78,6 +78,8 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   private void peers() {
     if (contenders.contains(Contender.HOLDFAST)) {
+      turns.start(List.of(Contender.FIVE_PEERS));
+      warmUpLonger(Contender.FIVE_PEERS, List.of(new Load.Pairs(64, 64), new Load.Pairs(4, 4)));
       clientCurve(List.of(Contender.HOLDFAST, Contender.FIVE_PEERS));
       turns.stop(List.of(Contender.FIVE_PEERS));
     }
@@ -111,12 +113,18 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   private void heldLocks() {
     runOnly(variants(List.of(Contender.LARGE)));
+    warmUpLonger(Contender.LARGE, List.of(new Load.Pairs(64, 64)));
     for (int locks : plan.heldLocks()) {
       turns.attempt(Contender.LARGE, worker -> worker.hold(locks));
       for (int round = 1; round <= plan.timing().rounds(); round++) {
         turns.load(Contender.LARGE, Load.amongHeld(locks));
       }
     }
+  }
+
+  /** For a cluster that starts late and is read beside one that the earlier parts have warmed. */
+  private void warmUpLonger(Contender system, List<Load> loads) {
+    turns.warmUp(system, loads, 2 * plan.timing().firstWarmUpSeconds());
   }
 
   private void runOnly(List<Contender> systems) {

@@ -17,7 +17,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
 
   List<Table> all() {
     return Stream.of(
-            rates(Contender.Work.PAIRS, "Pairs of acquire and release", "pair"),
+            rates(Contender.Work.PAIRS, "Acquire-release pairs", "pair"),
             floor(),
             cached(),
             handOver(),
@@ -55,14 +55,14 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             3,
             "load",
             "system",
-            "safe before the answer",
+            "durability",
             unit + "s/s",
-            "Holdfast is",
+            "Holdfast / system",
             "p50 ms",
             "p99 ms",
-            "servers us/" + unit,
-            "clients us/" + unit,
-            "others' cores");
+            "server CPU us/" + unit,
+            "client CPU us/" + unit,
+            "background cores");
     for (Load load : plan.loads(work)) {
       for (Contender contender : contenders) {
         results
@@ -95,12 +95,12 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
         new Table(
             "Floor for one client",
             1,
-            "two commits, each",
+            "cost of one commit",
             "round trip us",
             "fsync us",
             "pair ms",
             "pairs/s",
-            "Holdfast takes");
+            "Holdfast / floor");
     OptionalDouble ours = results.medianRate(OURS, new Load.Pairs(1, 1).toString());
     results
         .floor()
@@ -122,7 +122,14 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
 
   private Table cached() {
     Table table =
-        new Table("Cached locks", 2, "load", "system", "pairs/s", "Holdfast is", "clients us/pair");
+        new Table(
+            "Cached locks",
+            2,
+            "load",
+            "system",
+            "pairs/s",
+            "Holdfast / system",
+            "client CPU us/pair");
     cachedRow(table, Contender.HOLDFAST, Load.CACHED, Load.CACHED);
     cachedRow(table, Contender.REDIS_MEMORY, Load.BESIDE_CACHED, Load.CACHED);
     cachedRow(table, Contender.HOLDFAST, Load.CACHED_CONTENDED, Load.CACHED_CONTENDED);
@@ -167,10 +174,10 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
   private Table outages() {
     Table table =
         new Table(
-            "From the leader's failure to the next grant",
+            "Failover: leader failure to next grant",
             1,
             "system",
-            "trials of each",
+            "trials",
             "SIGKILL median ms",
             "worst ms",
             "SIGSTOP median ms",

@@ -84,7 +84,7 @@ final class Turns implements AutoCloseable {
       workers.put(contender, worker);
       worker.awaitReady();
       results.version(contender.id(), worker.version());
-      tell("%s serves", worker.version());
+      tell("%s is ready", worker.version());
     } catch (IOException | IllegalArgumentException e) {
       leaveOut(contender, e);
     }
@@ -152,7 +152,7 @@ final class Turns implements AutoCloseable {
   private void leaveOut(Contender contender, Exception cause) {
     clean = false;
     String why = String.valueOf(cause.getMessage());
-    tell("%s is left out: %s", contender.title(), why);
+    tell("%s is skipped: %s", contender.title(), why);
     // Reports are published, so they get neither the log's tail nor this machine's paths.
     results.failed(
         contender.title(), why.lines().findFirst().orElse("").replace(directory.toString(), "DIR"));

@@ -54,7 +54,7 @@ final class LockScale {
       install(cluster);
       keep(cluster);
       powerCut(cluster);
-      Report.say("longest pauses of the collector: %s", cluster.longestPauses());
+      Report.say("longest GC pauses: %s", cluster.longestPauses());
       expire(cluster);
     }
   }
@@ -148,7 +148,7 @@ final class LockScale {
     int follower = cluster.follower();
     long heap = cluster.heapBytes(follower);
     Report.say(
-        "follower: %.0f bytes of heap a held lock (%.0f MB in all, %.0f MB with the sessions only),"
+        "follower: %.0f bytes of heap per held lock (%.0f MB in total, %.0f MB with the sessions only),"
             + " resident %.0f MB",
         (double) (heap - emptyHeap) / locks,
         Report.megabytes(heap),
@@ -181,7 +181,7 @@ final class LockScale {
     Path newest = after.stream().max(Comparator.comparing(LockScale::modified)).orElseThrow();
     Report.say(
         "a snapshot of the leader: %d ms, %.1f MB", millis, Report.megabytes(Files.size(newest)));
-    Report.say("pairs of %d clients without: %s", CLIENTS, Report.latencies(without));
+    Report.say("pairs of %d clients before the snapshot: %s", CLIENTS, Report.latencies(without));
     Report.say(
         "pairs of %d clients meanwhile: %s; longest turns %s ms, before it %s ms",
         CLIENTS,
@@ -229,7 +229,7 @@ final class LockScale {
       after = page.locks().get(page.locks().size() - 1).lock();
     }
     Report.say(
-        "all %d locks listed in pages of 1000 within %d ms; a page: %s",
+        "all %d locks listed in pages of 1000 within %d ms; per page: %s",
         listed, Cluster.millisSince(begin), Report.latencies(pages));
   }
 
@@ -295,7 +295,7 @@ final class LockScale {
     long begin = System.nanoTime();
     cluster.start(follower);
     Report.say(
-        "an empty peer is up to date %d ms after its start, longest turns %s ms, led by the same:"
+        "an empty peer is up to date %d ms after its start, longest turns %s ms, same leader:"
             + " %s",
         cluster.awaitApplied(follower, index, begin),
         cluster.longestTurnsMillis(log),
@@ -317,7 +317,7 @@ final class LockScale {
         pairs = probe.take();
       }
       Report.say(
-          "all three killed: a leader serves %d ms, the first pair is done %d ms after the start of"
+          "all three killed: a leader is ready %d ms, the first pair is done %d ms after the start of"
               + " all, longest turns %s ms",
           leads, Cluster.millisSince(begin), cluster.longestTurnsMillis(log));
       probe.stop();
@@ -349,7 +349,7 @@ final class LockScale {
       probe.stop();
       Report.say(
           "all sessions due at once: expired, and all locks freed, within %d ms; pairs meanwhile:"
-              + " %s; longest turns %s ms; led by the same: %s",
+              + " %s; longest turns %s ms; same leader: %s",
           millis,
           Report.latencies(probe.take()),
           cluster.longestTurnsMillis(log),

@@ -31,7 +31,7 @@ final class SessionScale {
       KeepAliveLoad load = new KeepAliveLoad(fleet, sessions);
       load.openAll();
       Report.say(
-          "%d sessions opened over %d connections to the leader in %d ms, sent again %d, longest"
+          "%d sessions opened over %d connections to the leader in %d ms, retried %d, longest"
               + " turns %s ms",
           sessions,
           connections,
@@ -69,11 +69,10 @@ final class SessionScale {
     Histogram micros = load.take();
     Report.say("keep-alives in %.0f s: %s", seconds, Report.latencies(micros));
     Report.say(
-        "processor: %.3f cores in all, by peer%s; %.1f us a keep-alive",
+        "CPU: %.3f cores in total, by peer%s; %.1f us per keep-alive",
         sum, cores, sum * seconds * 1e6 / micros.getTotalCount());
     Report.say(
-        "log: %d entries, %.0f synchronous writes more; refused %d; lost"
-            + " connections %d; longest turns %s ms",
+        "log: %d entries, %.0f fsyncs; refused %d; lost" + " connections %d; longest turns %s ms",
         cluster.logIndex(leader) - index,
         cluster.metric(leader, "holdfast_storage_commits_total").orElse(0) - storageCommits,
         load.refused(),
@@ -92,7 +91,7 @@ final class SessionScale {
     long resident = cluster.residentBytes(leader);
     long heap = cluster.heapBytes(leader);
     Report.say(
-        "leader: %.0f bytes of heap a session (%.1f MB in all, %.1f MB empty), resident %.0f MB",
+        "leader: %.0f bytes of heap per session (%.1f MB in total, %.1f MB empty), resident %.0f MB",
         (double) (heap - emptyHeap) / sessions,
         Report.megabytes(heap),
         Report.megabytes(emptyHeap),
@@ -118,8 +117,8 @@ final class SessionScale {
       load.turn();
     }
     Report.say(
-        "leader killed: next one serves after %d ms, reconnected %d ms, first keep-alive %d ms,"
-            + " every session kept alive anew %d ms; sent again %d, refused %d; longest turns %s ms",
+        "leader killed: new leader ready after %d ms, reconnected %d ms, first keep-alive %d ms,"
+            + " every session renewed %d ms; retried %d, refused %d; longest turns %s ms",
         elected,
         connected,
         first,
@@ -139,7 +138,7 @@ final class SessionScale {
     Report.say(
         "sessions open more than a TTL later: %.0f; refused %d",
         cluster.metric(leader, "holdfast_peer_sessions").orElse(-1), load.refused());
-    Report.say("longest pauses of the collector: %s", cluster.longestPauses());
+    Report.say("longest GC pauses: %s", cluster.longestPauses());
     expire(cluster, fleet, leader);
   }
 
@@ -173,7 +172,7 @@ final class SessionScale {
       Report.say("all sessions due at once: expired within %d ms", Cluster.millisSince(begun));
       probe.stop();
       Report.say(
-          "pairs meanwhile: %s; longest turns %s ms; %d entries more; led by the same: %s",
+          "pairs meanwhile: %s; longest turns %s ms; %d new entries; same leader: %s",
           Report.latencies(probe.take()),
           cluster.longestTurnsMillis(log),
           cluster.logIndex(leader) - index,

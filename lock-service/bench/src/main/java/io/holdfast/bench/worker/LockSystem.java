@@ -77,7 +77,7 @@ public interface LockSystem extends AutoCloseable {
 
   /** Acquires locks that no load uses until this many are held. */
   default void hold(int total) throws Exception {
-    throw new UnsupportedOperationException("no way to hold many locks");
+    throw new UnsupportedOperationException("this system does not support the held-locks part");
   }
 
   /** Microseconds by which messages between members were delayed since the last call. */

@@ -162,13 +162,14 @@ public final class Members implements AutoCloseable {
       }
       TimeUnit.MILLISECONDS.sleep(PROBE_INTERVAL_MILLIS);
     }
-    throw new IllegalStateException(what + " not after " + PORT_PATIENCE.toSeconds() + " s", last);
+    throw new IllegalStateException(
+        "timed out after " + PORT_PATIENCE.toSeconds() + " s waiting for " + what, last);
   }
 
   /** Waits until a process listens there. */
   public static void awaitPort(int port) throws InterruptedException {
     await(
-        "port " + port + " listened on",
+        "a listener on port " + port,
         () -> {
           try (Socket socket = new Socket()) {
             socket.connect(

@@ -34,7 +34,7 @@ public final class RaftGroup {
     Line hear() throws IOException {
       String text = answers.readLine();
       if (text == null) {
-        throw new IOException("a member ended; see its member.log");
+        throw new IOException("a member exited; see its member.log");
       }
       Line line = Line.decode(text);
       if (line.word().equals("failed")) {
@@ -85,7 +85,7 @@ public final class RaftGroup {
     for (Talk talk : talks) {
       var unused = talk.hear();
     }
-    Members.await("a member leads", () -> leader() != null);
+    Members.await("a leader", () -> leader() != null);
   }
 
   private @Nullable Talk leader() throws IOException {

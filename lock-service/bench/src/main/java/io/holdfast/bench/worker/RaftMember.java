@@ -38,7 +38,7 @@ public interface RaftMember extends AutoCloseable {
   /** Replicates a command. The array is not used again by the caller. */
   void submit(byte[] command, Completion completion) throws Exception;
 
-  /** Called by the same thread when it has submitted everything for now. */
+  /** Calsame leader thread when it has submitted everything for now. */
   default void submittedAll() {}
 
   @Override

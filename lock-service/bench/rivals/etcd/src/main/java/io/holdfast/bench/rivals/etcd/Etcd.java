@@ -86,7 +86,7 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
     for (int member = 0; member < MEMBERS; member++) {
       Members.awaitPort(ports.get(member * 2));
     }
-    Members.await("an etcd member leads and all follow", () -> agreeOnLeader());
+    Members.await("all etcd members to agree on a leader", () -> agreeOnLeader());
   }
 
   private boolean agreeOnLeader() throws Exception {

@@ -55,7 +55,7 @@ public record HazelcastCp(Members members, List<Integer> ports) implements Membe
     HazelcastInstance client = newClient();
     try {
       Members.await(
-          "Hazelcast's CP subsystem serves",
+          "Hazelcast's CP subsystem",
           () -> {
             Competitor probe = new Competitor(client.getCPSubsystem().getLock("ready"));
             probe.acquire();

@@ -67,7 +67,7 @@ public record Redis(Members members, List<Integer> ports, boolean durable)
 
   private void awaitReplicas() throws InterruptedException {
     Members.await(
-        "Redis replicas online",
+        "the Redis replicas",
         () ->
             output("redis-cli", "-p", String.valueOf(ports.get(0)), "role")
                     .split("127.0.0.1", -1)

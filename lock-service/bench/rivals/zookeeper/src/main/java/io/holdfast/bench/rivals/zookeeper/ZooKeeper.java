@@ -103,7 +103,7 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
   }
 
   private void awaitServing(int member) throws InterruptedException {
-    Members.await("ZooKeeper member " + (member + 1) + " serves", () -> !modeOf(member).isEmpty());
+    Members.await("ZooKeeper member " + (member + 1), () -> !modeOf(member).isEmpty());
   }
 
   /** {@code leader} or {@code follower}; empty while the server has found no quorum. */
@@ -147,7 +147,7 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
         return member;
       }
     }
-    throw new IllegalStateException("no ZooKeeper member leads");
+    throw new IllegalStateException("ZooKeeper has no leader");
   }
 
   @Override
