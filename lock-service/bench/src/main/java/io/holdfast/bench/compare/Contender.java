@@ -108,7 +108,8 @@ record Contender(
   static final List<Contender> DELAYED =
       List.of(
           HOLDFAST.variant("delay", "default gather-micros", "Delayed"),
-          HOLDFAST.variant("delay-gather-0", "gather-micros 0", "DelayedWithoutGathering"));
+          HOLDFAST.variant("delay-gather-0", "gather-micros 0", "DelayedWithoutGathering"),
+          HOLDFAST.variant("delay-gather-3000", "gather-micros 3000", "DelayedWithLongGathering"));
 
   static final List<Contender> SHORT_TIMEOUTS =
       Stream.of("zookeeper", "etcd")

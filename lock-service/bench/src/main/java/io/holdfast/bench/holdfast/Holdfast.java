@@ -77,6 +77,14 @@ public final class Holdfast implements LockSystem {
     }
   }
 
+  /** As {@link Delayed}, with a leader that waits longer than a round trip for a larger batch. */
+  public static final class DelayedWithLongGathering implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return delayed(directory, "raft.gather-micros = 3000");
+    }
+  }
+
   /** Starts peers that are sized for a million locks of one client. */
   public static final class Large implements LockSystem.Factory {
     @Override

@@ -147,7 +147,7 @@ public final class ConfigKeys {
       defaulted(
           "raft.gather-micros",
           integer(0, 5_000),
-          3_000,
+          1_000,
           "Maximum time that a busy leader delays a request to batch it with"
               + " others, so that they share messages and fsyncs. 0 disables the delay.");
   public static final ConfigKey<Integer> RAFT_ELECTION_TIMEOUT_MIN_MILLIS =
