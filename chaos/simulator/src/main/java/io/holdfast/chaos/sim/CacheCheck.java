@@ -159,7 +159,7 @@ final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
       world.violate("cached-recall", use + " begins after its client got the recall");
     }
     if (revokedNanos.getOrDefault(grantOf(hold), Long.MAX_VALUE) < world.now()) {
-      world.violate("cached-lease", use + " begins after its client was told of the end");
+      world.violate("cached-lease", use + " begins after its client learned that the hold ended");
     }
     // The alarm is due at 40/60 of the TTL, and the lease ends at 57/60.
     long alarmMillis = hold.session.ttlMillis() * 17 / 60;

@@ -76,7 +76,7 @@ final class CachedFiber extends Fiber {
           }
           check.ended(use);
           if (failure instanceof DeadlockException && !nested) {
-            world.violate("deadlock", use + " holds no lease, and is told: " + failure);
+            world.violate("deadlock", use + " holds no lease, but gets: " + failure);
           }
           later(1, refused);
         });

@@ -94,6 +94,8 @@ final class OperatorMistakes {
     return last.isUp()
         && !cluster.invariants().isForeign(last.image())
         && last.core().commitIndex() >= incompleteUpTo
+        // Until then a blocked disk may hold back the new identity of a rolled-back store.
+        && last.image().holdsUpTo(incompleteUpTo)
         && cluster
             .invariants()
             .configurations()
