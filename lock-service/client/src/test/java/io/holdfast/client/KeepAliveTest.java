@@ -221,4 +221,18 @@ class KeepAliveTest {
 
     assertThat(acquiring.join().remaining()).isLessThanOrEqualTo(Duration.ofMillis(6_500));
   }
+
+  @Test
+  void unansweredAttachIsRepeatedAfterALaterKeepAlive() {
+    Lease unused = script.held(client.lock("x"));
+    script.answersAttaches = false;
+    script.reconnect();
+    assertThat(script.line().all(Request.Attach.class)).hasSize(1);
+
+    script.answersAttaches = true;
+    script.advanceMillis(Script.TTL_MILLIS / 3);
+    assertThat(script.line().all(Request.Attach.class)).hasSize(2);
+    script.advanceMillis(Script.TTL_MILLIS);
+    assertThat(script.line().all(Request.Attach.class)).hasSize(2);
+  }
 }

@@ -40,6 +40,7 @@ final class Script implements Connector {
   boolean answersGreetings = true;
   boolean answersSessions = true;
   boolean answersKeepAlives = true;
+  boolean answersAttaches = true;
   @Nullable LeaderHint leader;
   @Nullable String cluster;
 
@@ -163,7 +164,7 @@ final class Script implements Connector {
       if (request instanceof Request.OpenSession opening && answersSessions) {
         return new Reply.SessionOpened(++sessionsOpened, opening.ttlMillis(), false);
       }
-      if (request instanceof Request.Attach attach) {
+      if (request instanceof Request.Attach attach && answersAttaches) {
         return attachAnswer != null ? attachAnswer : new Reply.Attached(attach.session(), holds);
       }
       if (request instanceof Request.KeepAlive alive && answersKeepAlives) {

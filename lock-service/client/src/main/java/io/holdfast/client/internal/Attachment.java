@@ -3,6 +3,7 @@ package io.holdfast.client.internal;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +15,18 @@ import org.jspecify.annotations.Nullable;
 final class Attachment {
   private final SessionCore session;
   private final Link link;
+  private final ClientRuntime runtime;
   private @Nullable Cancellable retry;
   private @Nullable HoldCheck check;
   private boolean comparing;
   private boolean compareWanted;
+  private boolean unanswered;
+  private long sentNanos;
 
-  Attachment(SessionCore session, Link link) {
+  Attachment(SessionCore session, Link link, ClientRuntime runtime) {
     this.session = session;
     this.link = link;
+    this.runtime = runtime;
   }
 
   /** Events may have been missed until now. */
@@ -40,6 +45,16 @@ final class Attachment {
     }
   }
 
+  /**
+   * A keep-alive was acknowledged. If it was sent well after a request that is still unanswered,
+   * that request was lost between peers, and no event would come until the peer gives up on it.
+   */
+  void keptAlive(long keepAliveSentNanos) {
+    if (unanswered && keepAliveSentNanos - sentNanos >= session.retryNanos()) {
+      renew();
+    }
+  }
+
   void stop() {
     if (retry != null) {
       retry.cancel();
@@ -51,10 +66,13 @@ final class Attachment {
    */
   private void attach(boolean first) {
     List<LeaseCore> believed = session.leases().all();
-    link.sendOnce(new Request.Attach(session.id()), reply -> answered(reply, believed, first));
+    sentNanos = runtime.nanoTime();
+    unanswered =
+        link.sendOnce(new Request.Attach(session.id()), reply -> answered(reply, believed, first));
   }
 
   private void answered(Reply reply, List<LeaseCore> believed, boolean first) {
+    unanswered = false;
     if (session.hasEnded() || session.refusedIfEnded(reply)) {
       return;
     }

@@ -91,7 +91,7 @@ public final class SessionCore {
     this.link = link;
     this.settings = settings;
     this.listener = listener;
-    this.attachment = new Attachment(this, link);
+    this.attachment = new Attachment(this, link, runtime);
     this.sequence = new RequestSequence(runtime, link, why -> end(Loss.SESSION_ENDED, why));
   }
 
@@ -306,6 +306,7 @@ public final class SessionCore {
     if (checkClock()) {
       return;
     }
+    attachment.keptAlive(sentNanos);
     if (kept.index() == 0) {
       waits.confirmTimedWaits();
     } else {
