@@ -43,6 +43,7 @@ final class CoreBench {
   private final List<Long> failedReads = new ArrayList<>();
   private final List<LogStorage.Batch> batches = new ArrayList<>();
   private final List<Ready.SnapshotNeed> snapshotNeeds = new ArrayList<>();
+  private Timing timing = Timing.DEFAULT;
   private long nowNanos;
 
   CoreBench(int size, ReplicationLimits limits) {
@@ -55,7 +56,12 @@ final class CoreBench {
   }
 
   static CoreBench ofFresh(int size) {
+    return ofFresh(size, Timing.DEFAULT);
+  }
+
+  static CoreBench ofFresh(int size, Timing timing) {
     CoreBench bench = new CoreBench(size, ReplicationLimits.DEFAULT);
+    bench.timing = timing;
     for (int id = 1; id <= size; id++) {
       bench.add(id, 0);
     }
@@ -83,7 +89,7 @@ final class CoreBench {
   RaftCore add(int id, HardState hardState, List<Entry> entries) {
     RaftCore core =
         new RaftCore(
-            new CoreSettings(id(id), configuration, Timing.DEFAULT, limits, 0, 1, false),
+            new CoreSettings(id(id), configuration, timing, limits, 0, 1, false),
             new LogStorage.Recovered(hardState, EntryId.NONE, entries, Optional.empty()),
             new Random(id),
             nowNanos);

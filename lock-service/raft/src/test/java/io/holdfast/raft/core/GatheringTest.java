@@ -11,7 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GatheringTest {
-  private final CoreBench bench = CoreBench.ofFresh(3);
+  /** The bench ticks in milliseconds, so the bound must span several. */
+  private static final Timing TIMING = new Timing(50, 300, 600, 2_000, 30, 3_000);
+
+  private final CoreBench bench = CoreBench.ofFresh(3, TIMING);
   private final RaftCore leader = bench.core(1);
 
   @BeforeEach
@@ -105,7 +108,7 @@ class GatheringTest {
     proposeInOneTurn(8);
     proposeInOneTurn(1);
 
-    assertThat(leader.nextDeadlineNanos()).isEqualTo(began + Timing.DEFAULT.gatherNanosMax());
+    assertThat(leader.nextDeadlineNanos()).isEqualTo(began + TIMING.gatherNanosMax());
   }
 
   @Test
