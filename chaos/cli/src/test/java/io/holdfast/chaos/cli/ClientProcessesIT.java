@@ -80,7 +80,7 @@ class ClientProcessesIT {
           """
           --driver=echo no such module >&2; exit 7 | --seed=1       | no such module
           --driver=exit 7                          | --seed=1       | exited with code 7
-          --driver=echo Welcome; cat               | --seed=1       | expected answer: Welcome
+          --driver=echo Welcome; cat               | --seed=1       | expected response: Welcome
           --driver=cat                             | --on=simulation | need real peers
           --client-processes=0                     | --seed=1       | must be from 1 to 64
           --endpoints=127.0.0.1                    | --seed=1       | is not HOST:PORT
