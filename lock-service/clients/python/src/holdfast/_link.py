@@ -99,7 +99,9 @@ class Link:
                 connection = await self.connect(deadline, ended)
             except RefusedError as refusal:
                 if call.uncertain:
-                    raise OutcomeUnknownError(f"an earlier attempt got no response ({refusal})") from None
+                    raise OutcomeUnknownError(
+                        f"an earlier attempt got no response ({refusal})"
+                    ) from None
                 raise
             if scope and connection:
                 scope.enter(connection)
@@ -151,7 +153,9 @@ class Link:
         causes = "; ".join(f"{address}: {why}" for address, why in self._troubles.items())
         causes = f" ({causes})" if causes else ""
         if uncertain:
-            return OutcomeUnknownError(f"timed out waiting for a response; the request may take effect{causes}")
+            return OutcomeUnknownError(
+                f"timed out waiting for a response; the request may take effect{causes}"
+            )
         return UnavailableError("unavailable", f"no peer served the request in time{causes}")
 
     def note_health(self, connection: Connection, reply: Message) -> None:
@@ -258,7 +262,9 @@ class Link:
             connection.close(reply["message"])
             return reply if reply["error"] in ("unauthorized", "forbidden") else None
         if reply and "cluster" not in reply:
-            connection.close("the peer reports no cluster identity: it is starting, or below feature level 4")
+            connection.close(
+                "the peer reports no cluster identity: it is starting, or below feature level 4"
+            )
         elif reply:
             connection.welcomed(reply)
         return None
