@@ -354,15 +354,15 @@ func TestBadArgumentsAreNamed(t *testing.T) {
 	configure := func(config Config) error { _, err := New(config); return err }
 	acquire := func(name string, options ...Option) error { return await(t, s.start(background, name, options...)).err }
 	for text, err := range map[string]error{
-		"at least one":          configure(Config{}),
-		`it is "http://a:1"`:    configure(Config{Endpoints: []string{"http://a:1"}}),
-		`it is "a:70000"`:       configure(Config{Endpoints: []string{"a:70000"}}),
-		"TTL must be from":      configure(Config{Endpoints: []string{"a"}, TTL: 10}),
-		"1 to 512 bytes":        acquire(""),
-		"not valid UTF-8":       acquire("\xff"),
-		"must not be negative":  acquire("a", Wait(-1)),
-		"permits is 3, limit 2": acquire("a", Semaphore(2, 3)),
-		"are mutually exclusive":    acquire("a", Semaphore(2, 1), Shared()),
+		"at least one":           configure(Config{}),
+		`it is "http://a:1"`:     configure(Config{Endpoints: []string{"http://a:1"}}),
+		`it is "a:70000"`:        configure(Config{Endpoints: []string{"a:70000"}}),
+		"TTL must be from":       configure(Config{Endpoints: []string{"a"}, TTL: 10}),
+		"1 to 512 bytes":         acquire(""),
+		"not valid UTF-8":        acquire("\xff"),
+		"must not be negative":   acquire("a", Wait(-1)),
+		"permits is 3, limit 2":  acquire("a", Semaphore(2, 3)),
+		"are mutually exclusive": acquire("a", Semaphore(2, 1), Shared()),
 	} {
 		assertRefused(t, err, text)
 	}
