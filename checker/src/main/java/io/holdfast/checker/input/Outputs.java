@@ -22,7 +22,16 @@ final class Outputs {
 
   /** Other functions whose output no model judges. */
   private static final Set<String> UPDATES =
-      Set.of("write", "put", "append", "enqueue", "increment", "decrement", "expire", "resize");
+      Set.of(
+          "write",
+          "put",
+          "append",
+          "delete",
+          "enqueue",
+          "increment",
+          "decrement",
+          "expire",
+          "resize");
 
   /** Functions of a set, whose {@code false} is a result. */
   private static final Set<String> MEMBERSHIP = Set.of("add", "remove", "contains");

@@ -4,12 +4,14 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key of a store of texts with {@code get}, {@code put} and {@code append}. A key that was
- * never written holds the empty text.
+ * One key of a store of texts with {@code get}, {@code put}, {@code append}, {@code delete} and
+ * {@code cas [from, to]}. A key that was never written, or was deleted, holds the empty text. A
+ * compare-and-set that failed observed another text than {@code from}.
  */
 public final class KeyValue implements Model<Text>, Lookahead<Text> {
   /** Makes the model. */
@@ -39,13 +41,49 @@ public final class KeyValue implements Model<Text>, Lookahead<Text> {
                           + " while the key holds "
                           + Texts.quotedUnlike(state.toString(), text(operation.output())));
       case "put" -> Step.to(Text.of(text(operation.input())));
+      case "delete" -> Step.to(Text.EMPTY);
+      case "cas" -> compareAndSet(state, operation);
       default -> Step.to(state.append(text(operation.input())));
     };
   }
 
+  private static Step<Text> compareAndSet(Text state, Operation cas) {
+    String from = operand(cas, 0);
+    if (cas.outcome() == Outcome.FAIL) {
+      return state.is(from)
+          ? Step.refused(
+              Violation.STALE_READ,
+              () -> "it found a value other than " + Texts.quoted(from) + ", which the key holds")
+          : Step.to(state);
+    }
+    return state.is(from)
+        ? Step.to(Text.of(operand(cas, 1)))
+        : Step.refused(
+            Violation.STALE_READ,
+            () ->
+                "it found "
+                    + Texts.quotedUnlike(from, state.toString())
+                    + " while the key holds "
+                    + Texts.quotedUnlike(state.toString(), from));
+  }
+
+  private static String operand(Operation cas, int place) {
+    return text(((List<?>) Objects.requireNonNull(cas.input())).get(place));
+  }
+
   @Override
   public boolean isReset(Operation operation) {
-    return operation.function().equals("put");
+    return operation.function().equals("put") || operation.function().equals("delete");
+  }
+
+  @Override
+  public boolean leadsBack(Operation operation) {
+    return isReset(operation) || readsAndWrites(operation);
+  }
+
+  @Override
+  public boolean readsAndWrites(Operation operation) {
+    return operation.function().equals("cas") && operation.outcome() != Outcome.FAIL;
   }
 
   @Override
@@ -54,8 +92,8 @@ public final class KeyValue implements Model<Text>, Lookahead<Text> {
   }
 
   @Override
-  public boolean isWithinReach(Text state, Operation get) {
-    return state.isBeginningOf(text(get.output()));
+  public boolean isWithinReach(Text state, Operation readOnly) {
+    return readOnly.function().equals("cas") || state.isBeginningOf(text(readOnly.output()));
   }
 
   private static String text(@Nullable Object value) {
@@ -64,19 +102,33 @@ public final class KeyValue implements Model<Text>, Lookahead<Text> {
 
   @Override
   public boolean isReadOnly(Operation operation) {
-    return operation.function().equals("get");
+    return operation.function().equals("get")
+        || (operation.function().equals("cas") && operation.outcome() == Outcome.FAIL);
+  }
+
+  @Override
+  public boolean isRelevant(Operation operation) {
+    return operation.outcome() != Outcome.FAIL || operation.function().equals("cas");
   }
 
   @Override
   public Object signature(Operation operation) {
-    return Arrays.asList(operation.function(), operation.input(), operation.output());
+    return Arrays.asList(
+        operation.function(),
+        operation.input(),
+        operation.output(),
+        operation.outcome() == Outcome.FAIL);
   }
 
   @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
-      case "get", "put", "append" -> null;
-      default -> Problems.unknownFunction(this, operation, "get, put or append");
+      case "get", "put", "append", "delete" -> null;
+      case "cas" ->
+          operation.input() instanceof List<?> pair && pair.size() == 2
+              ? null
+              : Problems.badInput(operation, "a list of two values, [from, to]");
+      default -> Problems.unknownFunction(this, operation, "get, put, append, delete or cas");
     };
   }
 
@@ -87,6 +139,13 @@ public final class KeyValue implements Model<Text>, Lookahead<Text> {
           operation.isPending() || operation.output() == null
               ? "get" + Problems.ending(operation)
               : "get returned " + Texts.quoted(text(operation.output()));
+      case "delete" -> "delete" + Problems.ending(operation);
+      case "cas" ->
+          "cas from "
+              + Texts.quoted(operand(operation, 0))
+              + " to "
+              + Texts.quoted(operand(operation, 1))
+              + Problems.ending(operation);
       default ->
           operation.function()
               + " "

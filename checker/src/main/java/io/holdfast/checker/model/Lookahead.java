@@ -21,6 +21,14 @@ public interface Lookahead<S> {
    */
   boolean onlyReadsTell();
 
+  /**
+   * Whether the operation both observes and changes the state, as a compare-and-set does. {@link
+   * #onlyReadsTell} does not hold in a partition that has one.
+   */
+  default boolean readsAndWrites(Operation operation) {
+    return false;
+  }
+
   /** Whether the operation may lead back to where another one led away from, as resets do. */
   default boolean leadsBack(Operation operation) {
     return isReset(operation);

@@ -41,6 +41,9 @@ final class Operations<S> {
   /** The model as one that can look ahead, if it can. */
   final @Nullable Lookahead<S> lookahead;
 
+  /** Whether the state shows only in what the read-only ones among these operations return. */
+  final boolean onlyReadsTell;
+
   /** The most progress at which each may fit; empty when the model counts none. */
   final long[] lastChances;
 
@@ -77,6 +80,10 @@ final class Operations<S> {
     readOnly = new boolean[size];
     kind = new int[size];
     lookahead = lookahead(model);
+    onlyReadsTell =
+        lookahead != null
+            && lookahead.onlyReadsTell()
+            && operations.stream().noneMatch(lookahead::readsAndWrites);
     reset = new boolean[lookahead == null ? 0 : size];
     leadsBack = new boolean[reset.length];
     for (int i = 0; i < size; i++) {

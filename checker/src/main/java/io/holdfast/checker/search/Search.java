@@ -303,7 +303,9 @@ final class Search<S> {
   private boolean looksAhead(int candidate) {
     Lookahead<S> lookahead = problem.operations.lookahead;
     return lookahead != null
-        && (lookahead.onlyReadsTell() || candidate == requiredEnd || problem.doubtful[candidate]);
+        && (problem.operations.onlyReadsTell
+            || candidate == requiredEnd
+            || problem.doubtful[candidate]);
   }
 
   /** Whether the next observation to return is out of reach, as far as the model can tell. */
@@ -329,7 +331,7 @@ final class Search<S> {
    */
   private boolean isPointless(int candidate, int target) {
     Lookahead<S> lookahead = problem.operations.lookahead;
-    if (lookahead == null || !lookahead.onlyReadsTell() || problem.isReset(candidate)) {
+    if (lookahead == null || !problem.operations.onlyReadsTell || problem.isReset(candidate)) {
       return false;
     }
     int end = Operation.NEVER;

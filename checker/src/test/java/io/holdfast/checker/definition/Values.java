@@ -52,6 +52,11 @@ final class Values {
               case "get" -> onlyIf(!isOk(operation) || text.equals(operation.output()), text);
               case "put" -> List.of(isRefused(operation) ? text : (String) argument(operation));
               case "append" -> List.of(isRefused(operation) ? text : text + argument(operation));
+              case "delete" -> List.of(isRefused(operation) ? text : "");
+              case "cas" ->
+                  compareAndSet(Optional.of(text), operation).stream()
+                      .map(after -> (String) after.orElseThrow())
+                      .toList();
               default -> throw unknownFunction(operation);
             });
   }

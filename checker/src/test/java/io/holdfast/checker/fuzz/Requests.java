@@ -56,9 +56,16 @@ final class Requests {
             default -> ask(model, "cas", List.of(value, (long) random.nextInt(3)));
           };
       case "kv" ->
-          switch (choice) {
-            case 0 -> ask(model, "put", "" + value);
-            case 1 -> ask(model, "append", "" + value);
+          switch (random.nextInt(10)) {
+            case 0, 1 -> ask(model, "put", "" + value);
+            case 2, 3, 4 -> ask(model, "append", "" + value);
+            case 5 ->
+                choice == 0
+                    ? ask(model, "delete")
+                    : ask(
+                        model,
+                        "cas",
+                        List.of(List.of("", "0", "1", "01").get(random.nextInt(4)), "" + value));
             default -> ask(model, "get");
           };
       case "multi-register" -> ask(model, "txn", transaction(random));
