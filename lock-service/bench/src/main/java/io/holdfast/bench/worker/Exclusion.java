@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Counts how often a lock was granted while another client held it. For several threads. */
@@ -17,10 +18,17 @@ final class Exclusion {
     return holders.computeIfAbsent(lock, name -> new AtomicReference<>());
   }
 
-  /** Called between the grant and the release. */
-  void pass(AtomicReference<@Nullable Object> holder, Object client) {
+  /**
+   * Called between the grant and the release.
+   *
+   * @param holdNanos how long to keep the lock; only a grant during that time is seen to overlap
+   */
+  void pass(AtomicReference<@Nullable Object> holder, Object client, long holdNanos) {
     if (!holder.compareAndSet(null, client)) {
       overlaps.increment();
+    }
+    if (holdNanos > 0) {
+      LockSupport.parkNanos(holdNanos);
     }
     holder.compareAndSet(client, null);
   }

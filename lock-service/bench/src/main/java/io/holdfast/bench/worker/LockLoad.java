@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockLoad implements AutoCloseable {
   private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long CHECKED_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long END_PATIENCE_MILLIS = 60_000;
 
   private final LockSystem system;
@@ -26,6 +27,7 @@ final class LockLoad implements AutoCloseable {
   private final LongAdder errors = new LongAdder();
   private final AtomicReference<@Nullable String> firstError = new AtomicReference<>();
   private final List<Thread> threads = new ArrayList<>();
+  private volatile long holdNanos;
   private volatile boolean ending;
 
   /**
@@ -47,14 +49,19 @@ final class LockLoad implements AutoCloseable {
   }
 
   /**
-   * Warms up, then measures.
+   * Warms up, then measures. In the first half of the warm-up each lock is held long enough for an
+   * overlapping grant to be seen.
    *
    * @param warmUpSeconds not counted
    * @param seconds that count
    * @param extra most seconds that are added to replace disturbed ones
    */
   Measured measure(int warmUpSeconds, int seconds, int extra) throws Exception {
-    TimeUnit.SECONDS.sleep(warmUpSeconds);
+    long halfMillis = TimeUnit.SECONDS.toMillis(warmUpSeconds) / 2;
+    holdNanos = CHECKED_HOLD_NANOS;
+    TimeUnit.MILLISECONDS.sleep(halfMillis);
+    holdNanos = 0;
+    TimeUnit.MILLISECONDS.sleep(halfMillis);
     Windows windows = new Windows(latencies, system::memberPids, /* driverIsMember= */ false);
     Measured measured = windows.measure(seconds, extra);
     String first = firstError.get();
@@ -70,7 +77,7 @@ final class LockLoad implements AutoCloseable {
       long began = System.nanoTime();
       try {
         client.acquire();
-        exclusion.pass(holder, client);
+        exclusion.pass(holder, client, holdNanos);
         if (client.hasLocalToken()) {
           exclusion.pass(highestToken, client.token());
         }

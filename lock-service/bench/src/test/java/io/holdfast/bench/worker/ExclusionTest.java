@@ -2,17 +2,27 @@ package io.holdfast.bench.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class ExclusionTest {
   private final Exclusion exclusion = new Exclusion();
 
   @Test
-  void oneAfterTheOtherIsNoOverlap() {
-    exclusion.pass(exclusion.holderOf("a"), "first");
-    exclusion.pass(exclusion.holderOf("a"), "second");
+  void aLockThatExcludesNobodyIsCaught() throws Exception {
+    Measured measured = load(16);
 
-    assertThat(exclusion.overlaps()).isZero();
+    assertThat(measured.overlaps()).isGreaterThan(16);
+  }
+
+  @Test
+  void aCorrectLockHasNoOverlap() throws Exception {
+    Measured measured = load(1);
+
+    assertThat(measured.operations()).isPositive();
+    assertThat(measured.overlaps()).isZero();
   }
 
   @Test
@@ -27,13 +37,48 @@ class ExclusionTest {
     assertThat(exclusion.overlaps()).isEqualTo(1);
   }
 
-  @Test
-  void grantWhileAnotherHoldsIsCounted() {
-    exclusion.holderOf("a").set("first");
-    exclusion.pass(exclusion.holderOf("a"), "second");
-    exclusion.pass(exclusion.holderOf("b"), "second");
+  private static Measured load(int holders) throws Exception {
+    try (LockLoad load =
+        new LockLoad(new Permits(new Semaphore(holders, true)), 16, 1, "a", false)) {
+      return load.measure(1, 1, 0);
+    }
+  }
 
-    assertThat(exclusion.overlaps()).isEqualTo(1);
-    assertThat(exclusion.holderOf("a").get()).isEqualTo("first");
+  /** Each call takes a while, like a request. */
+  private record Permits(Semaphore permits) implements LockSystem, LockSystem.Clients {
+    @Override
+    public LockClient client(int number, String lock) {
+      return new LockClient() {
+        @Override
+        public void acquire() throws InterruptedException {
+          permits.acquire();
+          LockSupport.parkNanos(500_000);
+        }
+
+        @Override
+        public void release() {
+          LockSupport.parkNanos(500_000);
+          permits.release();
+        }
+      };
+    }
+
+    @Override
+    public String version() {
+      return "permits";
+    }
+
+    @Override
+    public List<Long> memberPids() {
+      return List.of();
+    }
+
+    @Override
+    public Clients open(int count) {
+      return this;
+    }
+
+    @Override
+    public void close() {}
   }
 }
