@@ -17,6 +17,17 @@
       <artifactId>curator-recipes</artifactId>
       <version>5.9.0</version>
     </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>3.9.6</version>
+      <exclusions>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The server needs them, and ZooKeeper leaves them to its distribution. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
