@@ -4,19 +4,21 @@ import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Peers of one cluster as processes on this machine. Safe for use by several threads. */
 public final class LocalCluster implements AutoCloseable {
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
 
   private final ClusterPlan plan;
-  private final List<String> jvmOptions;
+  private final Function<PeerPlan, PeerProcess> starter;
   private final SortedMap<Integer, PeerProcess> running = new TreeMap<>();
   private boolean closed;
 
@@ -24,14 +26,31 @@ public final class LocalCluster implements AutoCloseable {
    * @param jvmOptions further options for the peers' Java virtual machines
    */
   public LocalCluster(ClusterPlan plan, List<String> jvmOptions) {
+    this(plan, fromClassPath(jvmOptions));
+  }
+
+  private LocalCluster(ClusterPlan plan, Function<PeerPlan, PeerProcess> starter) {
     this.plan = plan;
+    this.starter = starter;
+  }
+
+  /**
+   * Peers of the build that a launcher script belongs to, with the JVM options that it chooses.
+   *
+   * @param jvmOptions further options for the peers' Java virtual machines
+   */
+  public static LocalCluster launchedBy(Path launcher, ClusterPlan plan, List<String> jvmOptions) {
+    return new LocalCluster(plan, peer -> PeerProcess.launch(peer, launcher, jvmOptions));
+  }
+
+  private static Function<PeerPlan, PeerProcess> fromClassPath(List<String> jvmOptions) {
     List<String> options = new ArrayList<>();
     options.add("-XX:-UsePerfData");
     options.add("-XX:+ExitOnOutOfMemoryError");
     options.add("-XX:MetaspaceSize=64m");
     options.add("-Xmx512m");
     options.addAll(jvmOptions);
-    this.jvmOptions = RunningJava.withCollector(options);
+    return peer -> PeerProcess.start(peer, RunningJava.withCollector(options));
   }
 
   public ClusterPlan plan() {
@@ -56,7 +75,7 @@ public final class LocalCluster implements AutoCloseable {
     PeerPlan peer = plan.peer(id);
     Files.createDirectories(peer.directory());
     Files.writeString(peer.configurationFile(), plan.configurationOf(peer), StandardCharsets.UTF_8);
-    PeerProcess process = PeerProcess.start(peer, jvmOptions);
+    PeerProcess process = starter.apply(peer);
     running.put(id, process);
     return process;
   }

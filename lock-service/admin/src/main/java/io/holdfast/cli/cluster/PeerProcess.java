@@ -7,9 +7,11 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -31,6 +33,7 @@ public final class PeerProcess {
     this.process = process;
   }
 
+  /** Starts a peer from this process's class path. */
   static PeerProcess start(PeerPlan plan, List<String> jvmOptions) {
     List<String> command = new ArrayList<>();
     command.add(RunningJava.program());
@@ -44,6 +47,22 @@ public final class PeerProcess {
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.add(MAIN_CLASS);
+    return start(plan, command, Map.of());
+  }
+
+  /** Starts a peer as an operator does, with this process's Java. */
+  static PeerProcess launch(PeerPlan plan, Path launcher, List<String> jvmOptions) {
+    return start(
+        plan,
+        List.of(launcher.toString()),
+        Map.of(
+            "JAVA_HOME", System.getProperty("java.home"),
+            "HOLDFAST_JAVA_OPTS", String.join(" ", jvmOptions)));
+  }
+
+  private static PeerProcess start(
+      PeerPlan plan, List<String> program, Map<String, String> environment) {
+    List<String> command = new ArrayList<>(program);
     command.addAll(
         List.of("server", "--config", plan.configurationFile().toString(), "--stop-with-parent"));
     try {
@@ -54,6 +73,7 @@ public final class PeerProcess {
       // Only the file configures a local peer; the shell's variables may be meant for another
       // cluster.
       builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
+      builder.environment().putAll(environment);
       return new PeerProcess(plan, builder.start());
     } catch (IOException e) {
       throw new UncheckedIOException("peer " + plan.id() + " could not be started", e);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -30,21 +31,27 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Every system runs three members and one client process on this machine, with the same"
-          + " JVM options. Each round loads one system at a time while the others idle. A client is"
+          + " JVM, heap limit and collector. Each round loads one system at a time while the others idle. A client is"
           + " a thread that acquires and releases a lock in a loop. Overlapping grants fail the"
           + " run.",
       "",
-      "Exit codes: 0 done, 1 a system failed or granted a lock twice, 2 usage.",
+      "Exit codes: 0 done, 1 a system failed or granted a lock twice, 2 usage,"
+          + " 3 slower than the baseline.",
       "",
       "Examples:",
       "  holdfast compare --systems holdfast,zookeeper --rounds 3",
       "  holdfast compare --columns 64x64 --seconds 5 --failovers 5",
+      "  holdfast compare --systems holdfast --baseline ../last-release --rounds 7",
       "  holdfast compare --full --out results"
     })
 public final class CompareCommand implements Callable<Integer> {
+  private static final int EXIT_SLOWER = 3;
+
   /** Folder of the other systems' modules; the launcher knows it. */
   private final Path rivals =
       Path.of(System.getProperty("holdfast.rivals", "lock-service/bench/rivals")).toAbsolutePath();
+
+  private final Path checkout = Path.of(System.getProperty("holdfast.checkout", "."));
 
   @Spec private CommandSpec spec;
 
@@ -57,6 +64,12 @@ public final class CompareCommand implements Callable<Integer> {
         "Known: ${sys:holdfast.systems}."
       })
   private @Nullable List<String> systems;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "CHECKOUT",
+      description = "Also measure the Holdfast of another checkout, and report a loss against it.")
+  private @Nullable Path baseline;
 
   @Option(
       names = "--columns",
@@ -99,8 +112,22 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--first-warm-up",
       paramLabel = "SECONDS",
       defaultValue = "10",
-      description = "JIT warm-up before the first round (default: ${DEFAULT-VALUE}).")
+      description = "Minimum time of each warm-up load after a start (default: ${DEFAULT-VALUE}).")
   private int firstWarmUp;
+
+  @Option(
+      names = "--first-warm-up-max",
+      paramLabel = "SECONDS",
+      defaultValue = "120",
+      description = "End that warm-up even if the rate still rises (default: ${DEFAULT-VALUE}).")
+  private int firstWarmUpMax;
+
+  @Option(
+      names = "--starts",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Starts for each load in the part 'cold' (default: ${DEFAULT-VALUE}).")
+  private int starts;
 
   @Option(
       names = "--failovers",
@@ -125,7 +152,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "PART",
       split = ",",
       description = {
-        "What to measure (default: throughput, and failover with --failovers).",
+        "What to measure (default: throughput, cold with --baseline, failover with --failovers).",
         "Known: ${sys:holdfast.parts}."
       })
   private @Nullable List<String> parts;
@@ -192,19 +219,24 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (!ProcessCpu.isKnown()) {
       throw new IOException("CPU time is read from /proc, which this system does not have");
     }
     Plan plan = plan();
     Results results = new Results();
     List<Contender> contenders = available(results);
+    Programs programs =
+        new Programs(
+            rivals,
+            Build.prepare(checkout),
+            baseline == null ? Optional.empty() : Optional.of(Build.prepare(baseline)));
     Path directory = Files.createTempDirectory(dataRoot(), "holdfast-compare-");
     if (record != null) {
-      return record(contenders, directory, Files.createDirectories(record));
+      return record(contenders, programs, directory, Files.createDirectories(record));
     }
     PrintWriter err = spec.commandLine().getErr();
-    Turns turns = new Turns(plan.timing(), rivals, directory, results, err);
+    Turns turns = new Turns(plan.timing(), programs, directory, results, err);
     Thread cleaning = new Thread(() -> clean(turns, directory));
     Runtime.getRuntime().addShutdownHook(cleaning);
     Machine machine = Machine.examine(directory);
@@ -218,7 +250,10 @@ public final class CompareCommand implements Callable<Integer> {
     }
     spec.commandLine().getOut().print(report.text());
     spec.commandLine().getOut().flush();
-    return turns.isClean() ? 0 : 1;
+    if (!turns.isClean()) {
+      return 1;
+    }
+    return report.losses().isEmpty() ? 0 : EXIT_SLOWER;
   }
 
   private Plan plan() {
@@ -227,6 +262,9 @@ public final class CompareCommand implements Callable<Integer> {
     }
     Set<Part> chosen =
         full ? EnumSet.allOf(Part.class) : EnumSet.of(Part.THROUGHPUT, Part.FAILOVER);
+    if (baseline != null) {
+      chosen.add(Part.COLD);
+    }
     if (parts != null) {
       chosen.clear();
       chosen.addAll(parsed(parts, Part::parse, "--parts"));
@@ -234,6 +272,7 @@ public final class CompareCommand implements Callable<Integer> {
     int trials = Objects.requireNonNullElse(failOvers, full || parts != null ? 3 : 0);
     int extra = Objects.requireNonNullElse(extraSeconds, 2 * seconds);
     requireAtLeast(1, "--rounds", rounds);
+    requireAtLeast(0, "--starts", starts);
     requireAtLeast(1, "--seconds", seconds);
     requireAtLeast(0, "--extra-seconds", extra);
     clients.forEach(count -> requireAtLeast(1, "--clients", count));
@@ -244,12 +283,14 @@ public final class CompareCommand implements Callable<Integer> {
         parsed(inFlight, Load.Commands::parse, "--in-flight"),
         clients,
         heldLocks.stream().distinct().sorted().toList(),
+        starts,
         trials,
-        new Plan.Timing(rounds, seconds, extra, warmUp, firstWarmUp));
+        new Plan.Timing(rounds, seconds, extra, warmUp, firstWarmUp, firstWarmUpMax));
   }
 
   /** One system after the other, so that none disturbs another. */
-  private int record(List<Contender> contenders, Path directory, Path target) throws IOException {
+  private int record(List<Contender> contenders, Programs programs, Path directory, Path target)
+      throws IOException {
     PrintWriter lines = spec.commandLine().getOut();
     try {
       for (Contender contender : contenders) {
@@ -258,7 +299,7 @@ public final class CompareCommand implements Callable<Integer> {
         }
         Path file = target.resolve(contender.id() + ".jsonl");
         Path data = directory.resolve(contender.id());
-        try (WorkerProcess worker = WorkerProcess.start(contender, rivals, data)) {
+        try (WorkerProcess worker = WorkerProcess.start(contender, programs, data)) {
           worker.awaitReady();
           worker.record("orders/42", file);
           lines.println(worker.version() + ": " + file);
@@ -296,6 +337,12 @@ public final class CompareCommand implements Callable<Integer> {
           .ifPresentOrElse(
               why -> results.failed(contender.title(), "not measured: " + why),
               () -> found.add(contender));
+    }
+    if (baseline != null) {
+      if (!found.contains(Contender.HOLDFAST)) {
+        throw new ParameterException(spec.commandLine(), "--baseline needs holdfast in --systems");
+      }
+      found.add(found.indexOf(Contender.HOLDFAST) + 1, Contender.BASELINE);
     }
     return found;
   }

@@ -36,6 +36,14 @@ record Contender(
     String ours() {
       return ours;
     }
+
+    /** What warms a system's members and clients. The first load is also the cold one. */
+    List<Load> warmUpLoads() {
+      return switch (this) {
+        case PAIRS -> List.of(new Load.Pairs(64, 64), new Load.Pairs(16, 1));
+        case COMMANDS -> List.of(new Load.Commands(64));
+      };
+    }
   }
 
   /** Holdfast comes first, next to the systems most like it. */
@@ -100,6 +108,11 @@ record Contender(
               Requirement.libraries("sofa-jraft")));
 
   static final Contender HOLDFAST = parse("holdfast");
+
+  /** The build that {@code --baseline} names. */
+  static final Contender BASELINE =
+      pairs("baseline", "Baseline", FSYNC, HOLDFAST.factory, true, HOLDFAST.requirement);
+
   static final Contender REDIS_MEMORY = parse("redis-memory");
   static final Contender FIVE_PEERS = HOLDFAST.variant("5-peers", "5 peers", "FivePeers");
   static final Contender LARGE = HOLDFAST.variant("large", "large heap", "Large");
@@ -109,7 +122,8 @@ record Contender(
       List.of(
           HOLDFAST.variant("delay", "default gather-micros", "Delayed"),
           HOLDFAST.variant("delay-gather-0", "gather-micros 0", "DelayedWithoutGathering"),
-          HOLDFAST.variant("delay-gather-3000", "gather-micros 3000", "DelayedWithLongGathering"));
+          HOLDFAST.variant("delay-gather-3000", "gather-micros 3000", "DelayedWithLongGathering"),
+          BASELINE.variant("delay", "default gather-micros", "Delayed"));
 
   static final List<Contender> SHORT_TIMEOUTS =
       Stream.of("zookeeper", "etcd")
@@ -118,7 +132,7 @@ record Contender(
 
   /** The systems, and the other configurations of them that some parts start. */
   static List<Contender> withVariants() {
-    return Stream.of(ALL, SHORT_TIMEOUTS, List.of(FIVE_PEERS, LARGE), DELAYED)
+    return Stream.of(ALL, SHORT_TIMEOUTS, List.of(BASELINE, FIVE_PEERS, LARGE), DELAYED)
         .flatMap(List::stream)
         .toList();
   }
@@ -134,8 +148,9 @@ record Contender(
         requirement);
   }
 
-  boolean isVariantOf(Contender system) {
-    return id.startsWith(system.id + "-");
+  /** Whether this is the system or a variant of it. */
+  boolean isOf(Contender system) {
+    return equals(system) || id.startsWith(system.id + "-");
   }
 
   private static Contender pairs(

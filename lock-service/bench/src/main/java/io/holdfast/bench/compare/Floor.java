@@ -27,9 +27,9 @@ record Floor(double roundTripMicros, double fsyncMicros) {
     return new Floor(roundTrip(), fsync(directory));
   }
 
-  /** Two commits, each a round trip and this many fsyncs. */
-  double pairMillis(int fsyncsPerCommit) {
-    return 2 * (roundTripMicros + fsyncsPerCommit * fsyncMicros) / 1e3;
+  /** Two commits, each a round trip and an fsync. */
+  double pairMillis() {
+    return 2 * (roundTripMicros + fsyncMicros) / 1e3;
   }
 
   private static double roundTrip() throws IOException {

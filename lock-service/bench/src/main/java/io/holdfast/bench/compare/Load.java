@@ -4,6 +4,8 @@ import io.holdfast.bench.worker.Line;
 
 /** One kind of load; its text is how the command line names it. */
 sealed interface Load permits Load.Pairs, Load.Commands, Load.Named {
+  int COLD_SECONDS = 10;
+
   Load CACHED = new Pairs(64, 64).cached();
   Load CACHED_CONTENDED = new Pairs(16, 1).cached();
 
@@ -24,6 +26,11 @@ sealed interface Load permits Load.Pairs, Load.Commands, Load.Named {
   }
 
   String title();
+
+  /** This load as the first one of a cluster that has just started. */
+  default Load cold() {
+    return new Named(this + "-cold", title() + ", first " + COLD_SECONDS + " s", order());
+  }
 
   /** The load that a worker runs. */
   Line order();

@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 
 /** The parts of a comparison, in the order in which they run. */
 enum Part {
+  COLD,
   THROUGHPUT,
   CACHED,
   CLIENTS,

@@ -8,6 +8,7 @@ import java.util.Set;
  *
  * @param clients the points of the curves over the number of clients
  * @param heldLocks the points of the curve over the number of held locks, ascending
+ * @param starts of each build for each load in the part {@code cold}
  * @param failOvers trials for each system and signal
  */
 record Plan(
@@ -16,6 +17,7 @@ record Plan(
     List<Load> commands,
     List<Integer> clients,
     List<Integer> heldLocks,
+    int starts,
     int failOvers,
     Timing timing) {
 
@@ -25,7 +27,12 @@ record Plan(
    * @param extraSeconds the most that a turn is extended by to replace disturbed seconds
    */
   record Timing(
-      int rounds, int seconds, int extraSeconds, int warmUpSeconds, int firstWarmUpSeconds) {}
+      int rounds,
+      int seconds,
+      int extraSeconds,
+      int warmUpSeconds,
+      int firstWarmUpSeconds,
+      int firstWarmUpSecondsMax) {}
 
   List<Load> loads(Contender.Work work) {
     return switch (work) {

@@ -68,11 +68,28 @@ record Report(
                 it -> notes.add(contender.title() + ", " + title(contender, column) + ": " + it));
       }
     }
+    if (contenders.contains(Contender.BASELINE)
+        && plan.timing().rounds() < Results.TELLING_ROUNDS_MIN) {
+      notes.add(
+          "A loss against the baseline shows only in "
+              + Results.TELLING_ROUNDS_MIN
+              + " rounds or more");
+    }
+    losses().forEach(load -> notes.add("Holdfast is slower than the baseline: " + load.title()));
     return notes;
   }
 
+  /** The loads under which Holdfast is slower than the baseline, beyond the noise. */
+  List<Load> losses() {
+    return tables().loads(Contender.Work.PAIRS).stream()
+        .filter(
+            load ->
+                results.isSlower(Contender.HOLDFAST.id(), Contender.BASELINE.id(), load.toString()))
+        .toList();
+  }
+
   private String title(Contender contender, String column) {
-    return plan.loads(contender.work()).stream()
+    return tables().loads(contender.work()).stream()
         .filter(load -> load.toString().equals(column))
         .map(Load::title)
         .findFirst()
@@ -118,6 +135,15 @@ record Report(
                     .putObject("floor")
                     .put("roundTripMicros", floor.roundTripMicros())
                     .put("fsyncMicros", floor.fsyncMicros()));
+    ObjectNode warmUps = about.putObject("warmUps");
+    results
+        .warmUps()
+        .forEach(
+            (id, it) ->
+                warmUps
+                    .putObject(id)
+                    .put("seconds", it.seconds())
+                    .put("stillRising", it.isRising()));
     ObjectNode delays = about.putObject("peerDelayMicros");
     results
         .peerDelays()

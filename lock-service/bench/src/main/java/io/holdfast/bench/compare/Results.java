@@ -12,9 +12,12 @@ import java.util.function.ToDoubleFunction;
 
 /** The measurements by system, column and round. For one thread. */
 final class Results {
+  static final int TELLING_ROUNDS_MIN = 3;
+
   private final Map<String, Map<String, List<Measured>>> rounds = new LinkedHashMap<>();
   private final Map<Outage, List<Double>> outages = new LinkedHashMap<>();
   private final Map<String, Delay> peerDelays = new LinkedHashMap<>();
+  private final Map<String, WarmUp> warmUps = new LinkedHashMap<>();
   private final List<Floor> floors = new ArrayList<>();
   private final Map<String, String> versions = new LinkedHashMap<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
@@ -33,6 +36,14 @@ final class Results {
         .computeIfAbsent(system, name -> new LinkedHashMap<>())
         .computeIfAbsent(column, name -> new ArrayList<>())
         .add(measured);
+  }
+
+  void warmUp(String system, WarmUp warmUp) {
+    warmUps.put(system, warmUp);
+  }
+
+  Map<String, WarmUp> warmUps() {
+    return warmUps;
   }
 
   void addOutage(String system, Signal signal, double millis) {
@@ -107,13 +118,29 @@ final class Results {
     return medianRatio(rounds(first, column), rounds(second, column), Measured::perSecond);
   }
 
+  /**
+   * Whether the first system is slower beyond the noise: by more than 5 % in more than three
+   * quarters of the rounds. Too few rounds show nothing.
+   */
+  boolean isSlower(String first, String second, String column) {
+    List<Double> ratios =
+        ratios(rounds(first, column), rounds(second, column), Measured::perSecond);
+    long slower = ratios.stream().filter(ratio -> ratio < 0.95).count();
+    return ratios.size() >= TELLING_ROUNDS_MIN && 4 * slower > 3L * ratios.size();
+  }
+
   static OptionalDouble medianRatio(
+      List<Measured> ours, List<Measured> theirs, ToDoubleFunction<Measured> figure) {
+    return median(ratios(ours, theirs, figure));
+  }
+
+  private static List<Double> ratios(
       List<Measured> ours, List<Measured> theirs, ToDoubleFunction<Measured> figure) {
     List<Double> ratios = new ArrayList<>();
     for (int i = 0; i < Math.min(ours.size(), theirs.size()); i++) {
       ratios.add(figure.applyAsDouble(ours.get(i)) / figure.applyAsDouble(theirs.get(i)));
     }
-    return median(ratios);
+    return ratios;
   }
 
   static OptionalDouble median(List<Double> values) {

@@ -16,6 +16,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   void run(Part part) throws IOException {
     Task task =
         switch (part) {
+          case COLD -> this::cold;
           case THROUGHPUT -> this::throughput;
           case CACHED -> this::cached;
           case CLIENTS -> () -> clientCurve(lockServices());
@@ -31,6 +32,22 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   private interface Task {
     void run() throws IOException;
+  }
+
+  /** Only Holdfast's builds: every other system is measured cold once, when it starts. */
+  private void cold() {
+    List<Contender> builds =
+        contenders.stream()
+            .filter(List.of(Contender.HOLDFAST, Contender.BASELINE)::contains)
+            .toList();
+    for (int start = 1; start <= plan.starts(); start++) {
+      for (Load load : plan.pairs()) {
+        for (Contender build : builds) {
+          turns.startUnder(build, load);
+          turns.stop(List.of(build));
+        }
+      }
+    }
   }
 
   /** Each load runs on every system in turn, so that the compared turns are close in time. */
@@ -79,7 +96,6 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   private void peers() {
     if (contenders.contains(Contender.HOLDFAST)) {
       turns.start(List.of(Contender.FIVE_PEERS));
-      warmUpLonger(Contender.FIVE_PEERS, List.of(new Load.Pairs(64, 64), new Load.Pairs(4, 4)));
       clientCurve(List.of(Contender.HOLDFAST, Contender.FIVE_PEERS));
       turns.stop(List.of(Contender.FIVE_PEERS));
     }
@@ -113,18 +129,12 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   private void heldLocks() {
     runOnly(variants(List.of(Contender.LARGE)));
-    warmUpLonger(Contender.LARGE, List.of(new Load.Pairs(64, 64)));
     for (int locks : plan.heldLocks()) {
       turns.attempt(Contender.LARGE, worker -> worker.hold(locks));
       for (int round = 1; round <= plan.timing().rounds(); round++) {
         turns.load(Contender.LARGE, Load.amongHeld(locks));
       }
     }
-  }
-
-  /** For a cluster that starts late and is read beside one that the earlier parts have warmed. */
-  private void warmUpLonger(Contender system, List<Load> loads) {
-    turns.warmUp(system, loads, 2 * plan.timing().firstWarmUpSeconds());
   }
 
   private void runOnly(List<Contender> systems) {
@@ -138,6 +148,6 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
 
   /** Those variants whose system is selected. */
   private List<Contender> variants(List<Contender> all) {
-    return all.stream().filter(it -> contenders.stream().anyMatch(it::isVariantOf)).toList();
+    return all.stream().filter(it -> contenders.stream().anyMatch(it::isOf)).toList();
   }
 }

@@ -18,6 +18,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
   List<Table> all() {
     return Stream.of(
             rates(Contender.Work.PAIRS, "Acquire-release pairs", "pair"),
+            warmUps(),
             floor(),
             cached(),
             handOver(),
@@ -63,11 +64,31 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             "server CPU us/" + unit,
             "client CPU us/" + unit,
             "background cores");
-    for (Load load : plan.loads(work)) {
+    for (Load load : loads(work)) {
       for (Contender contender : contenders) {
         results
             .total(contender.id(), load.toString())
             .ifPresent(total -> table.row(cells(contender, load, total)));
+      }
+    }
+    return table;
+  }
+
+  /** The loads of the plan, then those that were measured right after a start. */
+  List<Load> loads(Contender.Work work) {
+    Stream<Load> cold =
+        Stream.concat(plan.loads(work).stream(), Stream.of(work.warmUpLoads().get(0)))
+            .distinct()
+            .map(Load::cold);
+    return Stream.concat(plan.loads(work).stream(), cold).toList();
+  }
+
+  private Table warmUps() {
+    Table table = new Table("Warm-up until the rate stopped rising", 1, "system", "seconds");
+    for (Contender system : Contender.withVariants()) {
+      WarmUp warmUp = results.warmUps().get(system.id());
+      if (warmUp != null) {
+        table.row(system.title(), warmUp.toString());
       }
     }
     return table;
@@ -94,8 +115,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     Table table =
         new Table(
             "Floor for one client",
-            1,
-            "cost of one commit",
+            0,
             "round trip us",
             "fsync us",
             "pair ms",
@@ -106,16 +126,13 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
         .floor()
         .ifPresent(
             floor -> {
-              for (int fsyncs = 1; fsyncs <= 2; fsyncs++) {
-                double rate = 1e3 / floor.pairMillis(fsyncs);
-                table.row(
-                    fsyncs == 1 ? "a round trip and an fsync" : "a round trip and two fsyncs",
-                    whole(floor.roundTripMicros()),
-                    whole(floor.fsyncMicros()),
-                    decimal(floor.pairMillis(fsyncs)),
-                    whole(rate),
-                    ratio(ours.stream().map(it -> rate / it).findFirst()));
-              }
+              double rate = 1e3 / floor.pairMillis();
+              table.row(
+                  whole(floor.roundTripMicros()),
+                  whole(floor.fsyncMicros()),
+                  decimal(floor.pairMillis()),
+                  whole(rate),
+                  ratio(ours.stream().map(it -> it / rate).findFirst()));
             });
     return table;
   }

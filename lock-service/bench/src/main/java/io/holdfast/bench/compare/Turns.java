@@ -3,6 +3,7 @@ package io.holdfast.bench.compare;
 import io.holdfast.bench.worker.Measured;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -11,14 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Starts the systems, gives them their turns, and stops them. */
 final class Turns implements AutoCloseable {
-  /** Loads a system's members and clients before anything is measured, most locks first. */
-  private static final List<Load> WARM_UP_PAIRS =
-      List.of(new Load.Pairs(64, 64), new Load.Pairs(16, 1));
-
-  private static final List<Load> WARM_UP_COMMANDS = List.of(new Load.Commands(64));
-
   private final Plan.Timing timing;
-  private final Path rivals;
+  private final Programs programs;
   private final Path directory;
   private final Results results;
   private final PrintWriter progress;
@@ -28,12 +23,16 @@ final class Turns implements AutoCloseable {
   private boolean clean = true;
 
   /**
-   * @param rivals folder of the other systems' modules
    * @param directory for data
    */
-  Turns(Plan.Timing timing, Path rivals, Path directory, Results results, PrintWriter progress) {
+  Turns(
+      Plan.Timing timing,
+      Programs programs,
+      Path directory,
+      Results results,
+      PrintWriter progress) {
     this.timing = timing;
-    this.rivals = rivals;
+    this.programs = programs;
     this.directory = directory;
     this.results = results;
     this.progress = progress;
@@ -59,19 +58,36 @@ final class Turns implements AutoCloseable {
     contenders.forEach(workers::remove);
   }
 
-  /** Starts those systems that are not running, and gives each the same warm-up. */
+  /** Starts those systems that are not running, measures their first seconds, and warms them. */
   void start(List<Contender> contenders) {
-    List<Contender> added = contenders.stream().filter(it -> !workers.containsKey(it)).toList();
-    added.forEach(this::launch);
-    for (Contender contender : added) {
-      warmUp(
-          contender,
-          switch (contender.work()) {
-            case PAIRS -> WARM_UP_PAIRS;
-            case COMMANDS -> WARM_UP_COMMANDS;
-          },
-          timing.firstWarmUpSeconds());
+    for (Contender contender : contenders) {
+      if (!workers.containsKey(contender)) {
+        List<Load> loads = contender.work().warmUpLoads();
+        startUnder(contender, loads.get(0));
+        attempt(contender, worker -> warmUntilLevel(contender, worker, loads));
+      }
     }
+  }
+
+  /** Starts a system with empty data and loads it at once. None of these seconds is replaced. */
+  void startUnder(Contender contender, Load load) {
+    launch(contender);
+    attempt(
+        contender,
+        worker -> add(contender, load.cold(), worker.load(load, 0, Load.COLD_SECONDS, 0)));
+  }
+
+  private void warmUntilLevel(Contender contender, WorkerProcess worker, List<Load> loads)
+      throws IOException {
+    WarmUp warmUp = new WarmUp();
+    while (warmUp.seconds() < timing.firstWarmUpSeconds() * loads.size()
+        || (warmUp.isRising() && warmUp.seconds() < timing.firstWarmUpSecondsMax())) {
+      for (Load load : loads) {
+        warmUp.add(load, worker.load(load, 0, WarmUp.SLICE_SECONDS, 0).perSecond());
+      }
+    }
+    results.warmUp(contender.id(), warmUp);
+    tell("%s, seconds of warm-up: %s", contender.title(), warmUp);
   }
 
   private void launch(Contender contender) {
@@ -79,8 +95,8 @@ final class Turns implements AutoCloseable {
       return;
     }
     try {
-      WorkerProcess worker =
-          WorkerProcess.start(contender, rivals, directory.resolve(contender.id()));
+      Path data = Files.createTempDirectory(directory, contender.id() + "-");
+      WorkerProcess worker = WorkerProcess.start(contender, programs, data);
       workers.put(contender, worker);
       worker.awaitReady();
       results.version(contender.id(), worker.version());
@@ -100,20 +116,25 @@ final class Turns implements AutoCloseable {
   void load(Contender contender, Load load) {
     attempt(
         contender,
-        worker -> {
-          Measured measured =
-              worker.load(load, timing.warmUpSeconds(), timing.seconds(), timing.extraSeconds());
-          results.add(contender.id(), load.toString(), measured);
-          clean &= Report.complaint(measured).isEmpty();
-          tell(
-              "round %d, %s: %s %,.0f/s, p50 %.2f ms, p99 %.2f ms",
-              results.rounds(contender.id(), load.toString()).size(),
-              load.title(),
-              contender.title(),
-              measured.perSecond(),
-              measured.percentileMillis(50),
-              measured.percentileMillis(99));
-        });
+        worker ->
+            add(
+                contender,
+                load,
+                worker.load(
+                    load, timing.warmUpSeconds(), timing.seconds(), timing.extraSeconds())));
+  }
+
+  private void add(Contender contender, Load load, Measured measured) {
+    results.add(contender.id(), load.toString(), measured);
+    clean &= Report.complaint(measured).isEmpty();
+    tell(
+        "round %d, %s: %s %,.0f/s, p50 %.2f ms, p99 %.2f ms",
+        results.rounds(contender.id(), load.toString()).size(),
+        load.title(),
+        contender.title(),
+        measured.perSecond(),
+        measured.percentileMillis(50),
+        measured.percentileMillis(99));
   }
 
   void failOver(Contender contender, Signal signal, int trial) {

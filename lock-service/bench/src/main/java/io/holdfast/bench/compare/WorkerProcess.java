@@ -41,10 +41,10 @@ final class WorkerProcess implements AutoCloseable {
   /**
    * Starts a system; does not wait until it serves.
    *
-   * @param rivals folder of the other systems' modules
    * @param directory for its data and logs
    */
-  static WorkerProcess start(Contender contender, Path rivals, Path directory) throws IOException {
+  static WorkerProcess start(Contender contender, Programs programs, Path directory)
+      throws IOException {
     Files.createDirectories(directory);
     Path log = directory.resolve("worker.log");
     List<String> command = new ArrayList<>();
@@ -55,8 +55,8 @@ final class WorkerProcess implements AutoCloseable {
           case PAIRS -> Worker.class;
           case COMMANDS -> RaftGroup.class;
         };
-    command.addAll(List.of("-cp", contender.requirement().classPath(rivals), main.getName()));
-    command.addAll(List.of(contender.factory(), directory.toString()));
+    command.addAll(programs.workerOptions(contender));
+    command.addAll(List.of(main.getName(), contender.factory(), directory.toString()));
     Process process = new ProcessBuilder(command).redirectError(log.toFile()).start();
     return new WorkerProcess(contender.title(), log, process);
   }

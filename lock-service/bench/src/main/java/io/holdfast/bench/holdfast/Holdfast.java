@@ -25,7 +25,10 @@ import java.util.Optional;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Peers as processes, and the Java client. */
+/**
+ * Peers as processes, and the Java client. The system property {@code holdfast.launcher} names the
+ * launcher of the build, and {@code holdfast.build} its version.
+ */
 public final class Holdfast implements LockSystem {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Duration SESSION_TTL = Duration.ofSeconds(15);
@@ -42,7 +45,8 @@ public final class Holdfast implements LockSystem {
   private Holdfast(Path directory, int peers, List<String> settings, List<String> jvmOptions)
       throws IOException {
     ClusterPlan plan = ClusterPlan.onFreePorts("compare", directory, peers).with(settings);
-    this.cluster = new LocalCluster(plan, jvmOptions);
+    this.cluster =
+        LocalCluster.launchedBy(Path.of(System.getProperty("holdfast.launcher")), plan, jvmOptions);
   }
 
   /** Starts three peers with the default settings. */
@@ -115,7 +119,7 @@ public final class Holdfast implements LockSystem {
 
   @Override
   public String version() {
-    return "Holdfast 0.1.0";
+    return System.getProperty("holdfast.build");
   }
 
   @Override

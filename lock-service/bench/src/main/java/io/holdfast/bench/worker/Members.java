@@ -21,7 +21,7 @@ public final class Members implements AutoCloseable {
   public static final String HOST = "127.0.0.1";
 
   /**
-   * The same for every member that is a Java virtual machine; Holdfast's own peers have them too.
+   * The same for every member that is a Java virtual machine; Holdfast's launcher sets them too.
    */
   private static final List<String> JVM_OPTIONS =
       List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx512m");

@@ -30,7 +30,8 @@ class ReportTest {
               List.of(1, 64),
               List.of(1_000),
               1,
-              new Plan.Timing(2, 1, 0, 1, 1)));
+              1,
+              new Plan.Timing(2, 1, 0, 1, 1, 60)));
 
   ReportTest() {
     results.version("holdfast", "Holdfast 0.1.0");
@@ -84,9 +85,7 @@ class ReportTest {
     results.addFloor(new Floor(50, 200));
     results.add("holdfast", "1x1", measured(500, ""));
 
-    assertThat(report.markdown())
-        .contains("| a round trip and an fsync | 50 | 200 | 0.50 | 2,000 | 4.00x |")
-        .contains("| a round trip and two fsyncs | 50 | 200 | 0.90 | 1,111 | 2.22x |");
+    assertThat(report.markdown()).contains("| 50 | 200 | 0.50 | 2,000 | 0.25x |");
   }
 
   @Test
@@ -96,6 +95,40 @@ class ReportTest {
     results.add("redis-memory", Load.BESIDE_CACHED.toString(), measured(10_000, ""));
 
     assertThat(report.markdown()).contains("| Redis in memory | 10,000 | 60.00x |");
+  }
+
+  @Test
+  void theFirstSecondsAreARowOfTheirOwn() {
+    results.add("holdfast", "64x64-cold", measured(3_000, ""));
+    results.add("etcd", "64x64-cold", measured(2_000, ""));
+
+    assertThat(report.markdown())
+        .contains(
+            "| 64 clients, 64 locks, first 10 s | etcd 3.4.23 | majority, fsync | 2,000 | 1.50x |");
+  }
+
+  @Test
+  void aWarmUpThatWasCutShortIsReported() {
+    WarmUp warmUp = new WarmUp();
+    warmUp.add(new Load.Pairs(64, 64), 1_000);
+    results.warmUp("etcd", warmUp);
+
+    assertThat(report.markdown()).contains("| etcd | 3, still rising |");
+  }
+
+  @Test
+  void aLossAgainstTheBaselineIsReportedUnlessItIsWithinTheNoise() {
+    for (long rate : new long[] {900, 700, 940}) {
+      results.add("holdfast", "64x64-cold", measured(rate, ""));
+      assertThat(report.losses()).isEmpty();
+      results.add("baseline", "64x64-cold", measured(1_000, ""));
+    }
+    assertThat(report.text())
+        .contains("slower than the baseline: 64 clients, 64 locks, first 10 s");
+
+    results.add("holdfast", "64x64-cold", measured(990, ""));
+    results.add("baseline", "64x64-cold", measured(1_000, ""));
+    assertThat(report.losses()).isEmpty();
   }
 
   @Test
