@@ -17,6 +17,7 @@ class ScriptedPeer:
         self.cluster = "one"
         self.manual = set()
         self.holds = None
+        self.token = None
         self.seen = []
         self._requests = queue.Queue()
         self._socket = None
@@ -31,6 +32,8 @@ class ScriptedPeer:
         return request
 
     def answer(self, request, **fields):
+        if "token" in fields:
+            fields.setdefault("lock", request["lock"])
         self._send(request["socket"], {"id": request["id"], "ok": True, **fields})
 
     def refuse(self, request, error, definite=True, retry=False):
@@ -78,7 +81,9 @@ class ScriptedPeer:
             "keepAlive": {},
             "closeSession": {},
         }
-        if request["op"] in upkeep and request["op"] not in self.manual:
+        if request["op"] == "hello" and self.token not in (None, request["token"]):
+            self.refuse(request, "unauthorized")
+        elif request["op"] in upkeep and request["op"] not in self.manual:
             self.answer(request, **upkeep[request["op"]])
         else:
             self._requests.put(request)

@@ -19,7 +19,7 @@ DELAY = 0.2
 logging.getLogger("holdfast").setLevel(logging.ERROR)
 
 
-class ProtocolTest(unittest.TestCase):
+class ScriptedTest(unittest.TestCase):
     def setUp(self):
         self.peer = ScriptedPeer()
         self.threads = ThreadPoolExecutor()
@@ -43,6 +43,9 @@ class ProtocolTest(unittest.TestCase):
         acquiring = self.start(name)
         self.grant(token)
         return acquiring.result(TIMEOUT)
+
+    def seen(self, op):
+        return [it for it in self.peer.seen if it["op"] == op]
 
     def expect_release(self, token):
         request = self.peer.expect("release")
@@ -70,6 +73,8 @@ class ProtocolTest(unittest.TestCase):
 
         return asyncio.run(run())
 
+
+class ProtocolTest(ScriptedTest):
     def test_a_listener_that_cannot_be_called_is_refused(self):
         lease = self.lease()
         for register in lease.on_lost, lease.on_at_risk:

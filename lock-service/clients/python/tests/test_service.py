@@ -89,6 +89,13 @@ class ServiceTest(unittest.TestCase):
                 self.assertEqual(next(leaders).value, "host-2")
         self.assertIsNone(next(leaders))
 
+    def test_more_names_are_observed_in_turn_than_a_connection_may_watch(self):
+        for number in range(100):
+            leaders = self.client.observe(f"{self.name}/{number}")
+            self.assertIsNone(next(leaders))
+            with self.client.lock(f"{self.name}/{number}") as lease:
+                self.assertEqual(next(leaders).token, lease.token)
+
     def test_a_keyboard_interrupt_withdraws_the_wait(self):
         def interrupt():
             self.await_waiting(1)

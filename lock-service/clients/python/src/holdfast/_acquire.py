@@ -6,9 +6,10 @@ from contextlib import suppress
 
 from ._connection import Message
 from ._errors import AcquireTimeoutError, HoldfastError
-from ._link import Call, SessionEndedError, failure
+from ._holds import Hold, Pending, grants_in
+from ._link import CREDENTIAL_ERRORS, Call, Moment, SessionEndedError, failure
 from ._loop import first, log
-from ._session import Hold, Pending, Session
+from ._session import Session
 
 WAIT_SECONDS_MAX = 24 * 60 * 60
 NO_TOKEN = 2**63 - 1
@@ -22,11 +23,15 @@ class Acquisition:
         self._lock: str = terms["lock"]
         self._wait_end = wait_end
         self._number = session.open_number()
-        self._pending = Pending(self._lock, session.link.loop.create_future())
+        loop = session.link.loop
+        self._pending = Pending([self._lock], loop.create_future(), loop.create_future())
+        self._sent = Moment.now()
         self._call = Call(self._request)
         self._queued = False
 
     def _request(self) -> Message:
+        self._sent = Moment.now()
+        self._pending.doubted = self._session.link.loop.create_future()
         if self._wait_end is None:
             millis = 0
         else:
@@ -37,32 +42,37 @@ class Acquisition:
     async def run(self, deadline: float) -> Hold | None:
         """Returns None if the acquire must be repeated, because its grant or session has ended."""
         session = self._session
-        session.pending[self._number] = self._pending
+        session.holds.pending[self._number] = self._pending
         try:
-            grant = await self._ask(deadline)
+            reply = await self._ask(deadline)
+            return self._take(reply) if reply and session.is_alive() else None
         except SessionEndedError:
             return None
         finally:
-            del session.pending[self._number]
+            del session.holds.pending[self._number]
+            if self._pending.outcome.done():
+                session.holds.found(grants_in(self._pending.outcome.result()))
+            session.holds.sweep()
             if self._call.uncertain and not session.ended.done():
                 session.link.loop.spawn(self._withdraw())
             else:
                 session.close_number(self._number)
-        if grant is None or not session.is_alive():
+
+    def _take(self, reply: Message) -> Hold | None:
+        holds = self._session.holds
+        [grant] = grants_in(reply)
+        if not reply.get("held", not reply.get("repeated")) or grant in self._pending.lost:
+            holds.give_back(grant)
             return None
-        token = grant["token"]
-        if not grant.get("held", not grant.get("repeated")) or token in self._pending.revoked:
-            session.give_back(self._lock, token)
-            return None
-        hold = session.holds[self._lock, token] = Hold(session, self._lock, token)
+        hold = holds.leases[grant] = Hold(self._session, grant)
         return hold
 
     async def _ask(self, deadline: float) -> Message | None:
         reply = await self._wait(deadline)
-        if "token" not in reply and self._call.uncertain and not _is_final(reply):
+        if not grants_in(reply) and self._call.uncertain and not _is_final(reply):
             reply = await self._settle(deadline) or reply
         self._call.uncertain = False
-        if "token" in reply:
+        if grants_in(reply):
             return reply
         if reply.get("error") == "request-too-old":
             return None  # The id of a request that waits or holds is never forgotten.
@@ -72,16 +82,20 @@ class Acquisition:
 
     async def _wait(self, deadline: float) -> Message:
         """The last answer or event. It is `queued` if the time to wait ended first."""
-        outcome = self._pending.outcome
+        session, pending = self._session, self._pending
         while True:
-            reply, connection = await self._session.call(self._call, deadline)
+            reply, connection = await session.call(self._call, deadline)
             if reply.get("result") != "queued":
                 return reply
             self._queued = self._call.uncertain = True
+            pending.not_granted = self._sent
+            session.holds.sweep()
             until = self._wait_end or deadline
-            await first(outcome, connection.closed, self._session.ended, until=until)
-            if outcome.done():
-                return outcome.result()
+            await first(
+                pending.outcome, pending.doubted, connection.closed, session.ended, until=until
+            )
+            if pending.outcome.done():
+                return pending.outcome.result()
             if time.monotonic() >= until:
                 return reply
 
@@ -99,22 +113,27 @@ class Acquisition:
                 return None
         cancel = {"op": "cancelWait", "session": session.id, "requestId": number}
         reply, _ = await session.call(Call(lambda: cancel, uncertain=True), deadline)
-        if reply["ok"] and reply["outcome"] == "granted":
-            return {"token": reply["grants"][0]["token"], "held": reply.get("held", False)}
-        if not reply["ok"] and (reply["error"] == "unauthorized" or not reply.get("definite")):
+        if reply["ok"]:
+            return {"held": False} | reply if grants_in(reply) else None
+        if reply["error"] != "request-too-old" and (
+            self._queued or reply["error"] in CREDENTIAL_ERRORS or not reply.get("definite")
+        ):
             raise failure(reply, True)
-        return None  # Any other refusal is the stored answer to the acquire.
+        session.audit()  # The refusal is the stored answer to the acquire, or hides a grant.
+        return None
 
     async def _withdraw(self) -> None:
         """The caller has gone: ends the wait, and gives back a grant."""
+        report = log.warning
         with suppress(SessionEndedError):
             while True:
                 try:
-                    if grant := await self._settle(math.inf):
-                        self._session.give_back(self._lock, grant["token"])
+                    for grant in grants_in(await self._settle(math.inf) or {}):
+                        self._session.holds.give_back(grant)
                     break
                 except HoldfastError as error:
-                    log.warning("the wait for %r is not withdrawn yet: %s", self._lock, error)
+                    report("the wait for %r is not withdrawn yet: %s", self._lock, error)
+                    report = log.debug
                     await self._session.pause()
         self._session.close_number(self._number)
 

@@ -29,6 +29,14 @@ def callback(field: str, value: object) -> None:
         raise TypeError(f"{field} must be callable, not {type(value).__name__}")
 
 
+def token(value: object) -> str | None:
+    """Without the line ending and the byte order mark that a token file may have."""
+    if value is None:
+        return None
+    stripped = value.removeprefix("\ufeff").strip() if isinstance(value, str) else value
+    return text("token", stripped, TOKEN_BYTES_MAX)
+
+
 def name(value: object) -> str:
     return text("name", value, NAME_BYTES_MAX)
 

@@ -6,6 +6,7 @@ import os
 import ssl
 import threading
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
+from contextlib import suppress
 from typing import Any, TypeVar
 
 from . import _arguments, _reads
@@ -63,8 +64,6 @@ class Client:
     ) -> None:
         if not isinstance(tls, ssl.SSLContext | bool):
             raise TypeError(f"tls must be an ssl.SSLContext or a bool, not {type(tls).__name__}")
-        if token is not None:
-            _arguments.text("token", token, _arguments.TOKEN_BYTES_MAX)
         if on_session_lost is not None:
             _arguments.callback("on_session_lost", on_session_lost)
         self._settings = Settings(
@@ -73,7 +72,7 @@ class Client:
             timeout=_arguments.seconds("timeout", timeout, 0.001, SECONDS_MAX),
             owner=_owner(owner),
             tls=ssl.create_default_context() if tls is True else tls or None,
-            token=token,
+            token=_arguments.token(token),
             on_session_lost=on_session_lost,
         )
         self._current: Engine | None = None
@@ -145,6 +144,14 @@ class Client:
     async def read_async(self, name: str) -> LockInfo:
         """As `read`."""
         return await self._reading(_reads.read, name).run_async()
+
+    def set_token(self, token: str | None) -> None:
+        """Replaces the bearer token. The client reconnects, and keeps its leases and waits."""
+        self._settings.token = _arguments.token(token)
+        engine = self._current
+        if engine and engine.pid == os.getpid():
+            with suppress(ClientClosedError):
+                engine.loop.post(engine.link.token_changed)
 
     def close(self) -> None:
         """Ends all leases and pending calls, the session and the client's thread."""

@@ -4,7 +4,9 @@ import asyncio
 import json
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
 from typing import Any, cast
 
 Message = dict[str, Any]
@@ -17,17 +19,29 @@ RESERVED_IN_FLIGHT = 8
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode
 
 
+@dataclass
+class Watch:
+    """The watch of one lock, which its observers share."""
+
+    answer: "asyncio.Future[Message | None]"
+    changed: "asyncio.Future[None]"
+    """The next change."""
+    observers: int = 0
+
+
 class Connection(asyncio.Protocol):
-    def __init__(self, address: str, on_event: Callable[["Connection", Message], None]) -> None:
+    def __init__(
+        self, address: str, token: str | None, on_event: Callable[["Connection", Message], None]
+    ) -> None:
         self._loop = asyncio.get_running_loop()
         self.address = address
+        self.token = token
         self.welcome: Message = {}
         self.upgraded: asyncio.Future[None] = self._loop.create_future()
         self.closed: asyncio.Future[str] = self._loop.create_future()
         self.received_at = 0.0
         self.refusing_since: float | None = None
-        self.watched: dict[str, asyncio.Future[None]] = {}
-        """For each watched lock, its next change."""
+        self.watches: dict[str, Watch] = {}
         self._on_event = on_event
         self._transport: asyncio.Transport | None = None
         self._buffer = bytearray()
@@ -50,6 +64,34 @@ class Connection(asyncio.Protocol):
         else:
             self._backlog.append((request, answer))
         return answer
+
+    @contextmanager
+    def watching(self, name: str) -> Iterator[Watch]:
+        """A peer limits the watches of a connection, so the last observer ends the watch."""
+        if name not in self.watches:
+            answer = self.send({"op": "watch", "lock": name})
+            self.watches[name] = Watch(answer, self._loop.create_future())
+        watch = self.watches[name]
+        watch.observers += 1
+        try:
+            yield watch
+        finally:
+            watch.observers -= 1
+            if not watch.observers:
+                del self.watches[name]
+                if watch.answer.done():
+                    self._unwatch(watch.answer)
+                else:
+                    watch.answer.add_done_callback(self._unwatch)
+
+    def _unwatch(self, watching: "asyncio.Future[Message | None]") -> None:
+        def close_if_refused(answer: "asyncio.Future[Message | None]") -> None:
+            if (reply := answer.result()) and not reply["ok"] and reply["error"] != "not-found":
+                self.close(f"cannot end a watch: {reply['message']}")
+
+        if (reply := watching.result()) and reply["ok"]:
+            answer = self.send({"op": "unwatch", "watch": reply["watch"]})
+            answer.add_done_callback(close_if_refused)
 
     def close(self, why: str) -> None:
         if self.closed.done():

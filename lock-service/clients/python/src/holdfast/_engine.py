@@ -11,9 +11,10 @@ from contextlib import suppress
 from ._acquire import Acquisition
 from ._connection import Connection, Message
 from ._errors import HoldfastError, LeaseLostError, OutcomeUnknownError, UnavailableError
+from ._holds import Hold
 from ._link import Call, Link, SessionEndedError, Settings, failure
 from ._loop import Loop, first
-from ._session import Hold, Session
+from ._session import Session
 
 
 class Engine:
@@ -49,9 +50,9 @@ class Engine:
 
     async def _proclaim(self, hold: Hold, value: str) -> None:
         try:
-            await hold.session.publish(hold, value)
+            await hold.session.holds.publish(hold, value)
         except BaseException as error:
-            hold.session.drop(hold)
+            hold.session.holds.give_back(hold.grant)
             if isinstance(error, HoldfastError) and not isinstance(error, LeaseLostError):
                 raise OutcomeUnknownError(
                     f"elected, but resigned: cannot publish: {error}"

@@ -14,8 +14,8 @@ from . import _arguments
 from ._connection import Message
 from ._engine import Engine
 from ._errors import ClientClosedError, LeaseLostError, LossReason, OutcomeUnknownError
+from ._holds import Hold
 from ._loop import Job, first, log, notify
-from ._session import Hold
 
 
 class Lease:
@@ -32,12 +32,12 @@ class Lease:
     @property
     def lock(self) -> str:
         """The name of the lock."""
-        return self._hold.lock
+        return self._hold.grant.lock
 
     @property
     def token(self) -> int:
         """The fencing token: larger than that of every earlier grant of the lock."""
-        return self._hold.token
+        return self._hold.grant.token
 
     def is_valid(self) -> bool:
         """Whether the lock is certainly held now, by the clock. Once false, always false."""
@@ -118,7 +118,7 @@ class Lease:
     def _publishing(self, value: str) -> Job[None]:
         _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
         self._refuse_if_inherited()
-        return Job(self._engine.loop, partial(self._hold.session.publish, self._hold, value))
+        return Job(self._engine.loop, partial(self._hold.session.holds.publish, self._hold, value))
 
     @contextmanager
     def _releasing(self) -> Iterator[Job[None]]:
@@ -126,7 +126,7 @@ class Lease:
         hold = self._hold
         repeated, hold.released = hold.released, True
         try:
-            yield Job(self._engine.loop, partial(hold.session.release, hold), lasting=True)
+            yield Job(self._engine.loop, partial(hold.session.holds.release, hold), lasting=True)
         except ClientClosedError:
             if reason := hold.ended.result():
                 raise LeaseLostError(self.lock, reason) from None
@@ -176,7 +176,7 @@ class Lock:
 
     def _acquiring(self, engine: Engine) -> Job[Hold]:
         work = partial(engine.acquire, self._terms, self._wait, self._value)
-        return Job(engine.loop, work, undo=lambda hold: hold.session.drop(hold))
+        return Job(engine.loop, work, undo=lambda hold: hold.session.holds.give_back(hold.grant))
 
     def _enter(self, lease: Lease) -> Lease:
         self._entered[lease] = _caller()

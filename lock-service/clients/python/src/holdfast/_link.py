@@ -16,10 +16,13 @@ from ._loop import Loop, first, log
 DOUBLINGS_MAX = 4
 RETRY_SECONDS_FIRST = 0.02
 RECONNECT_SECONDS_FIRST = 0.01
+CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
 
-@dataclass(frozen=True)
+@dataclass
 class Settings:
+    """Only `token` changes, in any thread."""
+
     endpoints: list[str]
     ttl: float
     timeout: float
@@ -191,6 +194,11 @@ class Link:
         if self._connection:
             self._connection.close("the client was closed")
 
+    def token_changed(self) -> None:
+        """A token is valid for a connection, so a new token needs a new connection."""
+        if self._connection and self._connection.token != self.settings.token:
+            self._connection.close("the token was replaced")
+
     def _is_connected(self) -> bool:
         return self._connection is not None and not self._connection.closed.done()
 
@@ -233,7 +241,7 @@ class Link:
 
     async def _open(self, address: str) -> Connection | Message | None:
         """A greeted connection, the peer's refusal of the credentials, or None."""
-        connection = Connection(address, self._event)
+        connection = Connection(address, self.settings.token, self._event)
         timeout = self._step * 2 ** min(max(self._rounds - 1, 0), DOUBLINGS_MAX)
         greeting = self.loop.spawn(self._greet(connection))
         try:
@@ -241,6 +249,9 @@ class Link:
         finally:
             if greeting.cancel() or greeting.cancelled():
                 connection.close("the connection timed out; check the port and the TLS settings")
+        if connection.token != self.settings.token:
+            connection.close("the token was replaced")
+            return None
         if not connection.closed.done():
             return connection
         self._troubles[address] = connection.closed.result()
@@ -256,11 +267,11 @@ class Link:
         except (OSError, ValueError) as error:
             connection.close(f"{type(error).__name__}: {error}")
         await first(connection.upgraded, connection.closed)
-        hello = {"op": "hello", "protocol": 1, "client": "python", "token": self.settings.token}
+        hello = {"op": "hello", "protocol": 1, "client": "python", "token": connection.token}
         reply = await connection.send(hello)
         if reply and not reply["ok"]:
             connection.close(reply["message"])
-            return reply if reply["error"] in ("unauthorized", "forbidden") else None
+            return reply if reply["error"] in CREDENTIAL_ERRORS else None
         if reply and "cluster" not in reply:
             connection.close(
                 "the peer reports no cluster identity: it is starting, or below feature level 4"
@@ -314,10 +325,10 @@ class Link:
         elif kind == "leader":
             self._leader_is(connection, event.get("leader"))
         elif kind in ("lock", "watchReset"):
-            for name, changed in connection.watched.items():
+            for name, watch in connection.watches.items():
                 if event.get("lock", name) == name:
-                    changed.set_result(None)
-                    connection.watched[name] = self.loop.create_future()
+                    watch.changed.set_result(None)
+                    watch.changed = self.loop.create_future()
         else:
             self.on_event(connection, event)
 

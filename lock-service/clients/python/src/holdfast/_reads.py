@@ -1,5 +1,6 @@
 """The state of a lock, and the leader of an election."""
 
+import math
 import time
 from contextlib import suppress
 from dataclasses import dataclass
@@ -48,23 +49,20 @@ async def leader(link: Link, name: str) -> Leader | None:
 
 async def next_leader(link: Link, name: str, known: Leader | None) -> Leader | None:
     """Waits until the leader is another than `known`. Reads after each event, so misses none."""
+    period = link.settings.timeout / 2  # A periodic read finds a connection that died silently.
     while True:
-        # The periodic read also finds a connection that has died silently.
-        until = time.monotonic() + link.settings.timeout / 2
-        connection = await link.connect(until, link.never)
-        if connection is None:
-            continue
-        if name not in connection.watched:
-            connection.watched[name] = link.loop.create_future()
-            watching = connection.send({"op": "watch", "lock": name})
-            await first(watching, until=until)
-            if watching.done() and (reply := watching.result()) and not reply["ok"]:
-                if not reply.get("retry"):
-                    del connection.watched[name]
-                    raise RefusedError(reply["error"], reply["message"])
-                connection.close(reply["message"])
-        changed = connection.watched[name]
-        with suppress(UnavailableError):
-            if (current := await leader(link, name)) != known:
-                return current
-        await first(changed, connection.closed, until=until)
+        connection = await link.connect(math.inf, link.never)
+        assert connection
+        with connection.watching(name) as watch:
+            while not connection.closed.done():
+                until = time.monotonic() + period
+                await first(watch.answer, until=until)
+                if watch.answer.done() and (reply := watch.answer.result()) and not reply["ok"]:
+                    if not reply.get("retry"):
+                        raise RefusedError(reply["error"], reply["message"])
+                    connection.close(reply["message"])
+                changed = watch.changed
+                with suppress(UnavailableError):
+                    if (current := await leader(link, name)) != known:
+                        return current
+                await first(changed, connection.closed, until=until)

@@ -1,21 +1,20 @@
-"""A session and its holds.
+"""A session: its life, its request ids, and what the service reports about it.
 
 The session's life is counted from the sending of the last acknowledged keep-alive. The service
 counts from a later moment, so the client knows of a loss first, even without a network.
 """
 
 import asyncio
-import concurrent.futures
 import math
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
 
 from ._connection import Connection, Message
-from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError, RefusedError
-from ._link import Call, Link, Moment, SessionEndedError, failure
+from ._errors import LossReason, RefusedError
+from ._holds import Grant, Holds, grants_in
+from ._link import Call, Link, Moment, SessionEndedError
 from ._loop import first, log, notify
 
 # Fractions of the TTL.
@@ -24,36 +23,6 @@ AT_RISK_AFTER = 2 / 3
 LOST_AFTER = 19 / 20
 ANSWER_WITHIN = 1 / 6
 RETRY_AFTER = 1 / 24
-
-
-@dataclass(eq=False)
-class Hold:
-    session: "Session"
-    lock: str
-    token: int
-    released: bool = False
-    at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
-    ended: "concurrent.futures.Future[LossReason | None]" = field(
-        default_factory=concurrent.futures.Future
-    )
-    """The reason of the loss, or None after a release."""
-
-    def __post_init__(self) -> None:
-        self.ended.set_running_or_notify_cancel()  # so that no waiter can cancel it
-
-    def on_at_risk(self, callback: Callable[[], object]) -> None:
-        self.at_risk_callbacks.append(callback)
-        if self.session.at_risk and not self.ended.done():
-            notify(callback)
-
-
-@dataclass
-class Pending:
-    """An acquire without a final answer. Events may overtake the answers that they belong to."""
-
-    lock: str
-    outcome: "asyncio.Future[Message]"
-    revoked: set[int] = field(default_factory=set)
 
 
 class Session:
@@ -66,14 +35,12 @@ class Session:
         self.ttl: float = opened["ttlMillis"] / 1000
         self.ended: asyncio.Future[None] = link.loop.create_future()
         self.at_risk = False
-        self.holds: dict[tuple[str, int], Hold] = {}
-        self.pending: dict[int, Pending] = {}
-        self._loss: LossReason = "expired"
+        self.holds = Holds(self)
+        self.loss: LossReason = "expired"
         self._over = False
         self._renewed = sent
         self._attached: Connection | None = None
         self._lost_omitted = 0
-        self._giving_back: set[tuple[str, int]] = set()
         self._last_number = 0
         self._open_numbers: dict[int, None] = {}
         link.loop.spawn(self._keep_alive())
@@ -96,10 +63,9 @@ class Session:
         if self.ended.done():
             return
         self._over = True
-        self._loss = reason
+        self.loss = reason
         self.ended.set_result(None)
-        while self.holds:
-            self.holds.popitem()[1].ended.set_result(reason)
+        self.holds.end_all(reason)
         if reason != "closed":
             log.warning("session %d is lost: %s", self.id, reason)
             if self.link.settings.on_session_lost:
@@ -108,7 +74,7 @@ class Session:
     def _warn(self) -> None:
         if not self.at_risk:
             self.at_risk = True
-            for hold in self.holds.values():
+            for hold in self.holds.leases.values():
                 for callback in hold.at_risk_callbacks:
                     notify(callback)
 
@@ -166,10 +132,10 @@ class Session:
         self._renewed = max(self._renewed, sent)
         self.at_risk &= self._renewed.age() >= self.ttl * AT_RISK_AFTER
         for lost in reply.get("lost", ()):
-            self._revoke(lost["lock"], lost["token"])
+            self._lost(lost)
         if reply.get("lostOmitted", 0) > self._lost_omitted:
             self._lost_omitted = reply["lostOmitted"]
-            self._attach(connection)
+            self.audit()
 
     def enter(self, connection: Connection) -> None:
         if connection.welcome["cluster"] != self.cluster:
@@ -177,9 +143,15 @@ class Session:
         elif self.is_alive() and connection is not self._attached:
             self._attach(connection)
 
+    def audit(self) -> None:
+        """Compares the holds with the service's, now or on the next connection."""
+        if self._attached:
+            self._attach(self._attached)
+
     def _attach(self, connection: Connection) -> None:
-        """Directs events here, and finds the holds that were taken while they went elsewhere."""
-        believed = list(self.holds)
+        """Directs events here, and makes up for those that went elsewhere."""
+        believed = list(self.holds.leases)
+        waiting = list(self.holds.pending.values())
 
         def compare(answer: "asyncio.Future[Message | None]") -> None:
             reply = answer.result()
@@ -187,25 +159,16 @@ class Session:
                 if self._attached is connection:
                     self._attached = None
             elif "holds" in reply:
-                held = {(hold["lock"], hold["token"]) for hold in reply["holds"]}
-                for key in believed:
-                    if key not in held and key in self.holds:
-                        self._revoke(*key)
-            elif self._lost_omitted:
-                self.link.loop.spawn(self._check_each(believed))
+                self.holds.compare(believed, grants_in({"grants": reply["holds"]}))
+            else:
+                for pending in waiting:
+                    pending.doubt()
+                if self._lost_omitted:  # Otherwise keep-alives list every loss.
+                    self.link.loop.spawn(self.holds.check_each(believed))
 
         self._attached = connection
         request = {"op": "attach", "session": self.id}
         connection.send(request, urgent=True).add_done_callback(compare)
-
-    async def _check_each(self, believed: list[tuple[str, int]]) -> None:
-        """For a session with too many holds for `attach` and too many losses for `keepAlive`."""
-        for lock, token in believed:
-            with suppress(HoldfastError, SessionEndedError):
-                check = Call(partial(dict, op="check", lock=lock, token=token))
-                reply, _ = await self.call(check, math.inf)
-                if reply.get("current") is False and (lock, token) in self.holds:
-                    self._revoke(lock, token)
 
     def event(self, connection: Connection, event: Message) -> None:
         if event.get("session") != self.id or connection.welcome["cluster"] != self.cluster:
@@ -214,21 +177,18 @@ class Session:
         if kind == "sessionEnded" or event.get("reason") == "session-ended":
             self.end("session-ended")
         elif kind == "revoked":
-            self._revoke(event["lock"], event["token"])
+            self._lost(event)
         elif kind == "holdsReset":
             self._attach(connection)
-        elif kind in ("granted", "waitEnded"):
-            pending = self.pending.get(event["requestId"])
-            if pending and not pending.outcome.done():
+        elif kind in ("granted", "grantedAll", "waitEnded"):
+            pending = self.holds.pending.get(event["requestId"])
+            if pending is None:
+                self.holds.found(grants_in(event))
+            elif not pending.outcome.done():
                 pending.outcome.set_result(event)
 
-    def _revoke(self, lock: str, token: int) -> None:
-        if hold := self.holds.pop((lock, token), None):
-            hold.ended.set_result("revoked")
-        for pending in self.pending.values():
-            if pending.lock == lock:
-                pending.revoked.add(token)
-        self.give_back(lock, token)  # Keep-alives list the loss until it is released.
+    def _lost(self, report: Message) -> None:
+        self.holds.lose(Grant(report["lock"], report["token"]))
 
     def open_number(self) -> int:
         """A new request id. The service keeps its answer until `close_number`."""
@@ -240,7 +200,7 @@ class Session:
         del self._open_numbers[number]
 
     @contextmanager
-    def _numbered_call(self, op: str, **fields: object) -> Iterator[Call]:
+    def numbered_call(self, op: str, **fields: object) -> Iterator[Call]:
         number = self.open_number()
         try:
             yield Call(lambda: self.request(op, number, **fields))
@@ -261,66 +221,3 @@ class Session:
     async def pause(self) -> None:
         """Waits before clean-up that failed is tried again."""
         await first(self.ended, until=self._retry_time())
-
-    def give_back(self, lock: str, token: int) -> None:
-        """Releases, in the background, a grant that the application does not have."""
-        key = (lock, token)
-        if key not in self._giving_back and not self.ended.done():
-            self._giving_back.add(key)
-            task = self.link.loop.spawn(self._release(lock, token))
-            task.add_done_callback(lambda _: self._giving_back.discard(key))
-
-    def drop(self, hold: Hold) -> None:
-        if self.holds.pop((hold.lock, hold.token), None):
-            hold.ended.set_result(None)
-            self.give_back(hold.lock, hold.token)
-
-    async def release(self, hold: Hold) -> None:
-        if not self.is_alive() or hold.ended.done():
-            if reason := hold.ended.result():
-                raise LeaseLostError(hold.lock, reason)
-            return
-        del self.holds[hold.lock, hold.token]
-        hold.ended.set_result(None)
-        releasing = self.link.loop.spawn(self._release(hold.lock, hold.token))
-        await first(releasing, until=time.monotonic() + self.link.settings.timeout)
-        if not releasing.done():
-            raise self.link.timed_out(True)
-        if error := releasing.result():
-            raise error
-
-    async def _release(self, lock: str, token: int) -> HoldfastError | None:
-        """Tries until the hold or the session is gone. The token makes a new request id safe."""
-        uncertain = False
-        while True:
-            with self._numbered_call("release", lock=lock, token=token) as call:
-                try:
-                    reply, _ = await self.call(call, math.inf)
-                    if reply["ok"]:
-                        return None
-                    if reply["error"] == "not-holder":
-                        return (
-                            failure(reply, True) if uncertain else LeaseLostError(lock, "revoked")
-                        )
-                    log.warning("the release of %r is refused: %s", lock, reply["message"])
-                except SessionEndedError:
-                    if uncertain or call.uncertain or self._loss != "session-ended":
-                        return OutcomeUnknownError("the session ended during the release")
-                    return LeaseLostError(lock, self._loss)
-                except HoldfastError as error:
-                    log.warning("the release of %r failed: %s", lock, error)
-                uncertain |= call.uncertain
-            await self.pause()
-
-    async def publish(self, hold: Hold, value: str) -> None:
-        deadline = time.monotonic() + self.link.settings.timeout
-        with self._numbered_call("publish", lock=hold.lock, token=hold.token, value=value) as call:
-            try:
-                reply, _ = await self.call(call, deadline)
-            except SessionEndedError:
-                raise LeaseLostError(hold.lock, self._loss) from None
-        if reply.get("error") == "not-holder" and not hold.released:
-            self._revoke(hold.lock, hold.token)
-            raise LeaseLostError(hold.lock, "revoked")
-        if not reply["ok"]:
-            raise failure(reply, call.uncertain)

@@ -1,0 +1,216 @@
+"""The holds of one session, and the rule that makes them converge with the service's.
+
+Every hold that the client knows of is a lease, may be the grant of a pending acquire, or is being
+released. A release is repeated until the service reports that the hold or the session is gone.
+"""
+
+import asyncio
+import concurrent.futures
+import math
+import time
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING, NamedTuple
+
+from ._connection import Message
+from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError
+from ._link import Call, Moment, SessionEndedError, failure
+from ._loop import first, log, notify
+
+if TYPE_CHECKING:
+    from ._session import Session
+
+
+class Grant(NamedTuple):
+    lock: str
+    token: int
+
+
+def grants_in(message: Message) -> list[Grant]:
+    """The grants that a response or an event reports."""
+    listed = message.get("grants", [message] if "token" in message else [])
+    return [Grant(it["lock"], it["token"]) for it in listed]
+
+
+@dataclass(eq=False)
+class Hold:
+    """The state of a lease."""
+
+    session: "Session"
+    grant: Grant
+    released: bool = False
+    at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
+    ended: "concurrent.futures.Future[LossReason | None]" = field(
+        default_factory=concurrent.futures.Future
+    )
+    """The reason of the loss, or None after a release."""
+
+    def __post_init__(self) -> None:
+        self.ended.set_running_or_notify_cancel()  # so that no waiter can cancel it
+
+    def on_at_risk(self, callback: Callable[[], object]) -> None:
+        self.at_risk_callbacks.append(callback)
+        if self.session.at_risk and not self.ended.done():
+            notify(callback)
+
+
+@dataclass
+class Pending:
+    """An acquire without a final answer. Events may overtake the answers that they belong to."""
+
+    locks: list[str]
+    outcome: "asyncio.Future[Message]"
+    doubted: "asyncio.Future[None]"
+    """Done if its event may have been lost, so that it must be sent again."""
+    not_granted: Moment = field(default_factory=Moment.now)
+    """The latest moment at which it was certainly not granted."""
+    lost: set[Grant] = field(default_factory=set)
+
+    def doubt(self) -> None:
+        if not self.doubted.done():
+            self.doubted.set_result(None)
+
+
+class Holds:
+    def __init__(self, session: "Session") -> None:
+        self._session = session
+        self.leases: dict[Grant, Hold] = {}
+        self.pending: dict[int, Pending] = {}
+        self._unexplained: dict[Grant, float] = {}
+        """Holds that the service has reported, with the monotonic time of the report."""
+        self._releases: dict[Grant, asyncio.Task[HoldfastError | None]] = {}
+        self._lost_during_release: dict[Grant, LossReason] = {}
+
+    def end_all(self, reason: LossReason) -> None:
+        while self.leases:
+            self.leases.popitem()[1].ended.set_result(reason)
+
+    def lose(self, grant: Grant, reason: LossReason = "revoked") -> None:
+        """A hold has ended, or may have. Keep-alives list a loss until it is released."""
+        for pending in self.pending.values():
+            if grant.lock in pending.locks:
+                pending.lost.add(grant)
+        self.give_back(grant, reason)
+        if grant in self._releases:
+            self._lost_during_release.setdefault(grant, reason)
+
+    def found(self, grants: Iterable[Grant]) -> None:
+        """The service reports these holds."""
+        unknown = {it for it in grants if it not in self.leases and it not in self._releases}
+        self._unexplained |= dict.fromkeys(unknown, time.monotonic())
+        locks = {grant.lock for grant in unknown}
+        for pending in self.pending.values():
+            if not locks.isdisjoint(pending.locks):
+                pending.doubt()
+        self.sweep()
+
+    def sweep(self) -> None:
+        """Releases the reported holds that no lease or pending acquire accounts for."""
+        for grant, reported in list(self._unexplained.items()):
+            if grant in self.leases:
+                del self._unexplained[grant]
+            elif not any(
+                grant.lock in it.locks and it.not_granted.monotonic <= reported
+                for it in self.pending.values()
+            ):
+                del self._unexplained[grant]
+                self.give_back(grant)
+
+    def compare(self, believed: list[Grant], held: list[Grant]) -> None:
+        """`held` is the service's complete list, requested when the leases were `believed`."""
+        for grant in set(believed).difference(held):
+            if grant in self.leases:
+                self.lose(grant)
+        self.found(held)
+
+    async def check_each(self, believed: list[Grant]) -> None:
+        """For a session with too many holds for `attach` and too many losses for `keepAlive`."""
+        with suppress(SessionEndedError):
+            for grant in believed:
+                if grant in self.leases and not await self._is_current(grant):
+                    self.lose(grant)
+
+    async def _is_current(self, grant: Grant) -> bool:
+        """False also if the service will not say, for instance without the `read` permission."""
+        while True:
+            try:
+                check = Call(partial(dict, op="check", **grant._asdict()))
+                reply, _ = await self._session.call(check, math.inf)
+                return bool(reply.get("current"))
+            except HoldfastError:
+                await self._session.pause()
+
+    def give_back(self, grant: Grant, reason: LossReason | None = None) -> None:
+        """Ends the lease, if there is one, and releases the hold in the background."""
+        if hold := self.leases.pop(grant, None):
+            hold.ended.set_result(reason)
+        if grant not in self._releases and not self._session.ended.done():
+            self._releases[grant] = self._session.link.loop.spawn(self._release(grant))
+
+    async def release(self, hold: Hold) -> None:
+        """Gives a lease back and waits for the confirmation."""
+        link = self._session.link
+        if not self._session.is_alive() or hold.ended.done():
+            if reason := hold.ended.result():
+                raise LeaseLostError(hold.grant.lock, reason)
+            return
+        self.give_back(hold.grant)
+        releasing = self._releases[hold.grant]
+        await first(releasing, until=time.monotonic() + link.settings.timeout)
+        if not releasing.done():
+            if reason := self._lost_during_release.get(hold.grant):
+                raise LeaseLostError(hold.grant.lock, reason)
+            raise link.timed_out(True)
+        if error := releasing.result():
+            raise error
+
+    async def _release(self, grant: Grant) -> HoldfastError | None:
+        try:
+            error = await self._release_until_gone(grant)
+        finally:
+            del self._releases[grant]
+            reason = self._lost_during_release.pop(grant, None)
+        return LeaseLostError(grant.lock, reason) if error and reason else error
+
+    async def _release_until_gone(self, grant: Grant) -> HoldfastError | None:
+        """A refusal may be stored under its request id. The token makes a new id safe."""
+        session = self._session
+        uncertain = False
+        report = log.warning
+        while True:
+            with session.numbered_call("release", **grant._asdict()) as call:
+                try:
+                    reply, _ = await session.call(call, math.inf)
+                    if reply["ok"]:
+                        return None
+                    if reply["error"] == "not-holder" and uncertain:
+                        return failure(reply, True)
+                    if reply["error"] == "not-holder":
+                        return LeaseLostError(grant.lock, "revoked")
+                    why = reply["message"]
+                except SessionEndedError:
+                    if uncertain or call.uncertain or session.loss != "session-ended":
+                        return OutcomeUnknownError("the session ended during the release")
+                    return LeaseLostError(grant.lock, session.loss)
+                except HoldfastError as error:
+                    why = str(error)
+                uncertain |= call.uncertain
+            report("the release of %r failed and is retried: %s", grant.lock, why)
+            report = log.debug
+            await session.pause()
+
+    async def publish(self, hold: Hold, value: str) -> None:
+        session = self._session
+        deadline = time.monotonic() + session.link.settings.timeout
+        with session.numbered_call("publish", **hold.grant._asdict(), value=value) as call:
+            try:
+                reply, _ = await session.call(call, deadline)
+            except SessionEndedError:
+                raise LeaseLostError(hold.grant.lock, session.loss) from None
+        if reply.get("error") == "not-holder" and not hold.released:
+            self.lose(hold.grant)
+            raise LeaseLostError(hold.grant.lock, hold.ended.result() or "revoked")
+        if not reply["ok"]:
+            raise failure(reply, call.uncertain)

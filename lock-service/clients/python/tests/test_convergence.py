@@ -1,0 +1,112 @@
+"""The client's leases and the service's holds converge, whatever is refused or lost."""
+
+import asyncio
+
+from scripted_peer import TIMEOUT
+from test_protocol import ScriptedTest
+
+import holdfast
+
+
+class ConvergenceTest(ScriptedTest):
+    def test_a_release_is_repeated_whatever_refuses_it(self):
+        releasing = self.threads.submit(self.lease().release)
+        for error in "unauthorized", "forbidden", "limit-exceeded", "a-future-code":
+            self.peer.refuse(self.peer.expect("release"), error)
+        self.expect_release(1)
+        releasing.result(TIMEOUT)
+
+    def test_a_release_outlasts_a_token_that_is_replaced_too_late(self):
+        lease = self.lease()
+        self.peer.token = "new"
+        self.client.set_token("old")
+        with self.assertRaisesRegex(holdfast.RefusedError, "unauthorized"):
+            self.client.read("a")
+        releasing = self.threads.submit(lease.release)
+        self.client.set_token("\ufeffnew\r\n")
+        self.expect_release(1)
+        releasing.result(TIMEOUT)
+
+    def test_a_new_token_is_used_at_once_and_keeps_the_leases(self):
+        lease = self.lease()
+        self.client.set_token("new")
+        self.lease("b", 2)
+        self.assertEqual([it["token"] for it in self.seen("hello")], [None, "new"])
+        self.assertTrue(lease.is_valid())
+
+    def test_a_loss_that_is_reported_during_an_uncertain_release_fails_it(self):
+        releasing = self.threads.submit(self.lease().release)
+        self.peer.refuse(self.peer.expect("release"), "request-too-old", definite=False)
+        self.peer.event("revoked", lock="a", token=1)
+        self.peer.refuse(self.peer.expect("release"), "not-holder")
+        self.assertIsInstance(releasing.exception(TIMEOUT), holdfast.LeaseLostError)
+
+    def test_an_empty_list_of_holds_ends_every_lease(self):
+        lease = self.lease()
+        self.peer.holds = []
+        self.peer.disconnect()
+        self.assert_lost(lease, "revoked")
+
+    def test_a_hold_that_may_be_lost_and_cannot_be_checked_is_given_up(self):
+        lease = self.lease()
+        self.peer.manual = {"keepAlive"}
+        self.peer.disconnect()
+        self.peer.answer(self.peer.expect("keepAlive"), lostOmitted=1)
+        self.peer.refuse(self.peer.expect("check"), "forbidden")
+        self.assert_lost(lease, "revoked")
+
+    def test_a_hold_without_a_lease_is_released(self):
+        lease = self.lease()
+        self.peer.holds = [{"lock": "a", "token": 1}, {"lock": "b", "token": 2}]
+        self.peer.disconnect()
+        self.expect_release(2)
+        self.peer.event("granted", requestId=99, lock="c", token=3)
+        self.expect_release(3)
+        self.assertTrue(lease.is_valid())
+
+    def wait_beside_an_unknown_hold(self):
+        acquiring = self.start()
+        self.peer.answer(self.peer.expect("acquire"), result="queued")
+        self.peer.holds = [{"lock": "a", "token": 4}]
+        self.peer.event("holdsReset")
+        return acquiring
+
+    def test_a_wait_whose_event_was_lost_gets_its_grant(self):
+        acquiring = self.wait_beside_an_unknown_hold()
+        self.grant(4, repeated=True, held=True)
+        self.assertEqual(acquiring.result(TIMEOUT).token, 4)
+        self.lease("b", 5)
+        self.assertEqual(self.seen("release"), [])
+
+    def test_a_wait_does_not_account_for_the_hold_that_blocks_it(self):
+        self.wait_beside_an_unknown_hold()
+        self.peer.answer(self.peer.expect("acquire"), result="queued")
+        self.expect_release(4)
+
+    def test_a_refused_withdrawal_is_repeated(self):
+        acquiring = self.start(wait=0.05)
+        self.peer.answer(self.peer.expect("acquire"), result="queued")
+        for error in "forbidden", "limit-exceeded":
+            self.peer.refuse(self.peer.expect("cancelWait"), error)
+        grants = [{"lock": "a", "token": 3}]
+        self.peer.answer(self.peer.expect("cancelWait"), outcome="granted", grants=grants)
+        self.expect_release(3)
+        self.assertIsInstance(acquiring.exception(TIMEOUT), holdfast.OutcomeUnknownError)
+
+    def test_an_observation_that_ends_before_its_watch_begins_ends_the_watch(self):
+        async def observe():
+            leaders = self.client.observe_async("a")
+            reading = asyncio.ensure_future(anext(leaders))
+            read = await asyncio.to_thread(self.peer.expect, "getLock")
+            self.peer.answer(read, holders=[], waiting=0)
+            await reading
+            waiting = asyncio.ensure_future(anext(leaders))
+            watch = await asyncio.to_thread(self.peer.expect, "watch")
+            waiting.cancel()
+            await asyncio.wait([waiting])
+            return watch
+
+        watch = asyncio.run(observe())
+        self.lease("b")
+        self.peer.answer(watch, watch=12)
+        self.assertEqual(self.peer.expect("unwatch")["watch"], 12)
