@@ -1,12 +1,9 @@
 // Package holdfast is the client of the Holdfast lock service: exclusive and shared locks,
 // semaphores and elections.
 //
-//	lease, err := client.Acquire(ctx, "orders/42")
-//	if err != nil {
-//		return err
-//	}
-//	err = orders.Update(lease.Context(), 42, lease.Token())
-//	return errors.Join(err, lease.Release(ctx))
+//	err := client.Run(ctx, "orders/42", func(ctx context.Context, lease *holdfast.Lease) error {
+//		return orders.Update(ctx, 42, lease.Token())
+//	})
 package holdfast
 
 import (
@@ -17,9 +14,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/url"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -38,14 +37,24 @@ type Config struct {
 	Owner string
 	// TLS turns TLS on. An empty configuration trusts the system's CAs.
 	TLS *tls.Config
-	// Token is a bearer token.
+	// Token is a bearer token. White space around it, such as a file's last newline, is ignored.
 	Token string
+	// Logger gets losses, refused releases and leaks as warnings, and connections at the debug
+	// level. The default is [slog.Default]. It is called asynchronously.
+	Logger *slog.Logger
 	// OnSessionLost is called in a new goroutine when the session, and so every lease, is lost.
 	OnSessionLost func()
 }
 
 // A Client is a client of one cluster. One for a process is enough: it is safe for concurrent use.
 type Client struct {
+	*core
+	warned sync.Once
+}
+
+// The core is what the client's goroutines refer to, so that a dropped Client can be collected. A
+// method of Client keeps its receiver alive for as long as it uses the core.
+type core struct {
 	config  Config
 	link    *link
 	closing sync.Once
@@ -62,6 +71,7 @@ func New(config Config) (*Client, error) {
 	config.TTL = cmp.Or(config.TTL, 10*time.Second)
 	config.Timeout = cmp.Or(config.Timeout, 10*time.Second)
 	config.Owner = cmp.Or(config.Owner, fmt.Sprintf("go %d@%s", os.Getpid(), host))
+	config.Token = strings.TrimSpace(config.Token)
 	endpoints, err := parseEndpoints(config.Endpoints)
 	if err := errors.Join(
 		err,
@@ -73,9 +83,42 @@ func New(config Config) (*Client, error) {
 		return nil, err
 	}
 	config.Endpoints = endpoints
-	c := &Client{config: config}
-	c.link = newLink(&c.config, c.event)
+	c := &Client{core: &core{config: config}}
+	c.link = newLink(&c.config, c.core.event)
+	runtime.SetFinalizer(c, (*Client).dropped)
 	return c, nil
+}
+
+// dropped closes a client that nothing refers to, but not while it holds a lock: the program may
+// rely on that lock until it exits.
+func (c *Client) dropped() {
+	c.mu.Lock()
+	closed, s := c.closed, c.session
+	c.mu.Unlock()
+	if closed {
+		return
+	}
+	c.warned.Do(func() {
+		c.link.log.warn("a client was garbage collected without Close; it is closed once it holds no lock")
+	})
+	if s != nil && s.hasLeases() {
+		runtime.SetFinalizer(c, (*Client).dropped)
+	} else {
+		go c.Close()
+	}
+}
+
+// SetToken replaces the bearer token, which must belong to the same principal. The client
+// reconnects with it, and keeps its session, leases and waits. If peers refuse the token, calls
+// fail, and the leases are lost unless a valid token follows within the TTL. A token that [New]
+// would refuse is logged and ignored.
+func (c *Client) SetToken(token string) {
+	token = strings.TrimSpace(token)
+	if err := checkText("the token", token, 0, tokenBytesMax); err != nil {
+		c.link.log.warn("SetToken is ignored", "error", err)
+		return
+	}
+	c.link.setToken(token)
 }
 
 func checkDuration(field string, value, least time.Duration) error {
@@ -121,11 +164,11 @@ func (c *Client) Close() (err error) {
 	return err
 }
 
-func (c *Client) closeSession(s *session) error {
+func (c *core) closeSession(s *session) error {
 	ctx, cancel := withTimeout(context.Background(), c.config.Timeout/3)
 	defer cancel()
 	otherCluster := make(chan struct{})
-	_, err := c.link.do(ctx, &call{
+	reply, err := c.link.do(ctx, &call{
 		build: fixed(fields{"op": "closeSession", "session": s.id}),
 		ended: otherCluster,
 		enter: func(conn *conn) {
@@ -134,13 +177,16 @@ func (c *Client) closeSession(s *session) error {
 			}
 		},
 	})
-	if err == errSessionEnded {
+	switch {
+	case err == errSessionEnded:
 		return nil
+	case err != nil || reply.OK || reply.Error == "session-expired":
+		return err
 	}
-	return err
+	return failure(reply, false)
 }
 
-func (c *Client) liveSession(ctx context.Context) (*session, error) {
+func (c *core) liveSession(ctx context.Context) (*session, error) {
 	if s, _, err := c.sessionOrOpening(); s != nil || err != nil {
 		return s, err
 	}
@@ -162,7 +208,7 @@ func (c *Client) liveSession(ctx context.Context) (*session, error) {
 	}
 }
 
-func (c *Client) sessionOrOpening() (*session, *task, error) {
+func (c *core) sessionOrOpening() (*session, *task, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
@@ -176,7 +222,7 @@ func (c *Client) sessionOrOpening() (*session, *task, error) {
 }
 
 // openSession fails only if trying again would not help.
-func (c *Client) openSession() error {
+func (c *core) openSession() error {
 	var nonce [16]byte
 	if _, err := rand.Read(nonce[:]); err != nil {
 		return err
@@ -209,7 +255,7 @@ func (c *Client) openSession() error {
 	return nil
 }
 
-func (c *Client) event(conn *conn, event *message) {
+func (c *core) event(conn *conn, event *message) {
 	c.mu.Lock()
 	s := c.session
 	c.mu.Unlock()

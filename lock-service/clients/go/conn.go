@@ -32,25 +32,41 @@ type grant struct {
 
 // A message is an answer or an event.
 type message struct {
-	ID, Session, RequestID, Token int64
-	Event, Result, Reason, Lock   string
-	OK, Definite, Retry, Repeated bool
-	Error, Message, Outcome       string
-	Held, Current                 *bool
-	Grants, Holds, Lost           []grant
-	TTLMillis, LostOmitted        int64
-	Holders                       json.RawMessage // a list or a number, by result
-	Waiting                       int
-	Value                         string
-	Peer, Cluster                 string
-	Leader                        struct{ Peer, ClientAddress string }
-	Peers                         []struct{ ClientAddress string }
-	Limits                        struct{ RequestsInFlightMax int }
+	ID, Session, RequestID, Token        int64
+	Event, Result, Reason, Lock          string
+	OK, Definite, Retry, Repeated        bool
+	Error, Message, Outcome              string
+	Held                                 *bool
+	Current                              bool
+	Grants, Holds                        []grant
+	Lost                                 []lostHold
+	TTLMillis, LostOmitted, Index, Watch int64
+	Holders                              json.RawMessage // a list or a number, by result
+	Waiting                              int
+	Value                                string
+	Peer, Cluster                        string
+	Leader                               struct{ Peer, ClientAddress string }
+	Peers                                []struct{ ClientAddress string }
+	Limits                               struct{ RequestsInFlightMax int }
+}
+
+type lostHold struct {
+	grant
+	Reason string
+}
+
+// grants returns the holds that an outcome of an acquire reports. lock is that of a single acquire.
+func (m *message) grants(lock string) []grant {
+	if m.Token != 0 {
+		return []grant{{lock, m.Token}}
+	}
+	return m.Grants
 }
 
 // A conn is one connection to one peer. It matches answers to requests.
 type conn struct {
 	address string
+	token   string // the bearer token that it was opened with
 	socket  net.Conn
 	reader  *bufio.Reader
 	welcome *message
@@ -65,7 +81,7 @@ type conn struct {
 	output        []byte
 	receivedAt    time.Time
 	refusingSince time.Time
-	watched       map[string]chan struct{} // for each watched lock, closed at its next change
+	watches       map[string]*watch
 }
 
 type inFlight struct {
@@ -74,7 +90,7 @@ type inFlight struct {
 }
 
 // dial connects and greets. The error is a *RefusedError if the peer refuses the credentials.
-func dial(ctx context.Context, address string, config *Config) (*conn, error) {
+func dial(ctx context.Context, address, token string, config *Config) (*conn, error) {
 	connect := new(net.Dialer).DialContext
 	if config.TLS != nil {
 		connect = (&tls.Dialer{Config: config.TLS}).DialContext
@@ -85,15 +101,16 @@ func dial(ctx context.Context, address string, config *Config) (*conn, error) {
 	}
 	c := &conn{
 		address:  address,
+		token:    token,
 		socket:   socket,
 		reader:   bufio.NewReader(socket),
 		unsent:   make(chan struct{}, 1),
 		closed:   make(chan struct{}),
 		inFlight: map[int64]inFlight{},
-		watched:  map[string]chan struct{}{},
+		watches:  map[string]*watch{},
 	}
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
-	err = c.greet(config.Token)
+	err = c.greet()
 	if !stop() {
 		err = errors.New("the connection timed out; check the port and the TLS settings")
 	}
@@ -105,7 +122,7 @@ func dial(ctx context.Context, address string, config *Config) (*conn, error) {
 	return c, nil
 }
 
-func (c *conn) greet(token string) error {
+func (c *conn) greet() error {
 	const upgrade = "GET /v1/stream HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: holdfast/1\r\n\r\n"
 	if _, err := fmt.Fprintf(c.socket, upgrade, c.address); err != nil {
 		return err
@@ -118,8 +135,8 @@ func (c *conn) greet(token string) error {
 		return fmt.Errorf("not a Holdfast client port; the response is %q", response.Status)
 	}
 	hello := fields{"op": "hello", "protocol": 1, "client": "go"}
-	if token != "" {
-		hello["token"] = token
+	if c.token != "" {
+		hello["token"] = c.token
 	}
 	if _, err := c.socket.Write(c.appendFrame(nil, hello)); err != nil {
 		return err
@@ -241,19 +258,20 @@ func (c *conn) write() {
 
 // send never blocks. The channel yields the answer, or nil if the connection ends first.
 func (c *conn) send(request fields, hasSlot bool) <-chan *message {
-	answer := make(chan *message, 1)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	return c.sendLocked(request, hasSlot)
+}
+
+func (c *conn) sendLocked(request fields, hasSlot bool) <-chan *message {
+	answer := make(chan *message, 1)
 	if c.why != nil {
 		close(answer)
 		return answer
 	}
 	c.output = c.appendFrame(c.output, request)
 	c.inFlight[c.lastID] = inFlight{answer, hasSlot}
-	select {
-	case c.unsent <- struct{}{}:
-	default:
-	}
+	signal(c.unsent)
 	return answer
 }
 
@@ -298,33 +316,12 @@ func (c *conn) refusingFor(refusing bool) time.Duration {
 	return time.Since(c.refusingSince)
 }
 
-// nextChange returns a channel that is closed at the next event of a lock, and whether the caller
-// is the first to ask, and so must start the watch.
-func (c *conn) nextChange(name string) (changed <-chan struct{}, isNew bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if isNew = c.watched[name] == nil; isNew {
-		c.watched[name] = make(chan struct{})
+// signal wakes the reader of a channel with a buffer of one, now or at its next read.
+func signal(channel chan<- struct{}) {
+	select {
+	case channel <- struct{}{}:
+	default:
 	}
-	return c.watched[name], isNew
-}
-
-// changed wakes the observers of a lock, or all of them if the name is empty.
-func (c *conn) changed(name string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for watched, observers := range c.watched {
-		if name == "" || name == watched {
-			close(observers)
-			c.watched[watched] = make(chan struct{})
-		}
-	}
-}
-
-func (c *conn) unwatch(name string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.watched, name)
 }
 
 func isClosed(channel <-chan struct{}) bool {

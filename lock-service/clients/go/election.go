@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"runtime"
+	"time"
 )
 
 // A Holder is one hold of a lock. Owner labels the acquire, Client the client that made it.
@@ -28,6 +30,7 @@ type Leader struct {
 
 // Read returns the state of a lock, by a linearizable read.
 func (c *Client) Read(ctx context.Context, name string) (LockInfo, error) {
+	defer runtime.KeepAlive(c)
 	if err := checkName(name); err != nil {
 		return LockInfo{}, err
 	}
@@ -50,17 +53,21 @@ func (c *Client) Read(ctx context.Context, name string) (LockInfo, error) {
 // Campaign waits to lead an election, and publishes value. The leader holds the exclusive lock of
 // that name; it resigns by releasing the lease. Otherwise as [Client.Acquire].
 func (c *Client) Campaign(ctx context.Context, name, value string) (*Lease, error) {
+	return c.campaign(ctx, name, value, nil)
+}
+
+func (c *Client) campaign(ctx context.Context, name, value string, options []Option) (*Lease, error) {
 	if err := checkText("the value", value, 0, valueBytesMax); err != nil {
 		return nil, err
 	}
-	lease, err := c.Acquire(ctx, name)
+	lease, err := c.Acquire(ctx, name, options...)
 	if err != nil {
 		return nil, err
 	}
 	if err = lease.Publish(ctx, value); err == nil {
 		return lease, nil
 	}
-	_ = lease.Release(lease.ctx) // which ends that context, and so goes on in the background
+	_, _ = lease.beginRelease()
 	if errors.Is(err, ErrLeaseLost) {
 		return nil, err
 	}
@@ -82,57 +89,59 @@ func (c *Client) Observe(ctx context.Context, name string, report func(Leader)) 
 	if err := checkName(name); err != nil {
 		return err
 	}
+	defer runtime.KeepAlive(c)
 	known := Leader{Token: -1}
-	for {
-		// It reads after each event, and so misses no change.
-		changed, broken, err := c.watch(ctx, name)
+	for ctx.Err() == nil {
+		conn, err := c.link.connect(ctx, nil)
+		if err == nil {
+			err = c.observeOn(ctx, conn, name, func(leader Leader) {
+				if leader != known {
+					known = leader
+					report(leader)
+				}
+			})
+		}
 		if err != nil {
 			return err
 		}
-		switch leader, err := c.Leader(ctx, name); {
-		case errors.Is(err, ErrUnavailable):
-			continue
-		case err != nil:
-			return err
-		case leader != known:
-			known = leader
-			report(leader)
-		}
-		// The periodic read also finds a connection that has died silently.
-		period, cancel := context.WithTimeout(ctx, c.config.Timeout/2)
-		select {
-		case <-changed:
-		case <-broken:
-		case <-period.Done():
-		}
-		cancel()
 	}
+	return ctx.Err()
 }
 
-// watch returns channels that are closed when the lock changes, and when the connection ends.
-func (c *Client) watch(ctx context.Context, name string) (changed, broken <-chan struct{}, err error) {
-	if ctx.Err() != nil {
-		return nil, nil, ctx.Err()
-	}
-	conn, err := c.link.connect(ctx, nil)
-	if err != nil {
-		return nil, nil, err
-	}
-	changed, isNew := conn.nextChange(name)
-	if !isNew {
-		return changed, conn.closed, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout/2)
-	defer cancel()
-	select {
-	case reply := <-conn.send(fields{"op": "watch", "lock": name}, false):
-		if reply != nil && !reply.OK && reply.Retry {
-			conn.close(errors.New(reply.Message))
-		} else if reply != nil && !reply.OK {
-			conn.unwatch(name)
-			err = failure(reply, false)
+// observeOn reads after each event, and so misses no change, while the watch lasts.
+func (c *Client) observeOn(ctx context.Context, conn *conn, name string, report func(Leader)) error {
+	w := conn.watch(name)
+	defer w.leave()
+	// Only an answered watch can be ended. Not waiting for it could exhaust the peer's limit.
+	sleep(c.link.step, w.answered, nil)
+	period := time.NewTimer(c.config.Timeout)
+	defer period.Stop()
+	for ctx.Err() == nil {
+		changed, refusal := w.next()
+		if refusal != nil && !refusal.Retry {
+			return failure(refusal, false)
 		}
-	case <-ctx.Done():
+		leader, err := c.Leader(ctx, name)
+		if err == nil {
+			report(leader)
+		} else if errors.Is(err, ErrUnavailable) {
+			return nil
+		} else {
+			return err
+		}
+		if refusal != nil { // It polls until the peer accepts a watch.
+			sleep(c.link.step, ctx.Done(), conn.closed)
+			return nil
+		}
+		// The periodic read also finds a connection that has died silently.
+		period.Reset(c.config.Timeout / 2)
+		select {
+		case <-changed:
+		case <-period.C:
+		case <-ctx.Done():
+		case <-conn.closed:
+			return nil
+		}
 	}
-	return changed, conn.closed, err
+	return nil
 }

@@ -23,8 +23,9 @@ var (
 
 // These never reach the application.
 var (
-	errSessionEnded = errors.New("the session has ended")
-	errTimeout      = errors.New("the request timeout has passed")
+	errSessionEnded  = errors.New("the session has ended")
+	errTokenReplaced = errors.New("the bearer token was replaced")
+	errTimeout       = errors.New("the request timeout has passed")
 )
 
 // A RefusedError means that the call had no effect.
@@ -43,6 +44,7 @@ const (
 	Expired      LossReason = "expired"       // no keep-alive was acknowledged in time
 	SessionEnded LossReason = "session-ended" // the service ended the session, or another cluster answers
 	Revoked      LossReason = "revoked"       // an administrator took the lock
+	HoldExpired  LossReason = "hold-expired"  // the time of MaxHold has elapsed
 	Closed       LossReason = "closed"        // the client was closed
 )
 
@@ -59,6 +61,15 @@ func (e *LostError) Error() string {
 // Is reports whether target is [ErrLeaseLost].
 func (e *LostError) Is(target error) bool { return target == ErrLeaseLost }
 
+// An interruptedError explains why a call ended without an answer.
+type interruptedError struct {
+	text   string
+	causes []error
+}
+
+func (e *interruptedError) Error() string   { return e.text }
+func (e *interruptedError) Unwrap() []error { return e.causes }
+
 // failure is the error for a failed answer. A refusal says nothing about earlier attempts.
 func failure(reply *message, uncertain bool) error {
 	if uncertain || !reply.Definite {
@@ -72,6 +83,7 @@ func invalid(format string, arguments ...any) error {
 }
 
 const (
+	locksMax      = 256 // of one acquire
 	nameBytesMax  = 512
 	ownerBytesMax = 1024
 	tokenBytesMax = 8 << 10

@@ -2,111 +2,144 @@ package holdfast
 
 import (
 	"context"
+	"runtime"
 	"time"
 )
 
 // A Lease is one hold of a lock. It is safe for concurrent use.
 type Lease struct {
-	session *session
-	grant   grant
-	ctx     context.Context
-	cancel  context.CancelCauseFunc
-	lost    error // guarded by session.mu
+	hold   *hold
+	client *Client // which is not dropped while its lease is in use
+	ctx    context.Context
+}
+
+// newLeaseLocked makes a lease of a hold. Its context has the values of base.
+func newLeaseLocked(base context.Context, client *Client, h *hold) *Lease {
+	ctx, cancel := context.WithCancelCause(base)
+	h.cancels = append(h.cancels, cancel)
+	h.session.leases[h.grant] = h
+	if h.maxHold > 0 {
+		h.timer = time.AfterFunc(h.maxHold-age(h.since), func() { h.remaining() })
+	}
+	lease := &Lease{h, client, ctx}
+	runtime.SetFinalizer(lease, (*Lease).dropped)
+	return lease
+}
+
+// dropped only warns: a program may hold a lock until it exits without keeping the lease.
+func (l *Lease) dropped() {
+	if h := l.hold; h.remaining() > 0 {
+		h.session.link.log.warn("a lease was garbage collected without Release; its lock stays held until Close",
+			"lock", h.Lock, "token", h.Token)
+	}
 }
 
 // Lock returns the name of the lock.
-func (l *Lease) Lock() string { return l.grant.Lock }
+func (l *Lease) Lock() string { return l.hold.Lock }
 
 // Token returns the fencing token, which is larger than that of every earlier grant of the lock.
-func (l *Lease) Token() int64 { return l.grant.Token }
+func (l *Lease) Token() int64 { return l.hold.Token }
 
 // Context returns a context that is cancelled when the lease is released or lost: before the
 // service can let the session expire, whatever the network does. After a loss, [context.Cause]
-// returns a [*LostError]. The context has the values of the one that acquired the lease.
-func (l *Lease) Context() context.Context { return leaseContext{l.ctx, l.session} }
+// returns a [*LostError]. The context has the values of the one that acquired the lease, but is not
+// cancelled with it; [Client.Run] combines the two.
+func (l *Lease) Context() context.Context { return leaseContext{l.ctx, l} }
 
 // A leaseContext reads the clock when it is asked. After a pause of the process, the application
-// may run before the timer that ends the session.
+// may run before the timer that ends the lease.
 type leaseContext struct {
 	context.Context
-	session *session
+	held interface{ Remaining() time.Duration }
 }
 
 func (c leaseContext) Done() <-chan struct{} {
-	c.session.remaining()
+	c.held.Remaining()
 	return c.Context.Done()
 }
 
 func (c leaseContext) Err() error {
-	c.session.remaining()
+	c.held.Remaining()
 	return c.Context.Err()
 }
 
 // Remaining returns the time for which the lease is certain without a further keep-alive. It reads
 // only the clock, and is 0 for good after a loss or a release.
-func (l *Lease) Remaining() time.Duration {
-	if left := l.session.remaining(); l.ctx.Err() == nil {
-		return left
-	}
-	return 0
-}
+func (l *Lease) Remaining() time.Duration { return l.hold.remaining() }
 
 // AtRisk returns a channel that is closed when two thirds of the TTL have passed without a renewal.
 // The lease still holds: finish or pause. After a recovery, AtRisk returns a new channel.
 func (l *Lease) AtRisk() <-chan struct{} {
-	l.session.mu.Lock()
-	defer l.session.mu.Unlock()
-	return l.session.atRisk
+	s := l.hold.session
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.atRisk
 }
 
 // Release cancels the lease's context, gives the lock back and waits for the confirmation.
 //
 // It returns a [*LostError] if the lease was lost before, and [ErrOutcomeUnknown] if ctx or the
-// request timeout ends first; the client then keeps trying. A second call does nothing.
+// request timeout ends first. Either way, the client repeats the release until the hold is gone. A
+// second call waits for the same release.
 func (l *Lease) Release(ctx context.Context) error {
-	s := l.session
-	s.mu.Lock()
-	held := s.remainingLocked() > 0 && s.endLeaseLocked(l, "")
-	lost := l.lost
-	s.mu.Unlock()
-	if !held {
+	defer runtime.KeepAlive(l)
+	r, lost := l.beginRelease()
+	if lost != nil {
 		return lost
 	}
-	released := make(chan error, 1)
-	go func() { released <- s.release(l.grant) }()
-	ctx, cancel := withTimeout(ctx, s.link.config.Timeout)
+	link := l.hold.session.link
+	ctx, cancel := withTimeout(ctx, link.config.Timeout)
 	defer cancel()
 	select {
-	case err := <-released:
-		return err
+	case <-r.done:
 	case <-ctx.Done():
-		return s.link.interrupted(ctx, true)
 	}
+	if isClosed(r.done) {
+		return r.err
+	}
+	if _, lost := l.beginRelease(); lost != nil {
+		return lost
+	}
+	return link.interruption(ctx, ErrOutcomeUnknown, "the release is not confirmed yet and continues in the background")
+}
+
+// beginRelease returns the release of the lease, or its loss.
+func (l *Lease) beginRelease() (*release, error) {
+	h := l.hold
+	h.session.mu.Lock()
+	defer h.session.mu.Unlock()
+	if h.remainingLocked() > 0 {
+		h.session.dropLocked(h.grant, "")
+	}
+	if r := h.release; h.lost == nil && r.loss != "" { // reported after the release began
+		return r, &LostError{h.Lock, r.loss}
+	}
+	return h.release, h.lost
 }
 
 // Publish sets the value that readers of an exclusive lock see, until the hold ends.
 func (l *Lease) Publish(ctx context.Context, value string) error {
+	defer runtime.KeepAlive(l)
 	if err := checkText("the value", value, 0, valueBytesMax); err != nil {
 		return err
 	}
-	s := l.session
+	h, s := l.hold, l.hold.session
 	ctx, cancel := withTimeout(ctx, s.link.config.Timeout)
 	defer cancel()
-	request := fields{"op": "publish", "lock": l.grant.Lock, "token": l.grant.Token, "value": value}
-	reply, uncertain, err := s.doNumbered(ctx, request)
-	if err == errSessionEnded {
-		return &LostError{l.grant.Lock, s.loss}
-	}
-	if err != nil || reply.OK {
-		return err
-	}
+	reply, uncertain, err := s.doNumbered(ctx, fields{"op": "publish", "lock": h.Lock, "token": h.Token, "value": value})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if reply.Error == "not-holder" && s.leases[l.grant] == l {
-		s.revokeLocked(l.grant)
+	if err == nil && reply.Error == "not-holder" {
+		s.revokeLeaseLocked(h.grant)
 	}
-	if reply.Error == "not-holder" && l.lost != nil {
-		return l.lost
+	h.remainingLocked()
+	switch {
+	case h.lost != nil:
+		return h.lost
+	case err == errSessionEnded:
+		return &LostError{h.Lock, s.loss}
+	case err != nil || reply.OK:
+		return err
 	}
 	return failure(reply, uncertain)
 }

@@ -20,6 +20,7 @@ const (
 // A link carries requests to the cluster: it chooses a peer, follows the leader and retries.
 type link struct {
 	config  *Config
+	log     *logger
 	onEvent func(*conn, *message)
 	ctx     context.Context // ends when the link is closed
 	stop    context.CancelFunc
@@ -27,6 +28,7 @@ type link struct {
 	step time.Duration
 
 	mu         sync.Mutex
+	token      string
 	conn       *conn
 	cluster    string
 	members    []string
@@ -61,7 +63,8 @@ type call struct {
 	build     func() fields
 	uncertain bool      // an attempt may have taken effect without a final answer
 	firstSent time.Time // no attempt that can have taken effect was sent before this
-	conn      *conn     // of the last attempt
+	lastSent  time.Time
+	conn      *conn // of the last attempt
 	// For the calls of a session. enter comes before each attempt, and may close ended.
 	enter func(*conn)
 	ended <-chan struct{}
@@ -70,7 +73,7 @@ type call struct {
 func fixed(request fields) func() fields { return func() fields { return request } }
 
 func newLink(config *Config, onEvent func(*conn, *message)) *link {
-	l := &link{config: config, onEvent: onEvent, troubles: map[string]string{}}
+	l := &link{config: config, log: &logger{target: config.Logger}, token: config.Token, onEvent: onEvent, troubles: map[string]string{}}
 	l.ctx, l.stop = context.WithCancel(context.Background())
 	l.step = max(200*time.Millisecond, min(config.TTL/8, config.Timeout/4, 2*time.Second))
 	return l
@@ -120,7 +123,7 @@ func (l *link) attempt(ctx context.Context, call *call, c *conn, timeout time.Du
 			if !wasUncertain {
 				call.firstSent = sent
 			}
-			call.uncertain, call.conn = true, c
+			call.uncertain, call.lastSent, call.conn = true, sent, c
 			slots, closed, answer = nil, nil, c.send(call.build(), true)
 			continue
 		case reply := <-answer:
@@ -140,12 +143,23 @@ func (l *link) attempt(ctx context.Context, call *call, c *conn, timeout time.Du
 	}
 }
 
-// interrupted is the error for a call whose context has ended. It says what each address did.
+// interrupted is the error for a call whose context has ended.
 func (l *link) interrupted(ctx context.Context, uncertain bool) error {
-	var err error = ErrUnavailable
-	if uncertain {
-		err = fmt.Errorf("%w: timed out waiting for a response", ErrOutcomeUnknown)
+	switch timedOut := ctx.Err() == nil || context.Cause(ctx) == errTimeout; {
+	case uncertain && timedOut:
+		return l.interruption(ctx, ErrOutcomeUnknown, "timed out waiting for a response")
+	case uncertain:
+		return l.interruption(ctx, ErrOutcomeUnknown, "the context ended before the response")
+	case timedOut:
+		return l.interruption(ctx, ErrUnavailable, ErrUnavailable.Message)
 	}
+	return l.interruption(ctx, ErrUnavailable, "the context ended before a peer served the request")
+}
+
+// interruption matches kind and the error of the caller's context. It says what each address did.
+func (l *link) interruption(ctx context.Context, kind error, what string) error {
+	heading := strings.TrimSuffix(kind.Error(), ": "+ErrUnavailable.Message)
+	err := &interruptedError{heading + ": " + what, []error{kind}}
 	var causes []string
 	l.mu.Lock()
 	for address, why := range l.troubles {
@@ -153,12 +167,30 @@ func (l *link) interrupted(ctx context.Context, uncertain bool) error {
 	}
 	l.mu.Unlock()
 	if slices.Sort(causes); len(causes) > 0 {
-		err = fmt.Errorf("%w (%s)", err, strings.Join(causes, "; "))
+		err.text += " (" + strings.Join(causes, "; ") + ")"
 	}
 	if ctx.Err() != nil && context.Cause(ctx) != errTimeout {
-		err = fmt.Errorf("%w: %w", err, ctx.Err())
+		err.text += ": " + ctx.Err().Error()
+		err.causes = append(err.causes, ctx.Err())
 	}
 	return err
+}
+
+// setToken ends the connection that uses another token. The next one goes to the same peer.
+func (l *link) setToken(token string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.token = token
+	if l.isConnected() && l.conn.token != token {
+		l.conn.close(errTokenReplaced)
+		l.rounds, l.untried = 0, []string{l.conn.address}
+	}
+}
+
+func (l *link) currentToken() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.token
 }
 
 func (l *link) noteTrouble(address string, why error) {
@@ -211,6 +243,12 @@ func (l *link) connect(ctx context.Context, ended <-chan struct{}) (*conn, error
 
 func (l *link) isConnected() bool { return l.conn != nil && !isClosed(l.conn.closed) }
 
+func (l *link) hasConnected() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.conn != nil
+}
+
 // connectNext tries one address. It fails only if the peer refuses the credentials.
 func (l *link) connectNext() error {
 	address, pause, timeout := l.nextAddress()
@@ -262,14 +300,18 @@ func (l *link) nextAddress() (address string, pause, timeout time.Duration) {
 		}
 	}
 	address, l.untried = l.untried[0], l.untried[1:]
-	return address, pause, l.step << min(l.rounds-1, doublingsMax)
+	return address, pause, l.step << min(max(l.rounds-1, 0), doublingsMax)
 }
 
 func (l *link) open(address string, timeout time.Duration) (*conn, error) {
 	ctx, cancel := context.WithTimeout(l.ctx, timeout)
 	defer cancel()
-	c, err := dial(ctx, address, l.config)
-	if err != nil {
+	token := l.currentToken()
+	c, err := dial(ctx, address, token, l.config)
+	if err != nil && token != l.currentToken() {
+		return nil, errTokenReplaced
+	} else if err != nil {
+		l.log.debug("cannot connect", "address", address, "error", err)
 		l.noteTrouble(address, err)
 	}
 	return c, err
@@ -277,6 +319,11 @@ func (l *link) open(address string, timeout time.Duration) (*conn, error) {
 
 // use makes c the connection in use. The caller holds l.mu.
 func (l *link) use(c *conn) {
+	if c.token != l.token {
+		c.close(errTokenReplaced)
+		return
+	}
+	l.log.debug("connected", "address", c.address, "peer", c.welcome.Peer)
 	if l.conn != nil {
 		l.conn.close(errors.New("moved to the leader"))
 	}
@@ -286,6 +333,7 @@ func (l *link) use(c *conn) {
 		defer context.AfterFunc(l.ctx, func() { c.close(ErrClosed) })()
 		l.leaderIs(c, c.welcome)
 		why := c.close(c.read(l.event))
+		l.log.debug("disconnected", "address", c.address, "reason", why)
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if l.conn == c {

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -20,10 +21,12 @@ const (
 )
 
 type received struct {
-	ID, RequestID, Acknowledged, Session, Token, TTLMillis int64
-	Op, Nonce                                              string
-	cluster                                                string
-	socket                                                 net.Conn
+	ID, RequestID, Acknowledged, Session, TTLMillis, HoldMillis, Watch int64
+	Op, Nonce, Lock                                                    string
+	Token                                                              int64           `json:"-"`
+	AnyToken                                                           json.RawMessage `json:"token"` // a fencing token, or the bearer token of hello
+	cluster                                                            string
+	socket                                                             net.Conn
 }
 
 // A scriptedPeer lets the test choose answers, in orders that real peers rarely produce. It answers
@@ -48,7 +51,6 @@ func newScriptedPeer(t *testing.T) *scriptedPeer {
 	p := &scriptedPeer{t: t, address: listener.Addr().String(), cluster: "one", requests: make(chan received, 1000)}
 	go func() {
 		for socket, err := listener.Accept(); err == nil; socket, err = listener.Accept() {
-			p.set(func() { p.socket = socket })
 			go p.serve(socket)
 		}
 	}()
@@ -77,12 +79,15 @@ func (p *scriptedPeer) serve(socket net.Conn) {
 		if _, err := io.ReadFull(reader, body); err != nil || json.Unmarshal(body, &request) != nil {
 			return
 		}
+		request.Token, _ = strconv.ParseInt(string(request.AnyToken), 10, 64)
 		p.set(func() { p.handle(request) })
 	}
 }
 
 func (p *scriptedPeer) handle(request received) {
-	request.cluster = p.cluster
+	if request.cluster = p.cluster; request.Op == "hello" {
+		p.socket = request.socket
+	}
 	p.seen = append(p.seen, request)
 	reply, isUpkeep := map[string]fields{
 		"hello":        {"peer": "p1", "cluster": p.cluster, "limits": fields{"requestsInFlightMax": 99}},
@@ -119,7 +124,7 @@ func (r received) answer(reply fields) {
 
 func (r received) refuse(code string) {
 	definite := code != "outcome-unknown" && code != "request-too-old"
-	r.answer(fields{"ok": false, "error": code, "definite": definite, "retry": code == "outcome-unknown"})
+	r.answer(fields{"ok": false, "error": code, "definite": definite, "retry": code == "outcome-unknown" || code == "unavailable"})
 }
 
 func writeFrame(socket net.Conn, content any) {

@@ -22,6 +22,7 @@ var background = context.Background()
 type script struct {
 	*scriptedPeer
 	client *Client
+	log    testLog
 }
 
 type outcome struct {
@@ -34,10 +35,11 @@ func newScript(t *testing.T) script { return newScriptWith(t, longTTL, longTTL) 
 func newScriptWith(t *testing.T, ttl, timeout time.Duration) script {
 	t.Parallel()
 	peer := newScriptedPeer(t)
-	client, err := New(Config{Endpoints: []string{peer.address}, TTL: ttl, Timeout: timeout})
+	log := make(testLog, 1000)
+	client, err := New(Config{Endpoints: []string{peer.address}, TTL: ttl, Timeout: timeout, Logger: log.logger()})
 	must(t, err)
 	t.Cleanup(func() { client.Close() })
-	return script{peer, client}
+	return script{peer, client, log}
 }
 
 func (s script) start(ctx context.Context, name string, options ...Option) <-chan outcome {
@@ -144,9 +146,9 @@ func TestTheContextReadsTheClockAndStaysCancelled(t *testing.T) {
 	ctx, keepAlive := lease.Context(), s.keepAlive()
 	derived, cancel := context.WithCancel(ctx)
 	defer cancel()
-	lease.session.mu.Lock()
-	lease.session.renewed = lease.session.renewed.Add(-longTTL) // as after a pause of the process
-	lease.session.mu.Unlock()
+	lease.hold.session.mu.Lock()
+	lease.hold.session.renewed = lease.hold.session.renewed.Add(-longTTL) // as after a pause of the process
+	lease.hold.session.mu.Unlock()
 	is(t, ctx.Err(), context.Canceled)
 	is(t, context.Cause(derived), ErrLeaseLost)
 	keepAlive.answer(nil)
@@ -246,7 +248,7 @@ func TestACancelledAcquireIsSettledAndItsLateGrantGivenBack(t *testing.T) {
 	useUp.refuse("invalid-request")
 	withdrawal := s.expect("cancelWait")
 	equal(t, withdrawal.RequestID, request.RequestID)
-	withdrawal.answer(fields{"outcome": "granted", "grants": []fields{{"token": 5}}, "held": true})
+	withdrawal.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 5}}, "held": true})
 	equal(t, s.expect("release").Token, 5)
 }
 
@@ -257,7 +259,7 @@ func TestARefusedRetryFindsTheGrantOfAnEarlierAttempt(t *testing.T) {
 	s.disconnect()
 	s.expect("acquire").refuse("limit-exceeded")
 	s.expect("release").refuse("invalid-request")
-	s.expect("cancelWait").answer(fields{"outcome": "granted", "grants": []fields{{"token": 3}}, "held": true})
+	s.expect("cancelWait").answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 3}}, "held": true})
 	equal(t, s.granted(acquiring).Token(), 3)
 }
 
@@ -353,16 +355,27 @@ func TestBadArgumentsAreNamed(t *testing.T) {
 	s := newScript(t)
 	configure := func(config Config) error { _, err := New(config); return err }
 	acquire := func(name string, options ...Option) error { return await(t, s.start(background, name, options...)).err }
+	acquireAll := func(names []string, options ...Option) error {
+		_, err := s.client.AcquireAll(background, names, options...)
+		return err
+	}
+	_, lead := worker()
 	for text, err := range map[string]error{
-		"at least one":           configure(Config{}),
-		`it is "http://a:1"`:     configure(Config{Endpoints: []string{"http://a:1"}}),
-		`it is "a:70000"`:        configure(Config{Endpoints: []string{"a:70000"}}),
-		"TTL must be from":       configure(Config{Endpoints: []string{"a"}, TTL: 10}),
-		"1 to 512 bytes":         acquire(""),
-		"not valid UTF-8":        acquire("\xff"),
-		"must not be negative":   acquire("a", Wait(-1)),
-		"permits is 3, limit 2":  acquire("a", Semaphore(2, 3)),
-		"are mutually exclusive": acquire("a", Semaphore(2, 1), Shared()),
+		"from 1ms to 365 days":      acquire("a", MaxHold(0)),
+		"1 to 256 names":            acquireAll(nil),
+		`"a" is named twice`:        acquireAll([]string{"a", "b", "a"}),
+		"at once must be exclusive": acquireAll([]string{"a", "b"}, Shared()),
+		"lock must be exclusive":    s.client.Lead(background, "a", "", lead, Shared()),
+		"must not be nil":           s.client.Run(background, "a", nil),
+		"at least one":              configure(Config{}),
+		`it is "http://a:1"`:        configure(Config{Endpoints: []string{"http://a:1"}}),
+		`it is "a:70000"`:           configure(Config{Endpoints: []string{"a:70000"}}),
+		"TTL must be from":          configure(Config{Endpoints: []string{"a"}, TTL: 10}),
+		"1 to 512 bytes":            acquire(""),
+		"not valid UTF-8":           acquire("\xff"),
+		"must not be negative":      acquire("a", Wait(-1)),
+		"permits is 3, limit 2":     acquire("a", Semaphore(2, 3)),
+		"are mutually exclusive":    acquire("a", Semaphore(2, 1), Shared()),
 	} {
 		assertRefused(t, err, text)
 	}

@@ -100,6 +100,39 @@ func TestADeadlineEndsAWaitButNoLease(t *testing.T) {
 	must(t, err)
 }
 
+func TestObservationsEndTheirWatches(t *testing.T) {
+	client, name := realClient(t)
+	for i := range 300 {
+		ctx, cancel := context.WithCancel(background)
+		equal(t, client.Observe(ctx, fmt.Sprint(name, i), func(Leader) { cancel() }), context.Canceled)
+		cancel()
+	}
+}
+
+func TestSeveralLocksInOppositeOrdersDoNotDeadlock(t *testing.T) {
+	client, name := realClient(t)
+	names := []string{name + "a", name + "b", name + "a"}
+	var inside atomic.Int64
+	concurrently(t, 20, func(i int) error {
+		return client.RunAll(background, names[i%2:][:2], func(_ context.Context, all *Leases) error {
+			defer inside.Add(-1)
+			if inside.Add(1) != 1 {
+				return fmt.Errorf("token %d overlaps with another", all.Lease(names[0]).Token())
+			}
+			return all.Lease(names[1]).Publish(background, "held")
+		}, MaxHold(testTimeout))
+	})
+}
+
+func TestAMaximumHoldHandsTheLockOn(t *testing.T) {
+	client, name := realClient(t)
+	hung, err := client.Acquire(background, name, MaxHold(50*time.Millisecond))
+	must(t, err)
+	_, err = client.Acquire(background, name, Wait(testTimeout))
+	must(t, err)
+	mentions(t, hung.Release(background), string(HoldExpired))
+}
+
 func TestAnObserverSeesEachLeader(t *testing.T) {
 	client, name := realClient(t)
 	ctx, cancel := context.WithCancel(background)

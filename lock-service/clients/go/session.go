@@ -2,11 +2,17 @@ package holdfast
 
 import (
 	"context"
-	"fmt"
-	"slices"
 	"sync"
 	"time"
 )
+
+const marksMax = 8 // keep-alives that a session remembers, which span more than two TTLs
+
+// A mark says that the log ended at an index after a moment, so every later grant is younger.
+type mark struct {
+	sent  time.Time
+	index int64
+}
 
 // A session's life is counted from the sending of the last acknowledged keep-alive. The service
 // counts from a later moment, so the client knows of a loss first, even without a network.
@@ -17,18 +23,20 @@ type session struct {
 	ttl     time.Duration
 	ended   chan struct{}
 
-	mu          sync.Mutex
-	loss        LossReason // set before ended is closed
-	renewed     time.Time
-	atRisk      chan struct{} // closed while the session is at risk
-	attached    *conn
-	lostOmitted int64
-	leases      map[grant]*Lease
-	pending     map[int64]*acquisition
-	givingBack  map[grant]bool
-	lastNumber  int64
-	openNumbers map[int64]bool
-	lowestOpen  int64
+	mu               sync.Mutex
+	loss             LossReason // set before ended is closed
+	renewed          time.Time
+	atRisk           chan struct{} // closed while the session is at risk
+	marks            []mark
+	attached         *conn
+	lostOmitted      int64
+	lossesUnreported bool // the next attach must find losses that no keep-alive lists
+	leases           map[grant]*hold
+	pending          map[int64]*acquisition
+	releases         map[grant]*release
+	lastNumber       int64
+	openNumbers      map[int64]bool
+	lowestOpen       int64
 }
 
 func startSession(l *link, opened *message, cluster string, sent time.Time) *session {
@@ -40,9 +48,9 @@ func startSession(l *link, opened *message, cluster string, sent time.Time) *ses
 		ended:       make(chan struct{}),
 		renewed:     sent,
 		atRisk:      make(chan struct{}),
-		leases:      map[grant]*Lease{},
+		leases:      map[grant]*hold{},
 		pending:     map[int64]*acquisition{},
-		givingBack:  map[grant]bool{},
+		releases:    map[grant]*release{},
 		openNumbers: map[int64]bool{},
 	}
 	go s.keepAlive()
@@ -74,6 +82,7 @@ func (s *session) remainingLocked() time.Duration {
 	elapsed := age(s.renewed)
 	if elapsed >= s.atRiskAfter() && s.loss == "" && !isClosed(s.atRisk) {
 		close(s.atRisk)
+		s.link.log.warn("session at risk: no keep-alive was acknowledged", "session", s.id, "for", elapsed)
 	}
 	left := s.lostAfter() - elapsed
 	if left <= 0 {
@@ -83,6 +92,12 @@ func (s *session) remainingLocked() time.Duration {
 		return 0
 	}
 	return left
+}
+
+func (s *session) hasLeases() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.leases) > 0
 }
 
 func (s *session) end(reason LossReason) {
@@ -96,8 +111,11 @@ func (s *session) endLocked(reason LossReason) {
 		return
 	}
 	s.loss = reason
-	for _, lease := range s.leases {
-		s.endLeaseLocked(lease, reason)
+	if reason != Closed {
+		s.link.log.warn("session lost", "session", s.id, "reason", reason, "leases", len(s.leases))
+	}
+	for _, h := range s.leases {
+		h.endLocked(reason)
 	}
 	close(s.ended)
 	if lost := s.link.config.OnSessionLost; lost != nil && reason != Closed {
@@ -105,22 +123,14 @@ func (s *session) endLocked(reason LossReason) {
 	}
 }
 
-// endLeaseLocked reports whether the lease was held. The reason is empty for a release.
-func (s *session) endLeaseLocked(lease *Lease, reason LossReason) bool {
-	if s.leases[lease.grant] != lease {
-		return false
-	}
-	delete(s.leases, lease.grant)
-	if reason != "" {
-		lease.lost = &LostError{lease.grant.Lock, reason}
-	}
-	lease.cancel(lease.lost)
-	return true
-}
-
 func (s *session) watchClock() {
 	for !isClosed(s.ended) {
 		s.mu.Lock()
+		for _, h := range s.leases {
+			if h.maxHold > 0 {
+				h.remainingLocked()
+			}
+		}
 		next := s.remainingLocked()
 		if !isClosed(s.atRisk) {
 			next = s.atRiskAfter() - age(s.renewed)
@@ -184,14 +194,26 @@ func (s *session) keptAlive(c *conn, sent time.Time, reply *message) bool {
 	if isClosed(s.atRisk) && age(s.renewed) < s.atRiskAfter() {
 		s.atRisk = make(chan struct{})
 	}
+	if reply.Index > 0 {
+		s.marks = append(s.marks[max(0, len(s.marks)+1-marksMax):], mark{sent, reply.Index})
+	}
 	for _, lost := range reply.Lost {
-		s.revokeLocked(lost)
+		s.dropLocked(lost.grant, lossReason(lost.Reason))
 	}
 	if reply.LostOmitted > s.lostOmitted {
 		s.lostOmitted = reply.LostOmitted
+		s.compareSoonLocked(true)
 		s.attachLocked(c)
 	}
 	return s.attached != nil
+}
+
+// lossReason translates the service's reason for ending one hold.
+func lossReason(reported string) LossReason {
+	if reported == "holdExpired" {
+		return HoldExpired
+	}
+	return Revoked
 }
 
 // enter comes before each request of the session. It ends the session if it cannot go on at c.
@@ -205,48 +227,6 @@ func (s *session) enter(c *conn) {
 	}
 }
 
-// attachLocked directs events to c, and finds the holds that were taken while they went elsewhere.
-func (s *session) attachLocked(c *conn) {
-	believed := make([]grant, 0, len(s.leases))
-	for hold := range s.leases {
-		believed = append(believed, hold)
-	}
-	s.attached = c
-	answer := c.send(fields{"op": "attach", "session": s.id}, false)
-	go func() {
-		reply := <-answer
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		switch {
-		case !s.acceptsLocked(reply):
-			if s.attached == c {
-				s.attached = nil
-			}
-		case reply.Holds != nil:
-			for _, hold := range believed {
-				if s.leases[hold] != nil && !slices.Contains(reply.Holds, hold) {
-					s.revokeLocked(hold)
-				}
-			}
-		case s.lostOmitted > 0:
-			go s.checkEach(believed)
-		}
-	}()
-}
-
-// checkEach is for a session with too many holds for attach and too many losses for keepAlive.
-func (s *session) checkEach(believed []grant) {
-	for _, hold := range believed {
-		check := &call{build: fixed(fields{"op": "check", "lock": hold.Lock, "token": hold.Token})}
-		reply, err := s.do(context.Background(), check)
-		s.mu.Lock()
-		if err == nil && reply.Current != nil && !*reply.Current && s.leases[hold] != nil {
-			s.revokeLocked(hold)
-		}
-		s.mu.Unlock()
-	}
-}
-
 func (s *session) event(c *conn, event *message) {
 	if event.Session != s.id || c.welcome.Cluster != s.cluster {
 		return
@@ -257,26 +237,20 @@ func (s *session) event(c *conn, event *message) {
 	case event.Event == "sessionEnded" || event.Reason == "session-ended":
 		s.endLocked(SessionEnded)
 	case event.Event == "revoked":
-		s.revokeLocked(grant{event.Lock, event.Token})
+		s.dropLocked(grant{event.Lock, event.Token}, lossReason(event.Reason))
 	case event.Event == "holdsReset":
 		s.attachLocked(c)
-	case event.Event == "granted" || event.Event == "waitEnded":
-		if a := s.pending[event.RequestID]; a != nil && len(a.outcome) == 0 {
+	case event.Event == "granted" || event.Event == "grantedAll" || event.Event == "waitEnded":
+		if a := s.pending[event.RequestID]; a == nil {
+			for _, g := range event.grants(event.Lock) {
+				s.dropIfUnclaimedLocked(g)
+			}
+		} else if event.Reason == "cancelled" { // Its result may be a grant that is no longer stored.
+			signal(a.recheck)
+		} else if len(a.outcome) == 0 {
 			a.outcome <- event
 		}
 	}
-}
-
-func (s *session) revokeLocked(hold grant) {
-	if lease := s.leases[hold]; lease != nil {
-		s.endLeaseLocked(lease, Revoked)
-	}
-	for _, a := range s.pending {
-		if a.lock == hold.Lock {
-			a.revoked = append(a.revoked, hold.Token)
-		}
-	}
-	s.giveBackLocked(hold) // Keep-alives list the loss until it is released.
 }
 
 // openNumber returns a new request id. The service keeps its answer until closeNumber.
@@ -322,42 +296,4 @@ func (s *session) doNumbered(ctx context.Context, request fields) (*message, boo
 	call := &call{build: func() fields { return s.numbered(number, request) }}
 	reply, err := s.do(ctx, call)
 	return reply, call.uncertain, err
-}
-
-// giveBackLocked releases, in the background, a grant that the application does not have.
-func (s *session) giveBackLocked(hold grant) {
-	if s.givingBack[hold] || s.loss != "" {
-		return
-	}
-	s.givingBack[hold] = true
-	go func() {
-		_ = s.release(hold)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.givingBack, hold)
-	}()
-}
-
-// release tries until the hold or the session is gone. The token makes a new request id safe.
-func (s *session) release(hold grant) error {
-	for uncertain := false; ; sleep(s.retryAfter(), s.ended, nil) {
-		request := fields{"op": "release", "lock": hold.Lock, "token": hold.Token}
-		reply, unanswered, err := s.doNumbered(context.Background(), request)
-		switch {
-		case err == errSessionEnded && s.loss == SessionEnded && !uncertain && !unanswered:
-			return &LostError{hold.Lock, SessionEnded}
-		case err == errSessionEnded:
-			return fmt.Errorf("%w: the session ended during the release", ErrOutcomeUnknown)
-		case err != nil:
-		case reply.OK:
-			return nil
-		case reply.Error == "not-holder" && uncertain:
-			return failure(reply, true)
-		case reply.Error == "not-holder":
-			return &LostError{hold.Lock, Revoked}
-		default:
-			s.link.noteTrouble("release of "+hold.Lock, failure(reply, false))
-		}
-		uncertain = uncertain || unanswered
-	}
 }

@@ -1,0 +1,88 @@
+package holdfast
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+)
+
+// Leases are the holds of one [Client.AcquireAll]. They are safe for concurrent use.
+type Leases struct {
+	leases []*Lease
+	ctx    context.Context
+}
+
+// AcquireAll waits for 1 to 256 exclusive locks and gets all of them or none, so calls that name
+// them in different orders cannot deadlock. Otherwise as [Client.Acquire].
+func (c *Client) AcquireAll(ctx context.Context, names []string, options ...Option) (*Leases, error) {
+	t := newTerms(slices.Clone(names), options)
+	if len(names) < 1 || len(names) > locksMax {
+		return nil, invalid("there must be 1 to %d names; there are %d", locksMax, len(names))
+	}
+	if !t.isExclusive() {
+		return nil, invalid("several locks at once must be exclusive; remove Shared or Semaphore")
+	}
+	leases, err := c.acquire(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	return newLeases(context.WithoutCancel(ctx), leases...), nil
+}
+
+// newLeases joins leases of one session. Their context is cancelled with parent or with any of them.
+// That happens under the session's mutex and calls parent.Done, so parent must be no leaseContext.
+func newLeases(parent context.Context, leases ...*Lease) *Leases {
+	ctx, cancel := context.WithCancelCause(parent)
+	s := leases[0].hold.session
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, lease := range leases {
+		if h := lease.hold; h.remainingLocked() > 0 {
+			h.cancels = append(h.cancels, cancel)
+		} else {
+			cancel(h.lost)
+		}
+	}
+	return &Leases{leases, ctx}
+}
+
+// Lease returns the lease of one lock, which has its fencing token, or nil for any other name.
+func (l *Leases) Lease(name string) *Lease {
+	for _, lease := range l.leases {
+		if lease.Lock() == name {
+			return lease
+		}
+	}
+	return nil
+}
+
+// Context is as [Lease.Context], and is cancelled when any of the leases ends. The other locks stay
+// held until they are released.
+func (l *Leases) Context() context.Context { return leaseContext{l.ctx, l} }
+
+// Remaining returns the least [Lease.Remaining].
+func (l *Leases) Remaining() time.Duration {
+	least := l.leases[0].Remaining()
+	for _, lease := range l.leases[1:] {
+		least = min(least, lease.Remaining())
+	}
+	return least
+}
+
+// AtRisk is as [Lease.AtRisk].
+func (l *Leases) AtRisk() <-chan struct{} { return l.leases[0].AtRisk() }
+
+// Release releases all the locks as [Lease.Release] does, and joins the errors.
+func (l *Leases) Release(ctx context.Context) error {
+	for _, lease := range l.leases {
+		_, _ = lease.beginRelease()
+	}
+	ctx, cancel := withTimeout(ctx, l.leases[0].client.config.Timeout)
+	defer cancel()
+	errs := make([]error, len(l.leases))
+	for i, lease := range l.leases {
+		errs[i] = lease.Release(ctx)
+	}
+	return errors.Join(errs...)
+}

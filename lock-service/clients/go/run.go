@@ -1,0 +1,109 @@
+package holdfast
+
+import (
+	"context"
+	"errors"
+)
+
+// Run acquires a lock as [Client.Acquire] does, calls work, and releases the lock when work returns
+// or panics. The context of work is cancelled when ctx ends or the lease is lost; the end of ctx
+// alone does not release the lock.
+//
+// Run returns the error of work, joined with a [*LostError] if the lease was lost, even if work
+// returned nil. A release that is not confirmed within a third of the timeout is no error: the lease
+// was valid to the end of the work, and the release continues in the background.
+func (c *Client) Run(ctx context.Context, name string, work func(context.Context, *Lease) error, options ...Option) error {
+	if work == nil {
+		return errNoWork
+	}
+	lease, err := c.Acquire(ctx, name, options...)
+	if err != nil {
+		return err
+	}
+	return joinLoss(c.runUnder(ctx, []*Lease{lease}, func(ctx context.Context) error { return work(ctx, lease) }))
+}
+
+// RunAll is [Client.Run] for the locks of [Client.AcquireAll].
+func (c *Client) RunAll(ctx context.Context, names []string, work func(context.Context, *Leases) error, options ...Option) error {
+	if work == nil {
+		return errNoWork
+	}
+	all, err := c.AcquireAll(ctx, names, options...)
+	if err != nil {
+		return err
+	}
+	return joinLoss(c.runUnder(ctx, all.leases, func(ctx context.Context) error { return work(ctx, all) }))
+}
+
+var errNoWork = invalid("the function must not be nil")
+
+// runUnder calls work under ctx and the leases, and releases them. It returns a loss separately,
+// because the error of work may be the loss of another lease.
+func (c *Client) runUnder(ctx context.Context, leases []*Lease, work func(context.Context) error) (err, lost error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	held := newLeases(ctx, leases...)
+	defer func() {
+		ctx, cancel := withTimeout(context.Background(), c.config.Timeout/3)
+		defer cancel()
+		var loss *LostError
+		if unreleased := held.Release(ctx); errors.As(unreleased, &loss) {
+			lost = loss
+		} else if unreleased != nil {
+			c.link.log.warn("the work has ended, but its release is not confirmed", "lock", leases[0].Lock(), "error", unreleased)
+		}
+	}()
+	return work(held.Context()), nil
+}
+
+func joinLoss(err, lost error) error {
+	if lost == nil || errors.Is(err, lost) {
+		return err
+	}
+	return errors.Join(err, lost)
+}
+
+// Lead campaigns as [Client.Campaign] does, and calls lead while this client is the leader. The
+// context of lead is cancelled when ctx ends or the leadership is lost. After a loss, Lead waits for
+// lead to return and campaigns again. It also outlasts outages and the replacement of a token.
+//
+// Lead resigns and returns when lead returns as the leader, with its result, or when ctx ends, with
+// ctx.Err() unless lead failed otherwise. It also returns when the client is closed or the campaign
+// is refused for good.
+func (c *Client) Lead(ctx context.Context, name, value string, lead func(context.Context, *Lease) error, options ...Option) error {
+	if lead == nil {
+		return errNoWork
+	}
+	if !newTerms(nil, options).isExclusive() {
+		return invalid("a leader's lock must be exclusive; remove Shared or Semaphore")
+	}
+	for ; ctx.Err() == nil; sleep(jitter(c.link.step), ctx.Done(), c.link.ctx.Done()) {
+		lease, err := c.campaign(ctx, name, value, options)
+		switch {
+		case err == nil:
+			err, lost := c.runUnder(ctx, []*Lease{lease}, func(ctx context.Context) error { return lead(ctx, lease) })
+			if lost == nil && (err != nil || ctx.Err() == nil) {
+				return err
+			} else if lost != nil {
+				c.link.log.warn("leadership lost", "election", name, "error", joinLoss(err, lost))
+			}
+		case ctx.Err() != nil:
+		case c.isTransient(err):
+			c.link.log.warn("campaign failed; retrying", "election", name, "error", err)
+		default:
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// isTransient reports whether a later campaign may succeed.
+func (c *Client) isTransient(err error) bool {
+	var refusal *RefusedError
+	if !errors.As(err, &refusal) {
+		return !errors.Is(err, ErrClosed)
+	}
+	// Credentials that have worked before are probably being rotated.
+	return refusal == ErrUnavailable || refusal.Code == "limit-exceeded" ||
+		refusal.Code == "unauthorized" && c.link.hasConnected()
+}
