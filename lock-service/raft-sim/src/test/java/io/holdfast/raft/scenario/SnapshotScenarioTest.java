@@ -3,6 +3,9 @@ package io.holdfast.raft.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.raft.core.ReplicationLimits;
+import io.holdfast.raft.message.Message.InstallSnapshot;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,46 @@ class SnapshotScenarioTest {
       assertThat(cluster.peers()).allMatch(peer -> peer.logBytes() < 2_000);
     }
     assertThat(cluster.peers()).allMatch(peer -> peer.restores() == 0);
+  }
+
+  @Test
+  void aReceiverThatStartsAgainUnnoticedGetsTheRestOfTheSnapshot() {
+    RaftCluster cluster = cluster(3, 7, 20_000);
+    cluster.agree("start", 3);
+    RaftPeer leader = cluster.awaitLeader();
+    RaftPeer victim = cluster.others(leader).get(0);
+    victim.crash();
+    for (int round = 0; round < 5; round++) {
+      load(cluster, round, 2);
+    }
+    List<InstallSnapshot> chunks = new ArrayList<>();
+    cluster
+        .network()
+        .dropWhen(
+            (to, message) -> message instanceof InstallSnapshot it && chunks.add(it) && isLast(it));
+    victim.start();
+    cluster.runMillis(2_000);
+
+    // It restarts, and a delayed copy of the first chunk arrives before anything else.
+    victim.crash();
+    cluster.network().dropWhen((to, message) -> message instanceof InstallSnapshot);
+    cluster.runMillis(100);
+    victim.start();
+    cluster.runMillis(100);
+    InstallSnapshot first = chunks.get(0);
+    victim.pauseUntil(Long.MAX_VALUE); // so that it comes in one turn with a heartbeat
+    victim.node().execute(() -> victim.core().step(leader.core().sender(), first));
+    cluster.runMillis(150);
+    victim.resume();
+    cluster.runMillis(100);
+    cluster.network().dropWhen((to, message) -> false);
+
+    cluster.runMillis(2_000);
+    assertThat(victim.core().appliedIndex()).isEqualTo(leader.core().appliedIndex());
+  }
+
+  private static boolean isLast(InstallSnapshot chunk) {
+    return chunk.offset() + chunk.chunk().length == chunk.snapshot().id().sizeBytes();
   }
 
   @ParameterizedTest

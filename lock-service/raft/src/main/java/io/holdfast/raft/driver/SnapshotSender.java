@@ -36,6 +36,13 @@ final class SnapshotSender {
     private int losses;
 
     private long acknowledged;
+
+    /**
+     * The offset in the latest reply. It is below {@link #acknowledged} if replies were reordered,
+     * or if the receiver lost its part and started again from a late first chunk.
+     */
+    private long reported;
+
     private long sent;
     private long readingOffset = NOT_READING;
     private long lastMoveNanos;
@@ -138,6 +145,7 @@ final class SnapshotSender {
     if (transfer == null || !transfer.snapshot.id().equals(reply.snapshot())) {
       return;
     }
+    transfer.reported = reply.nextOffset();
     if (reply.installed()) {
       transfers.remove(received.from());
     } else if (reply.nextOffset() > transfer.acknowledged) {
@@ -176,6 +184,7 @@ final class SnapshotSender {
 
   private void retry(PeerId peer, Transfer transfer, long nowNanos) {
     transfer.lastMoveNanos = nowNanos;
+    transfer.acknowledged = Math.min(transfer.acknowledged, transfer.reported);
     if (transfer.acknowledged == transfer.size()) {
       // Everything is there: ask whether it is installed.
       send(peer, transfer, transfer.size(), NOTHING);
