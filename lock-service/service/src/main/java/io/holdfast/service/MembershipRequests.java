@@ -8,6 +8,7 @@ import io.holdfast.api.Request;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.driver.MembershipCallback;
 import io.holdfast.raft.driver.NodeStatus;
 import io.holdfast.raft.driver.ProposalFailure;
@@ -18,13 +19,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the administrators of the cluster: lists the members, changes them, and hands leadership
- * over. If the change is made already, the request succeeds, so that a request with an unknown
+ * over. If the change is committed already, the request succeeds, so that a request with an unknown
  * outcome can be repeated.
  */
 final class MembershipRequests {
@@ -69,14 +72,14 @@ final class MembershipRequests {
       add(call, add);
     } else if (request instanceof Request.PromoteMember promote) {
       PeerId peer = member(promote.peer());
-      change(call, configuration().voters().contains(peer), MembershipChange.promote(peer));
+      change(call, it -> it.voters().contains(peer), MembershipChange.promote(peer));
     } else if (request instanceof Request.DemoteMember demote) {
       PeerId peer = member(demote.peer());
-      change(call, configuration().isLearner(peer), MembershipChange.demote(peer));
+      change(call, it -> it.isLearner(peer), MembershipChange.demote(peer));
     } else if (request instanceof Request.RemoveMember remove) {
-      PeerId peer = peer(remove.peer());
-      boolean gone = configuration().retired().contains(peer);
-      change(call, gone, MembershipChange.remove(gone ? peer : member(remove.peer())));
+      PeerId named = peer(remove.peer());
+      PeerId peer = configuration().retired().contains(named) ? named : member(remove.peer());
+      change(call, it -> it.retired().contains(peer), MembershipChange.remove(peer));
     } else {
       throw new IllegalStateException(request.op() + " does not concern the members");
     }
@@ -88,12 +91,18 @@ final class MembershipRequests {
             peer(add.peer()),
             address("peerAddress", add.peerAddress()),
             address("clientAddress", add.clientAddress()));
-    boolean known = member.equals(configuration().members().get(member.id()));
-    change(call, known, MembershipChange.addLearner(member));
+    change(
+        call,
+        it -> member.equals(it.members().get(member.id())),
+        MembershipChange.addLearner(member));
   }
 
-  private void change(Call call, boolean isSo, MembershipChange change) {
-    if (isSo && !configuration().isJoint()) {
+  /**
+   * The newest configuration alone proves nothing: until it is committed, another leader may
+   * discard it, and the peers that it removes may be needed for an election.
+   */
+  private void change(Call call, Predicate<Configuration> isSo, MembershipChange change) {
+    if (Stream.of(committed(), configuration()).allMatch(it -> isSo.test(it) && !it.isJoint())) {
       finish(call, list());
       return;
     }
@@ -171,7 +180,8 @@ final class MembershipRequests {
     for (Member member : status.configuration().members().values()) {
       rows.add(row(member, status));
     }
-    return new Reply.MemberList(rows, status.configuration().isJoint(), status.appliedIndex());
+    boolean changing = status.configuration().isJoint() || committed().isJoint();
+    return new Reply.MemberList(rows, changing, status.appliedIndex());
   }
 
   private static MemberRow row(Member member, NodeStatus status) {
@@ -199,6 +209,11 @@ final class MembershipRequests {
 
   private Configuration configuration() {
     return context.node().core().configuration();
+  }
+
+  private Configuration committed() {
+    RaftCore core = context.node().core();
+    return core.configurationAt(core.commitIndex()).configuration();
   }
 
   private PeerId member(String text) {

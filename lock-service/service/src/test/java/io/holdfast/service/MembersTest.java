@@ -9,6 +9,7 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.message.Message.AppendEntries;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,33 @@ class MembersTest {
       assertThat(errorOf(onLeader.call(acquire(session, 3, "y", 0))))
           .isEqualTo(ErrorCode.UNAVAILABLE);
     }
+  }
+
+  /** An operator who is told of success shuts the peer down, which an election may still need. */
+  @Test
+  void aRepeatedChangeSucceedsOnlyOnceItIsCommitted() {
+    ServiceCluster cluster = new ServiceCluster(1);
+    cluster.world.runMillis(3_000);
+    ServicePeer leader = cluster.settledLeader();
+    ServiceCluster.Client client = cluster.client(leader);
+    Request remove = new Request.RemoveMember(cluster.follower().id().toString());
+    cluster
+        .world
+        .network()
+        .dropWhen(
+            (to, message) ->
+                message instanceof AppendEntries
+                    && leader.core().configuration().members().size() == 2);
+    long first = client.send(remove);
+    cluster.world.runMillis(200);
+    assertThat(leader.core().configuration().members()).hasSize(2);
+
+    assertThat(errorOf(client.call(remove))).isEqualTo(ErrorCode.MEMBERSHIP_REFUSED);
+    assertThat(client.call(Reply.MemberList.class, new Request.Members()).changing()).isTrue();
+
+    cluster.world.network().dropWhen((to, message) -> false);
+    assertThat(client.await(first)).isInstanceOf(Reply.MemberList.class);
+    assertThat(client.call(Reply.MemberList.class, remove).changing()).isFalse();
   }
 
   @Test
