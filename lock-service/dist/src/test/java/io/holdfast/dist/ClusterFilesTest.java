@@ -59,6 +59,35 @@ class ClusterFilesTest {
         .contains(";4=CN=peer-4,O=orders;");
   }
 
+  /** OpenSSL 3 adds them by default, so the test also reads what the script asks for. */
+  @Test
+  void everyCertificateHasBothKeyIdentifiers() throws Exception {
+    Path openssl = Files.createDirectory(folder.resolve("bin")).resolve("openssl");
+    Files.writeString(
+        openssl,
+        """
+        #!/bin/sh
+        case "$1 $2" in
+          'req -x509') cat orders/openssl.conf >authority.txt ;;
+          'x509 -req') cat orders/extensions >certificate.txt ;;
+        esac
+        PATH=${PATH#*:} exec openssl "$@"
+        """);
+    assertThat(openssl.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder builder = script("orders", "127.0.0.1");
+    builder.environment().merge("PATH", openssl.getParent() + ":", (old, bin) -> bin + old);
+    assertThat(builder.start().waitFor()).isZero();
+
+    for (String asked : List.of("authority.txt", "certificate.txt")) {
+      assertThat(folder.resolve(asked))
+          .content()
+          .contains("subjectKeyIdentifier=hash", "authorityKeyIdentifier=keyid");
+    }
+    for (X509Certificate made : List.of(authority(), certificateOf(1))) {
+      assertThat(made.getNonCriticalExtensionOIDs()).contains("2.5.29.14", "2.5.29.35");
+    }
+  }
+
   @Test
   void aPeerWithANameListensWhateverItsHostsFileSays() throws Exception {
     make("orders", "lock-1.example", "127.0.0.1");
