@@ -15,7 +15,7 @@ public final class Limits {
    * credentials. Level 4: an acquire's answer is remembered while its hold lasts, and the log
    * records how long timed holds and waits have run. Level 5: cached holds.
    */
-  public static final int FEATURE_LEVEL = 5;
+  public static final int FEATURE_LEVEL = 6;
 
   /** The feature level of {@code cached} and {@code using}. */
   public static final int CACHE_LEVEL = 5;

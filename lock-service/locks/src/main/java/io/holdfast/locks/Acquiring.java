@@ -49,8 +49,11 @@ final class Acquiring {
     return mayWait ? queue(acquire, request, locks) : busy(acquire, locks[blocked]);
   }
 
-  /** Whether only cached holds are in its way, and its own wait is too short to recall them. */
-  private static boolean awaitsRecall(AcquireRequest acquire, @Nullable LockRecord[] locks) {
+  /**
+   * Whether only cached holds, and tries that wait for a recall, are in its way, and its own wait
+   * is too short for a recall.
+   */
+  private boolean awaitsRecall(AcquireRequest acquire, @Nullable LockRecord[] locks) {
     if (acquire.waitMillis() == Command.WAIT_FOR_EVER
         || acquire.waitMillis() >= Limits.RECALL_WAIT_MILLIS) {
       return false;
@@ -60,7 +63,7 @@ final class Acquiring {
       AcquireMode mode = acquire.mode(at);
       if (lock != null
           && !(lock.waiterCount == 0 && lock.fits(mode))
-          && !lock.fitsAfterRecall(mode)) {
+          && !lock.fitsAfterRecall(mode, state().level)) {
         return false;
       }
     }
@@ -161,7 +164,7 @@ final class Acquiring {
       refusal = refusalOfRoom(acquire, locks);
     }
     if (refusal == null && acquire.waitMillis() != Command.NO_WAIT) {
-      refusal = new DeadlockSearch(state().isFormer()).refusal(acquire, locks);
+      refusal = new DeadlockSearch(state().level).refusal(acquire, locks);
     }
     if (refusal != null) {
       return refusal;

@@ -95,6 +95,13 @@ public sealed interface Command {
   int CACHE_LEVEL = Limits.CACHE_LEVEL;
 
   /**
+   * The feature level from which on a try that waits for a recall neither hides a deadlock nor
+   * makes another try fail, and a resize finds deadlocks through cached holds. It changes decisions
+   * only, and no format.
+   */
+  int TRIES_LEVEL = 6;
+
+  /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
    * returns the session it opened before, with the TTL in force, as long as that session lives;
    * after its end, and within the window of ended sessions, the answer is {@link

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cached hold belongs to no node, because its client gives it up when it is recalled. The
  * exception is a hold that a waiting request says its actor is using. A try that waits for a recall
- * ends by itself, so it needs nothing.
+ * ends by itself, so it needs nothing, and stands for nothing that is ahead of it.
  *
  * <p>The search looks at no more than {@link #STEPS_MAX} holders and queue entries, so that one
  * command has a bounded cost; it does not find a cycle that needs more, and the waits of such a
@@ -92,6 +92,7 @@ final class DeadlockSearch {
   private record Edge(Need need, Node needed, int permits) {}
 
   private final boolean former;
+  private final boolean looksPastTries;
 
   /** By actor, or by wait if it has none. */
   private final Map<Object, Node> nodes = new LinkedHashMap<>();
@@ -105,10 +106,11 @@ final class DeadlockSearch {
   private @Nullable Node askingNode;
 
   /**
-   * @param former whether peers of the first release may apply the same command
+   * @param level the feature level in force
    */
-  DeadlockSearch(boolean former) {
-    this.former = former;
+  DeadlockSearch(int level) {
+    this.former = level == 0;
+    this.looksPastTries = level >= Command.TRIES_LEVEL;
   }
 
   CommandResult.@Nullable Deadlock refusal(AcquireRequest acquire, @Nullable LockRecord[] locks) {
@@ -131,8 +133,8 @@ final class DeadlockSearch {
   }
 
   /** Whether a request that waits already is part of a cycle, as after a lowered limit. */
-  static boolean isOnCycle(Wait wait) {
-    DeadlockSearch search = new DeadlockSearch(false);
+  static boolean isOnCycle(Wait wait, int level) {
+    DeadlockSearch search = new DeadlockSearch(level);
     return search.search(search.node(wait)) != null;
   }
 
@@ -188,14 +190,18 @@ final class DeadlockSearch {
 
   /**
    * What a request needs at a lock. Of those before it in the queue the last one is enough, because
-   * that one needs the others; the holders are left out too if it needs all of them itself.
+   * that one needs the others; the holders are left out too if it needs all of them itself. That is
+   * not so for a try, which is needed only because it may be granted.
    */
-  private void addNeeds(Node node, LockRecord lock, @Nullable QueueEntry before, AcquireMode mode) {
+  private void addNeeds(Node node, LockRecord lock, @Nullable QueueEntry last, AcquireMode mode) {
     steps++;
+    QueueEntry before = last;
+    while (looksPastTries && before != null && before.wait.trying && steps++ <= stepsMax()) {
+      addNeed(node, before);
+      before = before.previous;
+    }
     if (before != null) {
-      Need need = new Need(node, lock, 0);
-      need.add(node(before.wait), 1);
-      node.needs.add(need);
+      addNeed(node, before);
       if (before.mode.lockMode().isAlone()) {
         return;
       }
@@ -221,6 +227,12 @@ final class DeadlockSearch {
         addUsers(need, hold);
       }
     }
+    node.needs.add(need);
+  }
+
+  private void addNeed(Node node, QueueEntry ahead) {
+    Need need = new Need(node, ahead.lock, 0);
+    need.add(node(ahead.wait), 1);
     node.needs.add(need);
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class LockRecord {
   private static final int LOOKED_THROUGH_MAX = 16;
 
-  /** A shared try behind more waiters than this does not wait for a recall. */
+  /** A try behind more waiters than this does not wait for a recall. */
   private static final int RECALL_QUEUE_MAX = 256;
 
   final LockName name;
@@ -98,13 +98,26 @@ final class LockRecord {
     };
   }
 
-  /** Whether a new request would be granted if the cached holds were released. */
-  boolean fitsAfterRecall(AcquireMode wanted) {
-    if (cachedCount == 0 || cachedCount < holdCount || waiterCount > RECALL_QUEUE_MAX) {
+  /**
+   * Whether a new request may be granted once the cached holds are released and the tries in the
+   * queue have ended. Those tries began earlier, so they end before its own wait for a recall does.
+   *
+   * @param level the feature level in force
+   */
+  boolean fitsAfterRecall(AcquireMode wanted, int level) {
+    boolean outwaitsTries = level >= Command.TRIES_LEVEL;
+    boolean fitsNow = outwaitsTries && fits(wanted);
+    boolean allCached = cachedCount > 0 && cachedCount == holdCount;
+    if (!(fitsNow || allCached) || waiterCount > RECALL_QUEUE_MAX) {
       return false;
     }
     for (QueueEntry entry = firstWaiter; entry != null; entry = entry.next) {
-      if (wanted.lockMode().isAlone() || entry.mode.lockMode().isAlone()) {
+      boolean shares =
+          allCached && !wanted.lockMode().isAlone() && !entry.mode.lockMode().isAlone();
+      // A try of this lock alone gets it by the very recall that the new request would need.
+      boolean mayFail =
+          outwaitsTries && entry.wait.trying && (fitsNow || entry.wait.entries.length > 1);
+      if (!shares && !mayFail) {
         return false;
       }
     }

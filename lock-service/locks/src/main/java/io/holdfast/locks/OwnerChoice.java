@@ -117,6 +117,6 @@ final class OwnerChoice {
     AcquireRequest acquire =
         new AcquireRequest(
             requester, asked.items(), true, Command.WAIT_FOR_EVER, 0, 0, false, List.of());
-    return new DeadlockSearch(true).refusal(acquire, locks) != null;
+    return new DeadlockSearch(0).refusal(acquire, locks) != null;
   }
 }

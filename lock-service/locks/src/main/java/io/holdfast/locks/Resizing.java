@@ -86,20 +86,23 @@ final class Resizing {
 
   /**
    * A lower limit can close a cycle, as when a holder waits for a permit that is gone. Every such
-   * cycle includes a waiter of this semaphore whose actor has another hold or wait.
+   * cycle includes a waiter of this semaphore whose actor has another hold or wait, or uses a
+   * cached hold.
    */
   private int cancelDeadlocked(LockRecord lock, List<LockRecord> moved) {
     int cancelled = 0;
     int searches = 0;
+    int level = step.state().level;
     for (QueueEntry entry : newestFirst(lock)) {
       Requester requester = entry.wait.requester;
       Actor actor = requester.session().actor(requester.actor());
       boolean mayBeNeeded =
           entry.wait.entries.length > 1
+              || (level >= Command.TRIES_LEVEL && !entry.wait.using.isEmpty())
               || (actor != null && actor.holdCount + actor.waitCount() > 1);
       if (mayBeNeeded
           && searches++ < DEADLOCK_SEARCHES_MAX
-          && DeadlockSearch.isOnCycle(entry.wait)) {
+          && DeadlockSearch.isOnCycle(entry.wait, level)) {
         cancel(entry.wait, moved);
         cancelled++;
       }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim;
 import io.holdfast.chaos.sim.Ledger.Asked;
 import io.holdfast.chaos.sim.Ledger.Entry;
 import io.holdfast.chaos.sim.Ledger.Stake;
+import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockName;
 import io.holdfast.raft.sim.SimWorld;
@@ -10,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The log refuses a request as a deadlock only if its wait would close a cycle. */
+/**
+ * The log refuses a request as a deadlock only if its wait would close a cycle, and admits no wait
+ * that certainly closes one. The first half counts every doubtful dependency, the second none.
+ */
 final class DeadlockCheck implements Ledger.Listener {
   private final SimWorld world;
   private final LockTruth truth;
@@ -22,6 +26,13 @@ final class DeadlockCheck implements Ledger.Listener {
 
   @Override
   public void applied(Entry entry) {
+    if (entry.result() instanceof CommandResult.Queued && truth.level() >= Command.TRIES_LEVEL) {
+      for (Stake wait : truth.ledger().open()) {
+        if (wait.index == entry.index() && blocks(wait) && waitsForItself(wait)) {
+          world.violate("deadlock", wait + " closes a cycle, and is queued");
+        }
+      }
+    }
     if (entry.result() instanceof CommandResult.Deadlock refusal) {
       Asked asked = Asked.by(entry.command()).orElseThrow();
       if (truth.follows(asked.items().get(0).lock())) {
@@ -31,6 +42,45 @@ final class DeadlockCheck implements Ledger.Listener {
         }
       }
     }
+  }
+
+  /** A try is queued only for a recall, and holds up nothing. */
+  private static boolean blocks(Stake stake) {
+    return !stake.isHold() && stake.asked.waitMillis() != Command.NO_WAIT;
+  }
+
+  private boolean waitsForItself(Stake start) {
+    List<Stake> open = truth.ledger().open();
+    List<Stake> reached = new ArrayList<>(List.of(start));
+    for (int at = 0; at < reached.size(); at++) {
+      Stake wait = reached.get(at);
+      for (Stake hold : open.stream().filter(it -> excludes(it, wait)).toList()) {
+        for (Stake next : open.stream().filter(it -> outlasts(hold, it)).toList()) {
+          if (next == start) {
+            return true;
+          }
+          if (!reached.contains(next)) {
+            reached.add(next);
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean excludes(Stake hold, Stake wait) {
+    return hold.isHold()
+        && !hold.isKept()
+        && hold.lock.equals(wait.lock)
+        && (hold.mode.lockMode().isAlone() || wait.mode.lockMode().isAlone());
+  }
+
+  /** Whether the hold is not released before the wait ends. */
+  private static boolean outlasts(Stake hold, Stake wait) {
+    return blocks(wait)
+        && (hold.cached
+            ? isUsedBy(hold, wait.asked)
+            : hold.asked.actor() != null && isSameThread(hold.asked, wait.asked));
   }
 
   /** Follows all that the request would wait for, until it comes to its own thread. */

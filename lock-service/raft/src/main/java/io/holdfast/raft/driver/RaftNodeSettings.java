@@ -30,7 +30,7 @@ public record RaftNodeSettings(
    * read, to the log, to snapshots or to other peers, raises it by one, and writes the new things
    * only when every member has announced the new level.
    */
-  public static final int FEATURE_LEVEL = 5;
+  public static final int FEATURE_LEVEL = 6;
 
   public RaftNodeSettings {
     if (initialConfiguration.isJoint()) {
