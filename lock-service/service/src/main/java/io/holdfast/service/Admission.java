@@ -107,7 +107,7 @@ final class Admission {
 
   /** A client got an answer that knows the log up to this index. */
   void answeredAsOf(long index) {
-    lag.leaderApplied(index, context.appliedIndex(), context.nowNanos());
+    lag.leaderApplied(index, context.reachedIndex(), context.nowNanos());
   }
 
   /**
@@ -137,7 +137,7 @@ final class Admission {
       String what = shortage;
       return "is waiting for its disk" + (what == null ? "" : ": " + what);
     }
-    boolean isBehind = lag.nanos(context.appliedIndex(), context.nowNanos()) >= STALL_NANOS_MAX;
+    boolean isBehind = lag.nanos(context.reachedIndex(), context.nowNanos()) >= STALL_NANOS_MAX;
     return isBehind && context.leader() != null ? "is behind the leader" : null;
   }
 

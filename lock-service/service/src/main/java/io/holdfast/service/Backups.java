@@ -144,7 +144,7 @@ final class Backups {
     private void begin() {
       EntryId last = context.node().lastApplied();
       // Between the install of another peer's snapshot and its restore the state is older than it.
-      if (context.appliedIndex() < neededIndex || last.equals(EntryId.NONE)) {
+      if (context.reachedIndex() < neededIndex || last.equals(EntryId.NONE)) {
         return;
       }
       view = context.machine().beginSnapshot();

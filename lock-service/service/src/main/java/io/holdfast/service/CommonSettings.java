@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandCodec;
+import io.holdfast.locks.Limit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +11,9 @@ import java.util.List;
  * configuration. The leader puts both in force through the log.
  */
 final class CommonSettings {
+  /** From this feature level on, every member accepts any entry as the index of an answer. */
+  private static final int ANY_INDEX_LEVEL = 6;
+
   private final PeerContext context;
   private final LeaderDeadlines.Proposer proposer;
   private boolean activating;
@@ -20,6 +24,9 @@ final class CommonSettings {
   }
 
   void lead(int levelOfAll) {
+    if (context.isAsRestored() && context.machine().level() < ANY_INDEX_LEVEL) {
+      proposeNoChange();
+    }
     putLimitsInForce();
     activate(levelOfAll);
   }
@@ -42,6 +49,17 @@ final class CommonSettings {
             }
           });
     }
+  }
+
+  /**
+   * This leader's answers carry the index of its snapshot, which need not be a command. An older
+   * follower would count as behind the leader until it has applied a later command.
+   */
+  private void proposeNoChange() {
+    long sessions = context.machine().limits().get(Limit.SESSIONS);
+    proposer.propose(
+        new Command.Configure(List.of(new Command.Setting(Limit.SESSIONS, sessions))),
+        failure -> {});
   }
 
   /** If this proposal is lost, the next leader repeats it. */

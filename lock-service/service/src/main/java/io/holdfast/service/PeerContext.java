@@ -27,6 +27,7 @@ final class PeerContext {
   private @Nullable RaftNode<CommandResult> node;
   private long nowNanos;
   private long appliedIndex;
+  private boolean asRestored;
   private Role role = Role.FOLLOWER;
   private long term;
   private @Nullable PeerId leader;
@@ -88,7 +89,26 @@ final class PeerContext {
     return appliedIndex;
   }
 
+  /**
+   * The last entry of any kind that is applied. An index from another peer may be compared only
+   * with this one, because that peer's snapshot may end with an entry that is no command.
+   */
+  long reachedIndex() {
+    return node().core().appliedIndex();
+  }
+
+  /** Whether no command was applied since a snapshot was restored. */
+  boolean isAsRestored() {
+    return asRestored;
+  }
+
+  void setRestored(long index) {
+    appliedIndex = index;
+    asRestored = true;
+  }
+
   void setApplied(long index) {
+    asRestored = false;
     appliedIndex = index;
   }
 

@@ -564,7 +564,7 @@ public final class PeerService implements EventLoop {
     @Override
     public void restored(EntryId snapshotLast) {
       context.metrics().add(PeerCounter.SNAPSHOTS_RESTORED);
-      context.setApplied(snapshotLast.index());
+      context.setRestored(snapshotLast.index());
       context.machine().drainEvents();
       lookAgain(snapshotLast.index());
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class BackupsTest {
   /** Keeps a backup in memory, and reads as fast as it is told to. */
-  private static final class Sink implements BackupSink {
+  static final class Sink implements BackupSink {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private boolean ready = true;
     private boolean cancelled;
@@ -57,7 +57,7 @@ class BackupsTest {
       failure = why;
     }
 
-    private boolean isOver() {
+    boolean isOver() {
       return ended || failure != null;
     }
   }

@@ -1,0 +1,64 @@
+package io.holdfast.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.raft.driver.RaftNodeSettings;
+import io.holdfast.raft.driver.SnapshotPolicy;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** An idle cluster whose leader restarted from a snapshot that ends with no command. */
+class RestoredLeaderTest {
+  /** After every entry, so also after the empty one of a new leader. */
+  private static final SnapshotPolicy ALWAYS = new SnapshotPolicy(1, 1 << 20, 5, 1 << 10, 2);
+
+  private static ServiceCluster restoredAt(int level) {
+    ServiceCluster cluster =
+        new ServiceCluster(
+            3, it -> it.withSnapshots(ALWAYS).withFeatureLevel(level), UnaryOperator.identity());
+    ServicePeer first = cluster.settledLeader();
+    cluster.client(first).openSession("a", 60_000);
+    handOver(cluster, cluster.follower());
+    first.crash();
+    first.start();
+    cluster.world.runMillis(1_000);
+    handOver(cluster, first);
+    return cluster;
+  }
+
+  private static void handOver(ServiceCluster cluster, ServicePeer to) {
+    cluster.world.runMillis(1_000);
+    cluster.client(cluster.settledLeader()).persist(new Request.Transfer(to.id().toString()));
+    cluster.world.runMillis(1_000);
+    assertThat(cluster.settledLeader()).isSameAs(to);
+  }
+
+  private static long index(ServiceCluster cluster, boolean stale) {
+    Request read = new Request.GetLock("x", stale);
+    return cluster.client(cluster.follower()).call(Reply.LockState.class, read).index();
+  }
+
+  @Test
+  void itsFollowersServe() {
+    ServiceCluster cluster = restoredAt(RaftNodeSettings.FEATURE_LEVEL);
+    assertThat(index(cluster, false)).as("the premise").isGreaterThan(index(cluster, true));
+
+    cluster.world.runMillis(6_000);
+
+    assertThat(cluster.followers()).allMatch(it -> it.service().state().ready());
+    BackupsTest.Sink sink = new BackupsTest.Sink();
+    cluster.follower().service().backup("test", sink);
+    assertThat(cluster.world.runUntil(sink::isOver, 10_000)).as("a backup ends").isTrue();
+  }
+
+  /** Followers below level 6 compare the leader's index with their last command. */
+  @Test
+  void olderFollowersApplyACommandAtTheIndexThatItReports() {
+    for (int level : new int[] {0, 5}) {
+      ServiceCluster cluster = restoredAt(level);
+      assertThat(index(cluster, false)).isEqualTo(index(cluster, true));
+    }
+  }
+}
