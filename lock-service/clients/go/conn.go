@@ -3,7 +3,6 @@ package holdfast
 import (
 	"bufio"
 	"context"
-	"crypto/tls"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -72,6 +71,7 @@ type conn struct {
 	welcome *message
 	slots   chan struct{} // one element for each request in flight that is not urgent
 	unsent  chan struct{} // wakes the writer
+	asked   chan struct{} // wakes the probe
 	closed  chan struct{}
 
 	mu            sync.Mutex
@@ -80,6 +80,7 @@ type conn struct {
 	inFlight      map[int64]inFlight
 	output        []byte
 	receivedAt    time.Time
+	owedSince     time.Time // since when requests are in flight without a break
 	refusingSince time.Time
 	watches       map[string]*watch
 }
@@ -89,28 +90,21 @@ type inFlight struct {
 	hasSlot bool
 }
 
-// dial connects and greets. The error is a *RefusedError if the peer refuses the credentials.
-func dial(ctx context.Context, address, token string, config *Config) (*conn, error) {
-	connect := new(net.Dialer).DialContext
-	if config.TLS != nil {
-		connect = (&tls.Dialer{Config: config.TLS}).DialContext
-	}
-	socket, err := connect(ctx, "tcp", address)
-	if err != nil {
-		return nil, err
-	}
+// newConn greets. The error is a *RefusedError if the peer refuses the credentials.
+func newConn(ctx context.Context, socket net.Conn, address, token string) (*conn, error) {
 	c := &conn{
 		address:  address,
 		token:    token,
 		socket:   socket,
 		reader:   bufio.NewReader(socket),
 		unsent:   make(chan struct{}, 1),
+		asked:    make(chan struct{}, 1),
 		closed:   make(chan struct{}),
 		inFlight: map[int64]inFlight{},
 		watches:  map[string]*watch{},
 	}
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
-	err = c.greet()
+	err := c.greet()
 	if !stop() {
 		err = errors.New("the connection timed out; check the port and the TLS settings")
 	}
@@ -269,6 +263,10 @@ func (c *conn) sendLocked(request fields, hasSlot bool) <-chan *message {
 		close(answer)
 		return answer
 	}
+	if len(c.inFlight) == 0 {
+		c.owedSince = time.Now()
+		signal(c.asked)
+	}
 	c.output = c.appendFrame(c.output, request)
 	c.inFlight[c.lastID] = inFlight{answer, hasSlot}
 	signal(c.unsent)
@@ -293,13 +291,37 @@ func (c *conn) close(why error) error {
 
 var errSilent = errors.New("the peer is not responding")
 
-func (c *conn) closeIfSilent(since time.Time) {
+func (c *conn) isSilentSince(moment time.Time) bool {
 	c.mu.Lock()
-	silent := c.receivedAt.Before(since)
-	c.mu.Unlock()
-	if silent {
+	defer c.mu.Unlock()
+	return c.receivedAt.Before(moment)
+}
+
+func (c *conn) closeIfSilent(since time.Time) {
+	if c.isSilentSince(since) {
 		c.close(errSilent)
 	}
+}
+
+// silentFor returns for how long the peer has sent nothing while it owes an answer.
+func (c *conn) silentFor() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.inFlight) == 0 {
+		return 0
+	}
+	return min(time.Since(c.owedSince), time.Since(c.receivedAt))
+}
+
+// awaitRequest waits until a request is or was just in flight. It returns false if the connection ends.
+func (c *conn) awaitRequest() bool {
+	if c.silentFor() == 0 {
+		select {
+		case <-c.asked:
+		case <-c.closed:
+		}
+	}
+	return !isClosed(c.closed)
 }
 
 // refusingFor records whether the latest answer was a refusal, and returns for how long all were.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -21,11 +22,13 @@ const (
 type link struct {
 	config  *Config
 	log     *logger
+	dialer  *dialer
 	onEvent func(*conn, *message)
 	ctx     context.Context // ends when the link is closed
 	stop    context.CancelFunc
 	// The time for a connection or a leader: short, so that a bad peer costs little of a session's life.
-	step time.Duration
+	step      time.Duration
+	following sync.Mutex // held while a connection to the leader is being opened
 
 	mu         sync.Mutex
 	token      string
@@ -36,7 +39,6 @@ type link struct {
 	rounds     int
 	troubles   map[string]string
 	connecting *task
-	following  bool
 }
 
 // A task is work that several callers wait for. Its error is set before done is closed.
@@ -74,6 +76,7 @@ func fixed(request fields) func() fields { return func() fields { return request
 
 func newLink(config *Config, onEvent func(*conn, *message)) *link {
 	l := &link{config: config, log: &logger{target: config.Logger}, token: config.Token, onEvent: onEvent, troubles: map[string]string{}}
+	l.dialer = &dialer{tls: config.TLS, lookUp: net.DefaultResolver.LookupHost, names: map[string]*resolvedName{}}
 	l.ctx, l.stop = context.WithCancel(context.Background())
 	l.step = max(200*time.Millisecond, min(config.TTL/8, config.Timeout/4, 2*time.Second))
 	return l
@@ -304,10 +307,8 @@ func (l *link) nextAddress() (address string, pause, timeout time.Duration) {
 }
 
 func (l *link) open(address string, timeout time.Duration) (*conn, error) {
-	ctx, cancel := context.WithTimeout(l.ctx, timeout)
-	defer cancel()
 	token := l.currentToken()
-	c, err := dial(ctx, address, token, l.config)
+	c, err := l.dialer.dial(l.ctx, address, token, timeout)
 	if err != nil && token != l.currentToken() {
 		return nil, errTokenReplaced
 	} else if err != nil {
@@ -329,6 +330,7 @@ func (l *link) use(c *conn) {
 	}
 	l.conn = c
 	go c.write()
+	go l.probe(c)
 	go func() {
 		defer context.AfterFunc(l.ctx, func() { c.close(ErrClosed) })()
 		l.leaderIs(c, c.welcome)
@@ -344,10 +346,7 @@ func (l *link) use(c *conn) {
 
 func (l *link) leaderIs(c *conn, news *message) {
 	go l.learnMembers(c)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if leader := news.Leader; !l.following && leader.Peer != "" && leader.Peer != c.welcome.Peer {
-		l.following = true
+	if leader := news.Leader; leader.Peer != "" && leader.Peer != c.welcome.Peer {
 		go l.follow(leader.ClientAddress)
 	}
 }
@@ -372,13 +371,16 @@ func (l *link) learnMembers(c *conn) {
 
 // follow moves to the leader, which saves a hop. The connection in use serves meanwhile.
 func (l *link) follow(address string) {
+	if !l.following.TryLock() {
+		return
+	}
+	defer l.following.Unlock()
 	c, err := l.open(address, l.step)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.following = false
 	if err != nil {
 		return
 	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	if c.welcome.Leader.Peer == c.welcome.Peer && c.welcome.Cluster == l.cluster {
 		l.use(c)
 	} else {

@@ -37,18 +37,29 @@ type scriptedPeer struct {
 	requests chan received
 
 	mu      sync.Mutex
+	name    string
+	leader  fields
 	cluster string
 	manual  []string
 	holds   []fields
+	members []fields
 	seen    []received
 	socket  net.Conn
 }
 
-func newScriptedPeer(t *testing.T) *scriptedPeer {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+func listen(t *testing.T, address string) net.Listener {
+	listener, err := net.Listen("tcp", address)
 	must(t, err)
 	t.Cleanup(func() { listener.Close() })
-	p := &scriptedPeer{t: t, address: listener.Addr().String(), cluster: "one", requests: make(chan received, 1000)}
+	return listener
+}
+
+func newScriptedPeer(t *testing.T) *scriptedPeer {
+	return newScriptedPeerOn(t, listen(t, "127.0.0.1:0"))
+}
+
+func newScriptedPeerOn(t *testing.T, listener net.Listener) *scriptedPeer {
+	p := &scriptedPeer{t: t, address: listener.Addr().String(), name: "p1", cluster: "one", requests: make(chan received, 1000)}
 	go func() {
 		for socket, err := listener.Accept(); err == nil; socket, err = listener.Accept() {
 			go p.serve(socket)
@@ -90,8 +101,8 @@ func (p *scriptedPeer) handle(request received) {
 	}
 	p.seen = append(p.seen, request)
 	reply, isUpkeep := map[string]fields{
-		"hello":        {"peer": "p1", "cluster": p.cluster, "limits": fields{"requestsInFlightMax": 99}},
-		"cluster":      nil,
+		"hello":        {"peer": p.name, "leader": p.leader, "cluster": p.cluster, "limits": fields{"requestsInFlightMax": 99}},
+		"cluster":      {"peers": p.members},
 		"openSession":  {"session": testSession, "ttlMillis": request.TTLMillis},
 		"attach":       {"holds": p.holds},
 		"keepAlive":    nil,

@@ -1,0 +1,140 @@
+package holdfast
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	lookupTimeout = time.Minute
+	// The head start of one address of a name over the next (RFC 8305, section 5).
+	staggerMax = 250 * time.Millisecond
+)
+
+// A dialer opens connections. A name lookup has a timeout of its own and outlives the attempt that
+// began it, so a slow name server delays only the first connection.
+type dialer struct {
+	tls    *tls.Config
+	lookUp func(ctx context.Context, host string) ([]string, error)
+
+	mu    sync.Mutex
+	names map[string]*resolvedName
+}
+
+type resolvedName struct {
+	addresses []string // of the last lookup that succeeded
+	lookup    *task
+}
+
+// resolve returns the addresses of a host in random order. ctx ends the lookup, timeout only the wait.
+func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) ([]string, error) {
+	d.mu.Lock()
+	name := d.names[host]
+	if name == nil {
+		name = new(resolvedName)
+		d.names[host] = name
+	}
+	if len(name.addresses) > 0 {
+		timeout = min(timeout, staggerMax)
+	}
+	name.lookup = name.lookup.start(func() error { return d.refresh(ctx, host, name) })
+	lookup := name.lookup
+	d.mu.Unlock()
+
+	sleep(timeout, lookup.done, ctx.Done())
+	d.mu.Lock()
+	addresses := slices.Clone(name.addresses)
+	d.mu.Unlock()
+	switch {
+	case len(addresses) > 0:
+		rand.Shuffle(len(addresses), func(i, j int) { addresses[i], addresses[j] = addresses[j], addresses[i] })
+		return addresses, nil
+	case isClosed(lookup.done) && lookup.err != nil:
+		return nil, lookup.err
+	}
+	return nil, errors.New("the name lookup has not finished; check the name servers")
+}
+
+func (d *dialer) refresh(ctx context.Context, host string, name *resolvedName) error {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	addresses, err := d.lookUp(ctx, host)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	// The addresses of a deleted name may be given to a stranger.
+	if failed := (*net.DNSError)(nil); err == nil || errors.As(err, &failed) && failed.IsNotFound {
+		name.addresses = addresses
+	}
+	return err
+}
+
+// dial returns the first connection to one of the host's addresses that a peer welcomes. The error
+// is a *RefusedError if a peer refuses the credentials.
+func (d *dialer) dial(ctx context.Context, address, token string, timeout time.Duration) (*conn, error) {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	ips, err := d.resolve(ctx, host, timeout)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	type result struct {
+		conn *conn
+		err  error
+	}
+	results, returned := make(chan result), make(chan struct{})
+	defer close(returned)
+	stagger := min(staggerMax, timeout/time.Duration(len(ips)))
+	for running := 0; running > 0 || len(ips) > 0; {
+		var next <-chan time.Time
+		if len(ips) > 0 {
+			go func(ip string) {
+				c, err := d.connect(ctx, address, net.JoinHostPort(ip, port), token)
+				select {
+				case results <- result{c, err}:
+				case <-returned:
+					if err == nil {
+						c.close(errors.New("another address was faster"))
+					}
+				}
+			}(ips[0])
+			running, ips, next = running+1, ips[1:], time.After(stagger)
+		}
+		select {
+		case <-next:
+		case r := <-results:
+			if running--; r.err == nil {
+				return r.conn, nil
+			} else if refusal := (*RefusedError)(nil); !errors.As(err, &refusal) {
+				err = r.err
+			}
+		}
+	}
+	return nil, err
+}
+
+// connect connects to target, which is one of the IP addresses of address, and greets.
+func (d *dialer) connect(ctx context.Context, address, target, token string) (*conn, error) {
+	connect := new(net.Dialer).DialContext
+	if d.tls != nil {
+		config := d.tls.Clone()
+		if config.ServerName == "" {
+			config.ServerName, _, _ = net.SplitHostPort(address)
+		}
+		connect = (&tls.Dialer{Config: config}).DialContext
+	}
+	socket, err := connect(ctx, "tcp", target)
+	if err != nil {
+		return nil, err
+	}
+	return newConn(ctx, socket, address, token)
+}

@@ -1,0 +1,130 @@
+package holdfast
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"net"
+	"net/http/httptest"
+	"testing"
+	"time"
+)
+
+// named makes the client reach its peer by a name, which lookUp resolves.
+func (s script) named(host string, lookUp func(context.Context, string) ([]string, error)) (port string) {
+	_, port, _ = net.SplitHostPort(s.address)
+	s.client.config.Endpoints = []string{net.JoinHostPort(host, port)}
+	s.client.link.dialer.lookUp = lookUp
+	return port
+}
+
+func resolvingTo(addresses ...string) func(context.Context, string) ([]string, error) {
+	return func(context.Context, string) ([]string, error) { return addresses, nil }
+}
+
+func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
+	s := newScript(t)
+	answers := make(chan []string)
+	s.named("lock.test", func(ctx context.Context, _ string) ([]string, error) {
+		select {
+		case addresses := <-answers:
+			return addresses, nil
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	})
+	_, err := s.client.link.open(s.client.config.Endpoints[0], time.Millisecond)
+	mentions(t, err, "the name lookup has not finished")
+	select {
+	case answers <- []string{"127.0.0.1"}:
+	case <-time.After(testTimeout):
+		t.Fatal("the lookup ended with the attempt")
+	}
+	s.lease("a", 1) // No further lookup is answered.
+}
+
+func TestTheAddressesOfANameAreShuffledAndOutlastAFailedLookupButNotTheName(t *testing.T) {
+	d := &dialer{lookUp: resolvingTo("127.0.0.1", "127.0.0.2"), names: map[string]*resolvedName{}}
+	resolve := func() ([]string, error) {
+		addresses, err := d.resolve(background, "lock.test", testTimeout)
+		await(t, d.names["lock.test"].lookup.done)
+		return addresses, err
+	}
+	first := map[string]bool{}
+	for range 100 {
+		addresses, err := resolve()
+		must(t, err)
+		first[addresses[0]] = true
+		d.lookUp = func(context.Context, string) ([]string, error) { return nil, errors.New("no name server") }
+	}
+	equal(t, len(first), 2)
+	d.lookUp = func(context.Context, string) ([]string, error) { return nil, &net.DNSError{IsNotFound: true} }
+	resolve()
+	addresses, _ := resolve()
+	equal(t, len(addresses), 0)
+}
+
+// A hungListener accepts every other connection without ever answering it.
+type hungListener struct {
+	net.Listener
+	t *testing.T
+}
+
+func (l hungListener) Accept() (net.Conn, error) {
+	hung, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	l.t.Cleanup(func() { hung.Close() })
+	return l.Listener.Accept()
+}
+
+func TestAHungAddressDoesNotHideTheOthersOfItsName(t *testing.T) {
+	t.Parallel()
+	peer := newScriptedPeerOn(t, hungListener{listen(t, "127.0.0.1:0"), t})
+	d := &dialer{lookUp: resolvingTo("127.0.0.1", "127.0.0.1"), names: map[string]*resolvedName{}}
+	c, err := d.dial(background, peer.address, "", testTimeout)
+	must(t, err)
+	c.close(ErrClosed)
+}
+
+func TestTheCertificateMustMatchTheNameNotItsAddress(t *testing.T) {
+	t.Parallel()
+	issuer := httptest.NewTLSServer(nil) // Its certificate is for example.com and 127.0.0.1.
+	issuer.Close()
+	peer := newScriptedPeerOn(t, tls.NewListener(listen(t, "127.0.0.1:0"), issuer.TLS))
+	_, port, _ := net.SplitHostPort(peer.address)
+	d := &dialer{tls: &tls.Config{RootCAs: x509.NewCertPool()}, lookUp: resolvingTo("127.0.0.1"), names: map[string]*resolvedName{}}
+	d.tls.RootCAs.AddCert(issuer.Certificate())
+	c, err := d.dial(background, "example.com:"+port, "", testTimeout)
+	must(t, err)
+	c.close(ErrClosed)
+	_, err = d.dial(background, "lock.test:"+port, "", testTimeout)
+	mentions(t, err, "not lock.test")
+}
+
+// The timeouts are minutes long, so only the probe can make the client move within the test's.
+func TestASilentLeaderIsLeftWhenAnotherPeerNamesTheNext(t *testing.T) {
+	s := newScript(t)
+	next := newScriptedPeer(t)
+	oldLeader := fields{"peer": "p1", "clientAddress": s.address}
+	newLeader := fields{"peer": "p2", "clientAddress": next.address}
+	next.set(func() { next.name, next.leader, next.manual = "p2", newLeader, []string{"hello"} })
+	s.set(func() { s.members = []fields{oldLeader, newLeader} })
+	lease := s.lease("a", 1)
+	s.takeOver("cluster")
+	acquiring := s.start(background, "b")
+	unanswered := s.expect("acquire")
+	s.expect("cluster")
+
+	probe := next.expect("hello")
+	next.takeOver()
+	probe.answer(fields{"peer": "p2", "cluster": "one", "leader": oldLeader})
+	next.event(fields{"event": "leader", "leader": newLeader})
+	repeated := next.expect("acquire")
+	equal(t, repeated.RequestID, unanswered.RequestID)
+	repeated.answer(fields{"token": 2})
+	s.granted(acquiring)
+	must(t, lease.Context().Err())
+}
