@@ -69,20 +69,21 @@ public final class Main {
     if (arguments.length > 0 && PEER_COMMANDS.contains(arguments[0])) {
       PeerJvm.configure();
     }
+    boolean withParent = arguments.length == 4 && arguments[3].equals("--stop-with-parent");
     boolean asService =
-        arguments.length == 3
+        (arguments.length == 3 || withParent)
             && arguments[0].equals("server")
             && arguments[1].equals("--config")
             && !arguments[2].startsWith("-");
-    System.exit(asService ? runPeer(Path.of(arguments[2])) : run(arguments));
+    System.exit(asService ? runPeer(Path.of(arguments[2]), withParent) : run(arguments));
   }
 
   /**
    * As {@link #run} does, without the library for command lines, which takes a fifth of a second.
    */
-  private static int runPeer(Path configuration) {
+  private static int runPeer(Path configuration, boolean stopWithParent) {
     try {
-      return ServerCommand.run(configuration, List.of(), false);
+      return ServerCommand.run(configuration, List.of(), stopWithParent);
     } catch (Exception failure) {
       return Failures.tell(failure, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     }

@@ -43,6 +43,10 @@ public final class PeerProcess {
       command.add("-XX:SharedArchiveFile=" + classes);
       command.add("-Xlog:cds*=off");
     }
+    String bootJars = System.getProperty("holdfast.boot-jars");
+    if (bootJars != null) {
+      command.add("-Xbootclasspath/a:" + bootJars); // as when the archive was made
+    }
     command.addAll(jvmOptions);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
