@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases leases at the end of their work, and finds out whether they covered it. The answer of
- * the service decides, because it also knows of a forced release whose event is still in flight.
- * Without an answer in time, the validity at the end of the work decides, and the client retries
- * the release in the background.
+ * Releases leases at the end of their work, and finds out whether they covered it. They did not if
+ * one was invalid at that moment, or if the service reports its hold as gone: it also knows of a
+ * forced release whose event is still in flight. Without an answer in time, the client retries the
+ * release in the background.
  */
 final class FinalRelease {
   private final Calls calls;
@@ -25,7 +25,12 @@ final class FinalRelease {
     calls = leases.get(0).calls();
     parts =
         leases.stream()
-            .map(lease -> new Part(lease, lease.isValid(), lease.beginRelease(Duration.ZERO)))
+            .map(
+                lease ->
+                    new Part(
+                        lease,
+                        lease.isValid() || lease.isReleased(),
+                        lease.beginRelease(Duration.ZERO)))
             .toList();
   }
 
@@ -47,14 +52,7 @@ final class FinalRelease {
 
   private @Nullable LeaseLostException loss() {
     for (Part part : parts) {
-      boolean covered =
-          part.answer
-              .handle(
-                  (reply, failure) ->
-                      failure == null
-                          || (part.wasValid && !(failure instanceof LeaseLostException)))
-              .getNow(part.wasValid);
-      if (!covered) {
+      if (!part.wasValid || part.lease.hasLapsed()) {
         return part.lease.lost();
       }
     }

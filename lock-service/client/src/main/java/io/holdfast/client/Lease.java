@@ -35,6 +35,9 @@ public final class Lease implements AutoCloseable {
    */
   private volatile boolean released;
 
+  /** Whether the lease was invalid when its release began, or the release found the hold gone. */
+  private volatile boolean lapsed;
+
   Lease(Calls calls, Holding core) {
     this.calls = calls;
     this.core = core;
@@ -180,6 +183,7 @@ public final class Lease implements AutoCloseable {
    *     background, and the lock is free at the latest when the session ends
    * @throws UnavailableException if no peer could be asked in time; the client goes on trying as
    *     well
+   * @throws AccessDeniedException if the credentials are refused; the client goes on trying as well
    */
   public void release() {
     release(Duration.ZERO);
@@ -261,10 +265,21 @@ public final class Lease implements AutoCloseable {
     }
     core.session().checkClock();
     released = core.loss() == null;
-    // The lock is still held if the service refuses to keep it.
+    lapsed = !core.isValid();
     core.release(
         keepMillis,
-        keepMillis == 0 ? completion : completion.onFailure(failure -> released &= !core.isHeld()));
+        completion.onFailure(
+            failure -> {
+              lapsed |= isGone(failure);
+              // The lock is still held if the service refuses to keep it.
+              if (keepMillis > 0 && !isGone(failure)) {
+                released &= !core.isHeld();
+              }
+            }));
+  }
+
+  boolean hasLapsed() {
+    return lapsed;
   }
 
   /**
@@ -324,11 +339,13 @@ public final class Lease implements AutoCloseable {
   }
 
   /** If the session has ended or the service does not know the hold, the lease is lost. */
+  private static boolean isGone(CallFailure failure) {
+    return failure.kind() == CallFailure.Kind.SESSION_LOST
+        || failure.detail().error() == ErrorCode.NOT_HOLDER;
+  }
+
   private HoldfastException exception(CallFailure failure) {
-    boolean gone =
-        failure.kind() == CallFailure.Kind.SESSION_LOST
-            || failure.detail().error() == ErrorCode.NOT_HOLDER;
-    return gone ? lost() : Failures.exception(failure);
+    return isGone(failure) ? lost() : Failures.exception(failure);
   }
 
   Calls calls() {

@@ -6,6 +6,7 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Limits;
+import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -46,6 +47,11 @@ final class Script implements Connector {
 
   /** The leader's log index in keep-alives; grants of the script are at 100. */
   long logIndex = 1;
+
+  /** The losses that keep-alives list, and how many more they omit. */
+  List<LostHold> lost = List.of();
+
+  long lostOmitted;
 
   /** Answers every check from now on, if set. */
   @Nullable Reply checkAnswer = new Reply.Checked(true, 1, List.of());
@@ -168,7 +174,7 @@ final class Script implements Connector {
         return attachAnswer != null ? attachAnswer : new Reply.Attached(attach.session(), holds);
       }
       if (request instanceof Request.KeepAlive alive && answersKeepAlives) {
-        return new Reply.KeptAlive(alive.session(), TTL_MILLIS, logIndex);
+        return new Reply.KeptAlive(alive.session(), TTL_MILLIS, logIndex, lost, lostOmitted);
       }
       if (request instanceof Request.Check) {
         return checkAnswer;

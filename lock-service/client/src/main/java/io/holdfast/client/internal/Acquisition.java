@@ -11,6 +11,7 @@ import io.holdfast.client.internal.GrantReport.Standing;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -76,7 +77,7 @@ public final class Acquisition {
   private Moment notGranted;
 
   /** Holds of the wanted locks whose end was reported since the request was sent. */
-  private final List<Grant> revoked = new ArrayList<>(0);
+  private final Set<Grant> revoked = new HashSet<>(0);
 
   /** The same for their recall. */
   private final List<Grant> recalled = new ArrayList<>(0);
@@ -276,27 +277,23 @@ public final class Acquisition {
     session.settled(sequence);
     queued = false;
     forgotten = true;
-    ForgottenGrants.giveBack(
-        session,
-        wish.locks(),
-        owner,
-        new Completion<>() {
-          @Override
-          public void succeeded(SessionCore same) {
-            forgotten = false;
-            if (done || cancelling) {
-              notGranted();
-            } else {
-              send();
-            }
-          }
+    session.holds().releaseHoldsOf(owner, wish.locks(), this::searched);
+  }
 
-          @Override
-          public void failed(CallFailure failure) {
-            forgotten = false;
-            refused(failure);
-          }
-        });
+  /**
+   * @param cleared whether the owner's name is known to be free; if not, a retry takes another
+   */
+  private void searched(boolean cleared) {
+    forgotten = false;
+    if (session.hasEnded()) {
+      askElsewhere(CallFailure.sessionLost("the session ended before the lock was granted"));
+    } else if (!cleared) {
+      askAfterEndedGrant();
+    } else if (done || cancelling) {
+      notGranted();
+    } else {
+      send();
+    }
   }
 
   /**
@@ -341,8 +338,8 @@ public final class Acquisition {
     session.sequence().settled(sequence);
     queued = false;
     checking = true;
-    Consumer<Boolean> checked =
-        complete -> take(report, complete || report.standing() == Standing.LATE);
+    Consumer<List<Grant>> checked =
+        unchecked -> take(report, unchecked.isEmpty() || report.standing() == Standing.LATE);
     new HoldCheck(session, report.grants(), revoked::add, checked).run();
   }
 
@@ -384,7 +381,7 @@ public final class Acquisition {
     long holdMillis = wish.terms().holdMillis();
     long spentNanos = holdMillis == 0 ? 0 : spentNanos(report.index());
     boolean isOver = holdMillis != 0 && spentNanos >= holdMillis * 1_000_000;
-    if (done || !stands || isOver || grants.stream().anyMatch(revoked::contains)) {
+    if (done || !stands || isOver || grants.stream().anyMatch(this::hasEnded)) {
       for (Grant grant : grants) {
         session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
       }
@@ -405,6 +402,10 @@ public final class Acquisition {
     }
     conclude();
     completion.succeeded(leases);
+  }
+
+  private boolean hasEnded(Grant hold) {
+    return revoked.contains(hold) || session.holds().isReleasing(hold);
   }
 
   /**
@@ -433,6 +434,18 @@ public final class Acquisition {
   /** Finds a later moment to count the longest hold from, if keep-alives give none. */
   void confirmTimedWait() {
     if (queued && !done && wish.terms().holdMillis() != 0) {
+      session.sequence().repeat(sequence);
+    }
+  }
+
+  /** Whether it may have been granted this lock by that time. */
+  boolean mayHaveGot(String lock, long nanos) {
+    Moment waiting = session.sequence().waitingAsOf(sequence);
+    return wish.locks().contains(lock) && (waiting == null || waiting.nanos() - nanos <= 0);
+  }
+
+  void confirmWaitFor(String lock) {
+    if (wish.locks().contains(lock)) {
       session.sequence().repeat(sequence);
     }
   }
@@ -518,6 +531,8 @@ public final class Acquisition {
     }
     if (failure.kind() == CallFailure.Kind.REFUSED) {
       freeNames();
+    } else if (failure.kind() == CallFailure.Kind.UNKNOWN) {
+      session.holds().releaseHoldsOf(owner, wish.locks(), cleared -> {});
     }
     finish(failure);
   }

@@ -9,15 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Directs the events of a session to the connection in use, and finds the holds that were taken
- * while they went elsewhere.
+ * Directs the events of a session to the connection in use, and passes the list of holds in the
+ * response to the {@link Reconciler}.
  */
 final class Attachment {
   private final SessionCore session;
   private final Link link;
   private final ClientRuntime runtime;
   private @Nullable Cancellable retry;
-  private @Nullable HoldCheck check;
   private boolean comparing;
   private boolean compareWanted;
   private boolean unanswered;
@@ -65,13 +64,14 @@ final class Attachment {
    * @param first whether events may be missed until the answer comes
    */
   private void attach(boolean first) {
-    List<LeaseCore> believed = session.leases().all();
+    Reconciler.Comparison comparison = session.holds().compare();
     sentNanos = runtime.nanoTime();
     unanswered =
-        link.sendOnce(new Request.Attach(session.id()), reply -> answered(reply, believed, first));
+        link.sendOnce(
+            new Request.Attach(session.id()), reply -> answered(reply, comparison, first));
   }
 
-  private void answered(Reply reply, List<LeaseCore> believed, boolean first) {
+  private void answered(Reply reply, Reconciler.Comparison comparison, boolean first) {
     unanswered = false;
     if (session.hasEnded() || session.refusedIfEnded(reply)) {
       return;
@@ -92,25 +92,12 @@ final class Attachment {
     }
     List<Grant> holds = attached.holds();
     if (holds == null) {
-      checkEach();
+      comparison.notListed();
       return;
     }
-    session.leases().compare(believed, holds);
+    comparison.listed(holds);
     if (first && !session.leases().areAllAmong(holds)) {
       compareAgain(); // A lease that is younger than the request may be younger than the list too.
     }
-  }
-
-  /** The session has too many holds for a list, or the peer is of the first release. */
-  private void checkEach() {
-    if (check != null) {
-      check.stop();
-    }
-    SessionLeases leases = session.leases();
-    List<Grant> holds = leases.all().stream().map(LeaseCore::grant).toList();
-    check =
-        new HoldCheck(
-            session, holds, hold -> leases.taken(hold, LeaseCore.Loss.REVOKED), complete -> {});
-    check.run();
   }
 }

@@ -5,8 +5,15 @@ import java.util.random.RandomGenerator;
 /** Pauses between attempts: doubling, with full jitter in the upper half, bounded. */
 final class Backoff {
   private static final int DOUBLINGS_MAX = 16;
+  private static final long RETRY_FIRST_NANOS = 20_000_000L;
+  private static final long RETRY_MAX_NANOS = 1_000_000_000L;
 
   private Backoff() {}
+
+  /** The pause before a request is sent again. */
+  static long retryNanos(int failures, RandomGenerator random) {
+    return nanos(failures, RETRY_FIRST_NANOS, RETRY_MAX_NANOS, random);
+  }
 
   /**
    * The pause after this many failed attempts.

@@ -112,7 +112,7 @@ final class CachedHold {
     if (last) {
       release(completion);
     } else {
-      completion.succeeded(new Reply.Released(core.lock()));
+      core.releasedWithoutMessage(completion);
     }
     lock.serve();
   }

@@ -24,9 +24,6 @@ final class Call {
   private boolean insisting;
   private boolean callerTold;
 
-  /** The call whose outcome this one finds, or null. */
-  private @Nullable Call origin;
-
   /** Whether the outcome of a sent attempt is unknown. */
   boolean maybeEffective;
 
@@ -102,13 +99,7 @@ final class Call {
     call.lasting = lasting;
     call.insisting = true;
     call.maybeEffective = true;
-    call.origin = this;
     return call;
-  }
-
-  /** The request whose outcome the caller waits for. */
-  Request subject() {
-    return origin == null ? request() : origin.request();
   }
 
   boolean isLasting() {

@@ -62,6 +62,11 @@ public record CallFailure(Kind kind, Reply.Failed detail) {
     return new CallFailure(Kind.REFUSED, detail);
   }
 
+  /** Whether the session or the client has ended. */
+  boolean endsSession() {
+    return kind == Kind.SESSION_LOST || kind == Kind.CLOSED;
+  }
+
   /** Whether a release was refused although the hold stands. */
   boolean leavesHold() {
     return kind == Kind.REFUSED && detail.error() != ErrorCode.NOT_HOLDER;

@@ -3,6 +3,7 @@ package io.holdfast.client.internal;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,17 +13,20 @@ final class HoldCheck {
   private final SessionCore session;
   private final Iterator<Grant> holds;
   private final Consumer<Grant> onEnded;
-  private final Consumer<Boolean> onDone;
-  private boolean complete = true;
+  private final Consumer<List<Grant>> onDone;
+  private final List<Grant> unchecked = new ArrayList<>(0);
   private boolean stopped;
 
   /**
    * @param onEnded gets each hold that has ended
-   * @param onDone gets whether all could be checked; a principal may have the permission to acquire
-   *     a lock but not to read it
+   * @param onDone gets those that could not be checked; a principal may have the permission to
+   *     acquire a lock but not to read it
    */
   HoldCheck(
-      SessionCore session, List<Grant> holds, Consumer<Grant> onEnded, Consumer<Boolean> onDone) {
+      SessionCore session,
+      List<Grant> holds,
+      Consumer<Grant> onEnded,
+      Consumer<List<Grant>> onDone) {
     this.session = session;
     this.holds = holds.iterator();
     this.onEnded = onEnded;
@@ -30,8 +34,12 @@ final class HoldCheck {
   }
 
   void run() {
-    if (stopped || session.hasEnded() || !holds.hasNext()) {
-      onDone.accept(complete && !holds.hasNext());
+    if (stopped) {
+      return;
+    }
+    if (session.hasEnded() || !holds.hasNext()) {
+      holds.forEachRemaining(unchecked::add);
+      onDone.accept(unchecked);
       return;
     }
     Grant hold = holds.next();
@@ -39,7 +47,7 @@ final class HoldCheck {
     session.sequence().send((id, below) -> check, Call.NO_DEADLINE, true, new Checked(hold));
   }
 
-  /** Asks for no further hold. */
+  /** Asks for no further hold, and never calls {@code onDone}. */
   void stop() {
     stopped = true;
   }
@@ -61,7 +69,7 @@ final class HoldCheck {
 
     @Override
     public void failed(CallFailure failure) {
-      complete = false;
+      unchecked.add(hold);
       // In a task of its own, because the refusal may have come from inside run().
       session.schedule(0, HoldCheck.this::run);
     }

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.Reply;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -44,28 +43,6 @@ final class HoldNames {
       }
     }
     return false;
-  }
-
-  /** Frees the name as soon as the service has no such hold any more. */
-  Completion<Reply> freeing(String lock, String owner, Completion<Reply> completion) {
-    if (inUse.isEmpty()) {
-      return completion;
-    }
-    return new Completion<>() {
-      @Override
-      public void succeeded(Reply reply) {
-        free(lock, owner);
-        completion.succeeded(reply);
-      }
-
-      @Override
-      public void failed(CallFailure failure) {
-        if (failure.kind() == CallFailure.Kind.REFUSED && !failure.leavesHold()) {
-          free(lock, owner);
-        }
-        completion.failed(failure);
-      }
-    };
   }
 
   /** The service has no hold and no waiter of this name any more. */

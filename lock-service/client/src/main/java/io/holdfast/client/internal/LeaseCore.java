@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
@@ -104,6 +105,7 @@ public final class LeaseCore implements Holding {
   /** It is held from now on. */
   void begin() {
     session.leases().add(this);
+    session.holds().claimed(grant);
     HoldEnd first = end;
     if (first != null) {
       scheduleEnd(first);
@@ -206,10 +208,15 @@ public final class LeaseCore implements Holding {
   }
 
   private void holdIsOver() {
+    giveUp(Loss.HOLD_EXPIRED);
+  }
+
+  /** The lease is lost, and the hold is released in case the service still has it. */
+  void giveUp(Loss why) {
     if (state == State.HELD) {
       session.leases().remove(this);
       session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
-      lost(Loss.HOLD_EXPIRED);
+      lost(why);
     }
   }
 
@@ -311,7 +318,7 @@ public final class LeaseCore implements Holding {
     if (state == State.RELEASED || users > 1) {
       users--;
       takesRefusal = false;
-      completion.succeeded(new Reply.Released(lock()));
+      releasedWithoutMessage(completion);
       return;
     }
     state = State.RELEASED;
@@ -321,6 +328,15 @@ public final class LeaseCore implements Holding {
     } else {
       takesRefusal = keepForMillis > 0;
       session.release(grant, owner, waiter, keepMillis, new Keeping(completion));
+    }
+  }
+
+  /** The service confirms nothing, so only a valid lease may report success. */
+  void releasedWithoutMessage(Completion<Reply> completion) {
+    if (state == State.RELEASED || isValid()) {
+      completion.succeeded(new Reply.Released(lock()));
+    } else {
+      completion.failed(notHeld());
     }
   }
 
@@ -364,10 +380,6 @@ public final class LeaseCore implements Holding {
       }
       takesRefusal = false;
       gone();
-      if (stands) {
-        // No caller will release it, so this process keeps the lock for that time.
-        session.schedule(keepMillis * 1_000_000, this::releaseAfterAll);
-      }
       completion.failed(failure);
     }
 
@@ -377,12 +389,6 @@ public final class LeaseCore implements Holding {
         lost(lossWhileReleasing);
       } else if (known != null) {
         scheduleEnd(known);
-      }
-    }
-
-    private void releaseAfterAll() {
-      if (!session.hasEnded()) {
-        session.release(grant, owner, null, 0, Ignored.INSTANCE);
       }
     }
   }
@@ -397,7 +403,12 @@ public final class LeaseCore implements Holding {
     }
     session.call(
         (id, below) -> new Request.Publish(session.id(), id, below, lock(), owner, token(), value),
-        completion);
+        completion.onFailure(
+            failure -> {
+              if (failure.detail().error() == ErrorCode.NOT_HOLDER) {
+                giveUp(Loss.REVOKED);
+              }
+            }));
   }
 
   void atRisk() {

@@ -22,8 +22,6 @@ final class OpenCalls {
   /** Most calls without an answer; more are refused. */
   static final int CALLS_MAX = 1 << 16;
 
-  private static final long RETRY_FIRST_NANOS = 20_000_000L;
-  private static final long RETRY_MAX_NANOS = 1_000_000_000L;
   private static final int SWEEPS_PER_ATTEMPT = 8;
   private static final int PATIENCE_DOUBLINGS_MAX = 4;
 
@@ -74,7 +72,7 @@ final class OpenCalls {
       call.fail(CallFailure.closed());
       return;
     }
-    if (open.size() >= CALLS_MAX) {
+    if (open.size() >= CALLS_MAX && !givesUp(call.request())) {
       call.fail(
           new CallFailure(
               CallFailure.Kind.REFUSED,
@@ -91,6 +89,13 @@ final class OpenCalls {
       send(line, call);
     }
     sweepIfNeeded();
+  }
+
+  /** The holds, waits and sessions that such requests end are bounded themselves. */
+  private static boolean givesUp(Request request) {
+    return request instanceof Request.Release
+        || request instanceof Request.CancelWait
+        || request instanceof Request.CloseSession;
   }
 
   void forget(Call call) {
@@ -230,7 +235,7 @@ final class OpenCalls {
   }
 
   private void retryLater(Call call) {
-    long delay = Backoff.nanos(call.attempts, RETRY_FIRST_NANOS, RETRY_MAX_NANOS, runtime.random());
+    long delay = Backoff.retryNanos(call.attempts, runtime.random());
     call.retry =
         runtime.schedule(
             delay,

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -75,18 +74,21 @@ final class RequestSequence {
   }
 
   private @Nullable Call remove(long sequence) {
-    String waiter = leftoverOf.remove(sequence);
-    if (waiter != null) {
-      leftoversBy.merge(waiter, -1, Integer::sum);
-      leftoversBy.remove(waiter, 0);
-    }
+    countLeftover(leftoverOf.remove(sequence), -1);
     return open.remove(sequence);
   }
 
   /** Until this request ends, the service may count a hold or wait that the waiter has given up. */
   void leftBehind(long sequence, @Nullable String waiter) {
     if (waiter != null && open.containsKey(sequence) && leftoverOf.put(sequence, waiter) == null) {
-      leftoversBy.merge(waiter, 1, Integer::sum);
+      countLeftover(waiter, 1);
+    }
+  }
+
+  void countLeftover(@Nullable String waiter, int change) {
+    if (waiter != null) {
+      leftoversBy.merge(waiter, change, Integer::sum);
+      leftoversBy.remove(waiter, 0);
     }
   }
 
@@ -153,28 +155,6 @@ final class RequestSequence {
   boolean mayTakeEffect(long sequence) {
     Call call = open.get(sequence);
     return call != null && (call.maybeEffective || call.waiting || call.wireId != 0);
-  }
-
-  /**
-   * Whether a request without a final answer may be the one that got this hold, or that releases
-   * it.
-   *
-   * @param owner the owner of the hold, by the service's answer
-   */
-  boolean mayConcern(Grant hold, String owner) {
-    return open.values().stream().anyMatch(call -> mayConcern(call.subject(), hold, owner));
-  }
-
-  private static boolean mayConcern(Request request, Grant hold, String owner) {
-    if (request instanceof Request.Acquire acquire) {
-      return acquire.lock().equals(hold.lock()) && acquire.owner().equals(owner);
-    }
-    if (request instanceof Request.AcquireAll acquire) {
-      return acquire.locks().contains(hold.lock()) && acquire.owner().equals(owner);
-    }
-    return request instanceof Request.Release release
-        && release.lock().equals(hold.lock())
-        && release.token() == hold.token();
   }
 
   /** The request has ended, so do not send it again. */

@@ -3,6 +3,7 @@ package io.holdfast.client.internal;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Grant;
+import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.LeaseCore.Loss;
@@ -51,6 +52,7 @@ public final class SessionCore {
   private final SessionLeases leases = new SessionLeases();
   private final RequestSequence sequence;
   private final SessionWaits waits = new SessionWaits();
+  private final Reconciler holds = new Reconciler(this);
   private final LogMarks marks = new LogMarks();
   private final Attachment attachment;
   private State state = State.OPENING;
@@ -268,7 +270,11 @@ public final class SessionCore {
       leases.lookForDropped(listener);
       waits.lookForOwnHolds(leases.locks(), listener);
     }
-    if (closesWhenIdle && leases.isEmpty() && waits.isEmpty() && sequence.isEmpty()) {
+    if (closesWhenIdle
+        && leases.isEmpty()
+        && waits.isEmpty()
+        && sequence.isEmpty()
+        && holds.isIdle()) {
       close(Ignored.INSTANCE);
       return;
     }
@@ -306,6 +312,7 @@ public final class SessionCore {
     if (checkClock()) {
       return;
     }
+    holds.keptAlive(kept);
     attachment.keptAlive(sentNanos);
     if (kept.index() == 0) {
       waits.confirmTimedWaits();
@@ -384,8 +391,7 @@ public final class SessionCore {
     } else if (event instanceof Event.WaitEnded ended) {
       waits.ended(ended);
     } else if (event instanceof Event.Revoked revoked) {
-      waits.revoked(revoked);
-      leases.revoked(revoked);
+      holds.revoked(new Grant(revoked.lock(), revoked.token()), revoked.reason());
     } else if (event instanceof Event.Recall recall) {
       Grant hold = new Grant(recall.lock(), recall.token());
       waits.recalled(hold);
@@ -416,6 +422,21 @@ public final class SessionCore {
     attachment.compareAgain();
   }
 
+  Reconciler holds() {
+    return holds;
+  }
+
+  /** The holds of this session in the response to a read of a lock. */
+  List<Holder> holdersIn(Reply reply) {
+    return reply instanceof Reply.LockState lock
+        ? lock.holders().stream().filter(it -> it.session() == id && !it.kept()).toList()
+        : List.of();
+  }
+
+  long backoffNanos(int failures) {
+    return Backoff.retryNanos(failures, runtime.random());
+  }
+
   SessionLeases leases() {
     return leases;
   }
@@ -435,6 +456,11 @@ public final class SessionCore {
   /** Sends a request of the session's sequence. */
   void call(RequestSequence.Template request, Completion<Reply> completion) {
     sequence.send(request, settings.requestTimeoutNanos(), false, completion);
+  }
+
+  /** The same, but the request goes on after its timeout was reported. */
+  void callUntilAnswered(RequestSequence.Template request, Completion<Reply> completion) {
+    sequence.send(request, settings.requestTimeoutNanos(), true, completion);
   }
 
   /** Sends the events of a waiting request to its acquisition. */
@@ -459,7 +485,7 @@ public final class SessionCore {
   }
 
   /**
-   * Releases a hold, and tries until it succeeds.
+   * Releases a hold, and retries until it is gone.
    *
    * @param waiter the waiter that the hold counts for, or null
    * @param keepMillis how long the lock stays taken
@@ -470,24 +496,7 @@ public final class SessionCore {
       @Nullable String waiter,
       long keepMillis,
       Completion<Reply> completion) {
-    Completion<Reply> freeing = leases.names().freeing(grant.lock(), owner, completion);
-    Completion<Reply> repeating =
-        new ForgottenRelease(
-            this, next -> release(grant, owner, waiter, keepMillis, next), freeing);
-    Completion<Reply> renamed = new RenamedHold(this, grant, owner, keepMillis, repeating);
-    long number = sequence.next();
-    sendRelease(grant, owner, keepMillis, renamed);
-    sequence.leftBehind(number, waiter);
-  }
-
-  void sendRelease(Grant grant, String owner, long keepMillis, Completion<Reply> completion) {
-    sequence.send(
-        (requestId, below) ->
-            new Request.Release(
-                id, requestId, below, grant.lock(), owner, grant.token(), keepMillis),
-        settings.requestTimeoutNanos(),
-        true,
-        completion);
+    holds.release(new Release(this, grant, owner, waiter, keepMillis, completion));
   }
 
   /** Ends the session here at once, and at the service as soon as it can be reached. */

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.Event;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Limits;
 import io.holdfast.client.internal.LeaseCore.Loss;
@@ -29,6 +28,10 @@ final class SessionLeases {
 
   boolean isEmpty() {
     return leases.isEmpty();
+  }
+
+  int size() {
+    return leases.size();
   }
 
   void add(LeaseCore lease) {
@@ -71,6 +74,13 @@ final class SessionLeases {
     return List.copyOf(leases);
   }
 
+  /** A copy, oldest first. */
+  Set<Grant> grants() {
+    return leases.stream()
+        .map(LeaseCore::grant)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
   boolean hasLock(String lock) {
     return leases.stream().anyMatch(it -> it.isHeld() && it.lock().equals(lock));
   }
@@ -104,41 +114,11 @@ final class SessionLeases {
   }
 
   /** The service took a hold away. */
-  void revoked(Event.Revoked revoked) {
-    Loss why =
-        switch (revoked.reason()) {
-          case FORCED -> Loss.REVOKED;
-          case HOLD_EXPIRED -> Loss.HOLD_EXPIRED;
-        };
-    taken(new Grant(revoked.lock(), revoked.token()), why);
-  }
-
   void taken(Grant hold, Loss why) {
     for (LeaseCore lease : all()) {
-      if (lease.grant().equals(hold)) {
-        taken(lease, why);
-      }
-    }
-  }
-
-  private void taken(LeaseCore lease, Loss why) {
-    if (leases.remove(lease)) {
-      names.free(lease.lock(), lease.owner());
-      lease.lost(why);
-    }
-  }
-
-  /**
-   * The event that a lock was taken away may have gone to a broken connection. If a lease existed
-   * when the request was sent and is not in the answer, the lock was taken.
-   *
-   * @param holds the holds by the service's answer
-   */
-  void compare(List<LeaseCore> believed, List<Grant> holds) {
-    Set<Grant> held = Set.copyOf(holds);
-    for (LeaseCore lease : believed) {
-      if (!held.contains(new Grant(lease.lock(), lease.token()))) {
-        taken(lease, Loss.REVOKED);
+      if (lease.grant().equals(hold) && leases.remove(lease)) {
+        names.free(lease.lock(), lease.owner());
+        lease.lost(why);
       }
     }
   }

@@ -34,6 +34,17 @@ final class SessionWaits {
     List.copyOf(acquisitions.values()).forEach(Acquisition::confirmTimedWait);
   }
 
+  /** Whether a request below this number may have been granted the lock by that time. */
+  boolean mayClaim(String lock, long belowNumber, long nanos) {
+    return acquisitions.entrySet().stream()
+        .anyMatch(it -> it.getKey() < belowNumber && it.getValue().mayHaveGot(lock, nanos));
+  }
+
+  /** Asks whether the requests for this lock still wait. */
+  void confirmWaitsFor(String lock) {
+    List.copyOf(acquisitions.values()).forEach(it -> it.confirmWaitFor(lock));
+  }
+
   /** Whether the waiter of this acquisition has another one that it still wants. */
   boolean hasOtherOf(Acquisition acquisition) {
     return acquisitions.values().stream().anyMatch(it -> it.waitsBeside(acquisition));
@@ -59,8 +70,7 @@ final class SessionWaits {
   }
 
   /** The end of a hold may overtake its grant. */
-  void revoked(Event.Revoked revoked) {
-    Grant hold = new Grant(revoked.lock(), revoked.token());
+  void revoked(Grant hold) {
     acquisitions.values().forEach(it -> it.revoked(hold));
   }
 

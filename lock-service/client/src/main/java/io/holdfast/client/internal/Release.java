@@ -1,0 +1,188 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Grant;
+import io.holdfast.api.Holder;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The release of one hold. It is retried until the service reports that the hold is gone or the
+ * session ends; any other failure is reported to the caller and changes nothing. A release names
+ * its token, so a retry under a new request id is safe.
+ */
+final class Release implements Completion<Reply> {
+  /** For a hold whose owner is unknown. Above feature level 0, the token alone identifies it. */
+  static final String ANY_OWNER = "unknown";
+
+  private final SessionCore session;
+  private final Grant grant;
+  private final String owner;
+  private final @Nullable String waiter;
+  private long keepMillis;
+
+  /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
+  private @Nullable String confirmedOwner;
+
+  /** Null once the caller has a result. */
+  private @Nullable Completion<Reply> caller;
+
+  /** The failure of an earlier request that may have released the hold. */
+  private @Nullable CallFailure uncertain;
+
+  private Runnable onEnd = () -> {};
+  private long sequence;
+  private int failures;
+
+  /**
+   * @param waiter the waiter that the hold counts for, or null
+   * @param keepMillis how long the lock stays taken
+   */
+  Release(
+      SessionCore session,
+      Grant grant,
+      String owner,
+      @Nullable String waiter,
+      long keepMillis,
+      Completion<Reply> caller) {
+    this.session = session;
+    this.grant = grant;
+    this.owner = owner;
+    this.waiter = waiter;
+    this.keepMillis = keepMillis;
+    this.caller = caller;
+  }
+
+  /** Acknowledges a loss, so that keep-alives stop listing it. */
+  static Release ofLost(SessionCore session, Grant grant) {
+    Release release = new Release(session, grant, ANY_OWNER, null, 0, Ignored.INSTANCE);
+    release.confirmedOwner = ANY_OWNER;
+    return release;
+  }
+
+  Grant grant() {
+    return grant;
+  }
+
+  /**
+   * @param ended runs after the last attempt
+   */
+  void start(Runnable ended) {
+    onEnd = ended;
+    session.sequence().countLeftover(waiter, 1);
+    send();
+  }
+
+  private void send() {
+    if (session.hasEnded()) {
+      failed(CallFailure.sessionLost("the session ended before the lock was released"));
+      return;
+    }
+    String named = confirmedOwner == null ? owner : confirmedOwner;
+    long keep = keepMillis;
+    sequence = session.sequence().next();
+    session.callUntilAnswered(
+        (id, below) ->
+            new Request.Release(session.id(), id, below, grant.lock(), named, grant.token(), keep),
+        this);
+  }
+
+  @Override
+  public void succeeded(Reply reply) {
+    gone();
+    takeCaller().succeeded(reply);
+  }
+
+  @Override
+  public void failed(CallFailure failure) {
+    ErrorCode error = failure.detail().error();
+    if (session.hasEnded() || failure.endsSession()) {
+      end();
+      takeCaller().failed(failure);
+    } else if (session.sequence().isOpen(sequence)) {
+      takeCaller().failed(failure); // Only the caller's time is over.
+    } else if (error == ErrorCode.NOT_HOLDER) {
+      notHeld(failure);
+    } else if (error == ErrorCode.REQUEST_TOO_OLD && uncertain == null) {
+      uncertain = failure;
+      send();
+    } else if (keepMillis > 0 && failure.kind() == CallFailure.Kind.REFUSED) {
+      keepRefused(failure);
+    } else {
+      retry(failure);
+    }
+  }
+
+  private void retry(CallFailure failure) {
+    session.schedule(session.backoffNanos(++failures), this::send);
+    takeCaller().failed(failure);
+  }
+
+  /** The caller may take its lease back. Otherwise this process keeps the lock for that time. */
+  private void keepRefused(CallFailure refusal) {
+    takeCaller().failed(refusal);
+    if (session.leases().has(grant)) {
+      end();
+    } else {
+      session.schedule(keepMillis * 1_000_000, this::send);
+      keepMillis = 0;
+    }
+  }
+
+  /**
+   * A leader of the first release also answers {@code not-holder} if only the owner differs, and a
+   * newer leader before it may have renamed the hold. So the owner of the token is read once.
+   */
+  private void notHeld(CallFailure refusal) {
+    if (confirmedOwner != null) {
+      wasGone(refusal);
+      return;
+    }
+    session.call(
+        (id, below) -> new Request.GetLock(grant.lock(), false),
+        new Completion<>() {
+          @Override
+          public void succeeded(Reply reply) {
+            for (Holder holder : session.holdersIn(reply)) {
+              if (holder.token().value() == grant.token() && !holder.owner().equals(owner)) {
+                confirmedOwner = holder.owner();
+                send();
+                return;
+              }
+            }
+            wasGone(refusal);
+          }
+
+          @Override
+          public void failed(CallFailure failure) {
+            if (failure.detail().error() == ErrorCode.FORBIDDEN || session.hasEnded()) {
+              wasGone(refusal);
+            } else {
+              retry(uncertain == null ? refusal : uncertain);
+            }
+          }
+        });
+  }
+
+  private void wasGone(CallFailure refusal) {
+    gone();
+    takeCaller().failed(uncertain == null ? refusal : uncertain);
+  }
+
+  private void gone() {
+    session.leases().names().free(grant.lock(), owner);
+    end();
+  }
+
+  private void end() {
+    session.sequence().countLeftover(waiter, -1);
+    onEnd.run();
+  }
+
+  private Completion<Reply> takeCaller() {
+    Completion<Reply> waiting = caller;
+    caller = null;
+    return waiting == null ? Ignored.INSTANCE : waiting;
+  }
+}
