@@ -15,6 +15,7 @@ import io.holdfast.checker.verdict.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +46,11 @@ public final class LinearizabilityChecker {
     demandTimes(model, rules, history);
     boolean hasForm = demandKnownOperations(model, rules, history);
     MemoryBudget budget = new MemoryBudget(options.memoryLimitBytes());
-    List<PartitionTask<S>> tasks = tasks(model, history, budget);
-    if (!options.forcedOrder()) {
-      tasks.forEach(PartitionTask::useOnlyTheSearch);
-    } else if (rules != null && !hasForm) {
-      tasks.forEach(PartitionTask::skipForcedOrder);
-    }
+    Function<Partition<S>, List<Procedure>> choice =
+        options.forcedOrder()
+            ? partition -> Procedures.withShortcuts(partition, hasForm)
+            : Procedures::searchOnly;
+    List<PartitionTask<S>> tasks = tasks(model, history, budget, choice);
     new Schedule<>(tasks, options, began).run();
     boolean explain = !options.explanationLimit().isZero();
     long deadline = System.nanoTime() + options.explanationLimit().toNanos();
@@ -66,17 +66,21 @@ public final class LinearizabilityChecker {
   }
 
   private static <S> List<PartitionTask<S>> tasks(
-      Model<S> model, History history, MemoryBudget budget) {
+      Model<S> model,
+      History history,
+      MemoryBudget budget,
+      Function<Partition<S>, List<Procedure>> choice) {
     List<PartitionTask<S>> tasks = new ArrayList<>();
     if (!model.isPartitionedByKey() && history.keys().size() > 1) {
       int[] all = new int[history.size()];
       java.util.Arrays.setAll(all, id -> id);
-      tasks.add(new PartitionTask<>(model, history, budget, "", all));
+      tasks.add(new PartitionTask<>(new Partition<>(model, history, all, budget), "", choice));
       return tasks;
     }
     for (int key = 0; key < history.keys().size(); key++) {
       int[] ids = history.operationsOfKey(key);
-      tasks.add(new PartitionTask<>(model, history, budget, history.keys().get(key), ids));
+      Partition<S> partition = new Partition<>(model, history, ids, budget);
+      tasks.add(new PartitionTask<>(partition, history.keys().get(key), choice));
     }
     return tasks;
   }

@@ -1,13 +1,6 @@
 package io.holdfast.checker;
 
-import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
-import io.holdfast.checker.history.History;
-import io.holdfast.checker.model.FencedLock;
-import io.holdfast.checker.model.Model;
-import io.holdfast.checker.search.MemoryBudget;
-import io.holdfast.checker.search.PartitionSearch;
-import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Evidence.Cause;
@@ -15,7 +8,13 @@ import io.holdfast.checker.verdict.Evidence.Undecided;
 import io.holdfast.checker.verdict.Method;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,37 +26,29 @@ final class PartitionTask<S> {
   /** Steps between two checks of the clock. */
   private static final long STEPS_PER_LOOK = 1024;
 
-  /** Steps per operation that the more promising of search and sweep takes before the other. */
-  private static final long HEAD_START = 200;
-
-  /** Steps of the sweep for each step of the search after that. */
-  private static final long SWEEP_SHARE = 4;
-
   private static final String FULL_HEAP = Undecided.ofFullHeap().explanation();
 
   private final Partition<S> partition;
   private final String key;
-  private final PartitionSearch<S> search;
-  private @Nullable FastPath fastPath;
-  private @Nullable LockSweep<S> sweep;
-  private boolean triedFastPath;
-  private boolean triedSweep;
-  private boolean hasForm = true;
-  private boolean searchIsOutOfMemory;
-  private long sweepSteps;
+  private final Function<Partition<S>, List<Procedure>> choice;
 
-  /** What the sweep found: a witness, or a good prefix and why nothing can follow. */
-  private Replay.@Nullable Route swept;
+  /** Empty until the task first runs. */
+  private List<Procedure> procedures = List.of();
 
-  private @Nullable Finding finding;
+  /** Those that may still decide. */
+  private final List<Procedure> running = new ArrayList<>();
+
+  private @Nullable Procedure decider;
   private @Nullable Conclusion conclusion;
   private @Nullable Undecided undecided;
   private long nanos;
 
-  PartitionTask(Model<S> model, History history, MemoryBudget budget, String key, int[] ids) {
-    partition = new Partition<>(model, history, ids, budget);
+  /** The chosen procedures must include one that gives up only for lack of memory. */
+  PartitionTask(
+      Partition<S> partition, String key, Function<Partition<S>, List<Procedure>> choice) {
+    this.partition = partition;
     this.key = key;
-    search = new PartitionSearch<>(model, history, ids, budget);
+    this.choice = choice;
   }
 
   int size() {
@@ -68,15 +59,6 @@ final class PartitionTask<S> {
     return conclusion;
   }
 
-  void useOnlyTheSearch() {
-    triedFastPath = true;
-    triedSweep = true;
-  }
-
-  void skipForcedOrder() {
-    hasForm = false;
-  }
-
   /**
    * Runs for about this many steps, or until the deadline, or until it is stopped.
    *
@@ -84,87 +66,51 @@ final class PartitionTask<S> {
    */
   long run(long stepsMax, long deadlineNanos, BooleanSupplier stop) {
     long began = System.nanoTime();
-    long before = searchedSteps();
+    long before = steps();
     try {
-      if (!triedFastPath) {
-        triedFastPath = true;
-        fastPath = FastPath.decide(partition, hasForm).orElse(null);
-        conclusion = fastPath == null ? null : fastPath.conclusion();
+      if (procedures.isEmpty()) {
+        procedures = choice.apply(partition);
+        running.addAll(procedures);
       }
-      while (conclusion == null
-          && searchedSteps() - before < stepsMax
-          && System.nanoTime() - deadlineNanos < 0
-          && !stop.getAsBoolean()) {
+      do {
         takeTurn();
-      }
+      } while (conclusion == null
+          && steps() - before < stepsMax
+          && System.nanoTime() - deadlineNanos < 0
+          && !stop.getAsBoolean());
     } catch (OutOfMemoryError e) {
       // The budget is only an estimate. If it was too high, the other partitions must still be
       // checked.
-      releaseMemory();
-      fastPath = null;
       giveUp(Cause.MEMORY, FULL_HEAP);
     }
     nanos += System.nanoTime() - began;
-    return searchedSteps() - before;
+    return steps() - before;
   }
 
-  /** The search and the sweep share the steps: each decides histories that the other cannot. */
   private void takeTurn() {
-    // Tokens guide the search of an exclusive lock well.
-    long lead = partition.model() instanceof FencedLock ? -4L * size() : HEAD_START * size();
-    boolean maySweep = sweep != null || !triedSweep;
-    if (maySweep && (searchIsOutOfMemory || sweepSteps < SWEEP_SHARE * search.steps() + lead)) {
-      runSweep();
-    } else if (searchIsOutOfMemory) {
+    Procedure next = Collections.min(running, Comparator.comparingLong(Procedure::cost));
+    Conclusion found = next.run(STEPS_PER_LOOK).orElse(null);
+    if (found == Conclusion.UNKNOWN) {
+      next.releaseMemory();
+      running.remove(next);
+    } else if (found != null) {
+      decider = next;
+      conclusion = found;
+      releaseMemory();
+    }
+    if (conclusion == null && running.isEmpty()) {
       giveUp(
           Cause.MEMORY,
           ("The search reached the memory limit (%s MiB for all keys) after %s steps on this key;"
                   + " raise the memory limit.")
-              .formatted(partition.budget().limitBytes() >> 20, searchedSteps()));
-    } else {
-      Conclusion found = search.run(STEPS_PER_LOOK).orElse(null);
-      searchIsOutOfMemory = found == Conclusion.UNKNOWN;
-      if (found != null && !searchIsOutOfMemory) {
-        conclusion = found;
-        releaseMemory();
-      }
-    }
-  }
-
-  private void runSweep() {
-    if (!triedSweep) {
-      triedSweep = true;
-      sweep =
-          LockSweep.of(partition.model(), partition.history(), partition.ids(), partition.budget())
-              .orElse(null);
-    }
-    LockSweep<S> running = sweep;
-    if (running == null) {
-      return;
-    }
-    Conclusion found = running.run(STEPS_PER_LOOK).orElse(null);
-    sweepSteps = running.steps();
-    if (found == Conclusion.UNKNOWN) {
-      running.releaseMemory();
-      sweep = null;
-    } else if (found != null) {
-      finding = found == Conclusion.INVALID ? running.finding() : null;
-      swept = found == Conclusion.INVALID ? running.goodPrefix() : running.route();
-      conclusion = found;
-      releaseMemory();
+              .formatted(partition.budget().limitBytes() >> 20, steps()));
     }
   }
 
   private void releaseMemory() {
-    search.abandon();
-    if (sweep != null) {
-      sweep.releaseMemory();
-      sweep = null;
+    while (!running.isEmpty()) {
+      running.remove(running.size() - 1).releaseMemory();
     }
-  }
-
-  private long searchedSteps() {
-    return search.steps() + sweepSteps;
   }
 
   /** Ends the task undecided. */
@@ -175,7 +121,11 @@ final class PartitionTask<S> {
   }
 
   long steps() {
-    return fastPath != null ? fastPath.steps() : searchedSteps();
+    long steps = 0;
+    for (Procedure procedure : procedures) {
+      steps += procedure.steps();
+    }
+    return steps;
   }
 
   /**
@@ -207,29 +157,19 @@ final class PartitionTask<S> {
         key,
         found,
         size(),
-        fastPath != null ? Method.FORCED_ORDER : Method.SEARCH,
+        decider == null ? Method.SEARCH : decider.method(),
         steps(),
         Duration.ofNanos(nanos),
         evidence);
   }
 
   private Evidence witness() {
-    Replay.Route route =
-        fastPath != null ? new Replay.Route(fastPath.order(), Replay.Guide.NONE) : swept;
-    if (route == null) {
-      return search.witness();
-    }
+    Replay.Route route = Objects.requireNonNull(decider).witness();
     Replay.verify(partition.model(), partition.history(), partition.ids(), route);
     return new Evidence.Witness(route.order());
   }
 
   private Evidence counterexample(long deadlineNanos) {
-    if (fastPath != null) {
-      return fastPath.counterexample(deadlineNanos);
-    }
-    Replay.Route prefix = swept;
-    return finding == null || prefix == null
-        ? search.counterexample(deadlineNanos)
-        : Explanations.of(finding, () -> prefix, partition, deadlineNanos);
+    return Objects.requireNonNull(decider).counterexample(deadlineNanos);
   }
 }

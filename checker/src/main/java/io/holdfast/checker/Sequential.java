@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> type of the model's states
  */
-final class Sequential<S> implements FastPath {
+final class Sequential<S> implements OnePass {
   /** In a longer history a minimal counterexample is looked for among the last operations. */
   private static final int SEARCHED_MAX = 10_000;
 
@@ -51,7 +51,7 @@ final class Sequential<S> implements FastPath {
   }
 
   /** The decision; empty if the operations need a search. */
-  static <S> Optional<FastPath> decide(
+  static <S> Optional<OnePass> decide(
       Model<S> model, History history, int[] ids, MemoryBudget budget) {
     Sequential<S> sequential = new Sequential<>(model, history, ids, budget);
     return sequential.replay() ? Optional.of(sequential) : Optional.empty();

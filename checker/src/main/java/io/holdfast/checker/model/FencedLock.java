@@ -52,7 +52,24 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
       long most,
       long leaseEndNanos,
       long ttlMillis,
-      long clockNanos) {
+      long clockNanos)
+      implements LockState {
+    @Override
+    public List<Holder> holders() {
+      return held() ? List.of(new Holder(holder, releases)) : List.of();
+    }
+
+    @Override
+    public long lastToken() {
+      return last;
+    }
+
+    @Override
+    public int placeOf(long token, long process, int from) {
+      boolean mayHave = last <= token && token <= most;
+      return from == 0 && held() && mayHave && (process == NONE || process == holder) ? 0 : -1;
+    }
+
     private boolean held() {
       return releases > 0;
     }

@@ -24,7 +24,12 @@ public final class OwnerMutex
    * @param count how often the holder acquired it, 0 when it is free
    * @param holder process that holds it, 0 when it is free
    */
-  public record Hold(int count, long holder) {
+  public record Hold(int count, long holder) implements LockState {
+    @Override
+    public List<Holder> holders() {
+      return count > 0 ? List.of(new Holder(holder, count)) : List.of();
+    }
+
     private boolean by(long process) {
       return count > 0 && holder == process && process != LockHindsight.STRANGER;
     }

@@ -1,12 +1,15 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.queues.QueueOrder;
 import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A first-in, first-out queue: {@code enqueue v}, and {@code dequeue} returning the oldest element.
  * A {@code dequeue} that failed found the queue empty.
  */
-public final class Queue implements Divisible<List<Object>> {
+public final class Queue implements Divisible<List<Object>>, Decidable<List<Object>> {
   /** The only elements that count; empty for all. */
   private final Set<Object> only;
 
@@ -49,6 +52,16 @@ public final class Queue implements Divisible<List<Object>> {
 
   private boolean concerns(@Nullable Object element) {
     return only.isEmpty() || element == null || only.contains(element);
+  }
+
+  @Override
+  public Optional<Decision<List<Object>>> decide(History history, int[] ids) {
+    QueueOrder found = new QueueOrder(history, ids);
+    return switch (found.result()) {
+      case VALID -> Optional.of(new Order<>(found.order()));
+      case INVALID -> Optional.of(new Conflict<>(of(found.contradicting()), ids, new int[0]));
+      case NEEDS_SEARCH -> Optional.empty();
+    };
   }
 
   @Override

@@ -1,18 +1,21 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.registers.Zones;
 import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A register with {@code read} and {@code write}, and with {@code cas [from, to]} if it has
  * compare-and-set. A compare-and-set that failed observed another value than {@code from}.
  */
-public final class Register implements Model<Register.Value> {
+public final class Register implements Decidable<Register.Value> {
   /**
    * The state of the register.
    *
@@ -87,6 +90,16 @@ public final class Register implements Model<Register.Value> {
   }
 
   @Override
+  public Optional<Decision<Value>> decide(History history, int[] ids) {
+    return Zones.decide(history, ids, initial.value())
+        .map(
+            found ->
+                found.conflict().length == 0
+                    ? new Order<>(found.order())
+                    : new Conflict<>(this, found.conflict(), found.order()));
+  }
+
+  @Override
   public boolean isReadOnly(Operation operation) {
     return switch (operation.function()) {
       case "read" -> true;
@@ -133,7 +146,7 @@ public final class Register implements Model<Register.Value> {
         && pair.size() == 2) {
       return "cas from " + pair.get(0) + " to " + pair.get(1) + Problems.ending(operation);
     }
-    return Model.super.describe(operation);
+    return Decidable.super.describe(operation);
   }
 
   @Override

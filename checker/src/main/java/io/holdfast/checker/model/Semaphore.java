@@ -40,7 +40,14 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
    * @param limit all permits there are; 0 until the first request names it
    * @param shares the permits of each process
    */
-  public record State(long limit, List<Share> shares) {
+  public record State(long limit, List<Share> shares) implements LockState {
+    @Override
+    public List<Holder> holders() {
+      List<Holder> holders = new ArrayList<>(shares.size());
+      shares.forEach(share -> holders.add(new Holder(share.process(), share.permits())));
+      return holders;
+    }
+
     private long used() {
       long sum = 0;
       for (Share share : shares) {

@@ -3,6 +3,7 @@ package io.holdfast.checker.model;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -15,7 +16,7 @@ import java.util.List;
  * @param holds the holds, in the order of their grants
  * @param last the greatest token granted, or the least it can be
  */
-public record SharedHolds(List<Hold> holds, long last) {
+public record SharedHolds(List<Hold> holds, long last) implements LockState {
   static final SharedHolds NONE_YET = new SharedHolds(List.of(), 0);
 
   /**
@@ -45,6 +46,39 @@ public record SharedHolds(List<Hold> holds, long last) {
     private Hold followed() {
       return isKnown() ? this : new Hold(process, shared, least, most, later + 1);
     }
+  }
+
+  @Override
+  public List<Holder> holders() {
+    List<Holder> holders = new ArrayList<>(holds.size());
+    holds.forEach(hold -> holders.add(new Holder(hold.process(), 1)));
+    return holders;
+  }
+
+  @Override
+  public long lastToken() {
+    return last;
+  }
+
+  @Override
+  public int placeOf(long token, long process, int from) {
+    for (int place = from; place < holds.size(); place++) {
+      Hold hold = holds.get(place);
+      if (hold.least() <= token
+          && token <= hold.most()
+          && (process == NONE || process == hold.process())) {
+        return place;
+      }
+    }
+    return -1;
+  }
+
+  @Override
+  public SharedHolds withoutTokens() {
+    List<Hold> plain = new ArrayList<>(holds.size());
+    holds.forEach(hold -> plain.add(new Hold(hold.process(), hold.shared(), 0, 0, 0)));
+    plain.sort(Comparator.comparingLong(Hold::process));
+    return new SharedHolds(plain, 0);
   }
 
   boolean isExclusive() {

@@ -8,7 +8,6 @@ import io.holdfast.checker.model.Divisible;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.verdict.Conclusion;
-import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.GoodPrefix;
 import io.holdfast.checker.verdict.Evidence.Refusal;
@@ -134,10 +133,9 @@ public final class PartitionSearch<S> {
     }
   }
 
-  /** After a valid conclusion: the order, replayed through the model. */
-  public Evidence.Witness witness() {
-    Replay.verify(model, history, ids, order);
-    return new Evidence.Witness(order);
+  /** After a valid conclusion: ids of the operations in the order that was found. */
+  public int[] order() {
+    return order;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.holdfast.checker.sweep;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.model.LockState;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.SharedHolds;
 import io.holdfast.checker.model.Step;
@@ -170,7 +171,7 @@ final class Advance<S> {
           }
         }
       }
-      for (LockStates.Holder holder : LockStates.holders(state)) {
+      for (LockState.Holder holder : LockStates.holders(state)) {
         for (Pool pool : requests.client(holder.process()).ends) {
           int member = pool.mayEnd(state) ? nextOf(pool, source) : -1;
           for (S after : member < 0 ? List.<S>of() : step(state, pool.sample())) {
@@ -371,7 +372,7 @@ final class Advance<S> {
 
   private int worth(S state) {
     int worth = 0;
-    for (LockStates.Holder holder : LockStates.holders(state)) {
+    for (LockState.Holder holder : LockStates.holders(state)) {
       Client client = requests.client(holder.process());
       worth += client.ends.isEmpty() ? (client.finishedAt > now ? 64 : 0) : 16;
     }

@@ -3,7 +3,7 @@ package io.holdfast.checker.sweep;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.Operation;
-import io.holdfast.checker.sweep.LockStates.Holder;
+import io.holdfast.checker.model.LockState.Holder;
 import io.holdfast.checker.sweep.Request.Role;
 import io.holdfast.checker.sweep.Requests.Client;
 import io.holdfast.checker.sweep.Requests.Pool;

@@ -5,64 +5,68 @@ import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.locks.ForcedOrder;
 import io.holdfast.checker.locks.LockExplanation;
+import io.holdfast.checker.model.Decidable;
 import io.holdfast.checker.model.ForcedOrderModel;
 import io.holdfast.checker.model.LockRules;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Queue;
-import io.holdfast.checker.queues.QueueOrder;
-import io.holdfast.checker.search.MemoryBudget;
 import io.holdfast.checker.search.PartitionSearch;
 import io.holdfast.checker.sweep.Contradictions;
 import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
-import java.util.List;
+import io.holdfast.checker.verdict.Method;
 import java.util.Optional;
 
-/** A history that was decided without a search. */
-interface FastPath {
+/** A procedure that has decided the partition in one pass, without a search. */
+interface OnePass extends Procedure {
   /** Valid or invalid. */
   Conclusion conclusion();
-
-  /** Events looked at. */
-  long steps();
 
   /** Ids of the operations of a valid history in an order that the model allows. */
   int[] order();
 
-  /**
-   * Why it is invalid.
-   *
-   * @param deadlineNanos when to use the best explanation so far, by {@link System#nanoTime}
-   */
-  Evidence counterexample(long deadlineNanos);
+  @Override
+  default Optional<Conclusion> run(long stepsMax) {
+    return Optional.of(conclusion());
+  }
+
+  @Override
+  default Method method() {
+    return Method.FORCED_ORDER;
+  }
+
+  @Override
+  default Replay.Route witness() {
+    return new Replay.Route(order(), Replay.Guide.NONE);
+  }
 
   /**
    * Decides the partition; empty when it needs a search.
    *
    * @param hasForm whether the operations have the form that a lock's forced order needs
    */
-  static <S> Optional<FastPath> decide(Partition<S> partition, boolean hasForm) {
+  static <S> Optional<OnePass> decide(Partition<S> partition, boolean hasForm) {
     Model<S> model = partition.model();
     History history = partition.history();
     int[] ids = partition.ids();
-    MemoryBudget budget = partition.budget();
-    return (hasForm ? byForcedOrder(model, history, ids, budget) : Optional.<FastPath>empty())
-        .or(() -> Sequential.decide(model, history, ids, budget))
+    return byModel(partition)
+        .or(() -> hasForm ? byForcedOrder(model, history, ids) : Optional.empty())
+        .or(() -> Sequential.decide(model, history, ids, partition.budget()))
         .or(
             () ->
                 Contradictions.find(model, history, ids)
                     .map(finding -> new OfContradiction<>(partition, finding)));
   }
 
-  private static <S> Optional<FastPath> byForcedOrder(
-      Model<S> model, History history, int[] ids, MemoryBudget budget) {
-    if (model instanceof Queue) {
-      QueueOrder order = new QueueOrder(history, ids);
-      return order.result() == QueueOrder.Result.NEEDS_SEARCH
-          ? Optional.empty()
-          : Optional.of(new OfQueue(history, ids, budget, order));
-    }
+  private static <S> Optional<OnePass> byModel(Partition<S> partition) {
+    return partition.model() instanceof Decidable<S> model
+        ? model
+            .decide(partition.history(), partition.ids())
+            .map(decision -> new OfModel<>(partition, decision))
+        : Optional.empty();
+  }
+
+  private static <S> Optional<OnePass> byForcedOrder(Model<S> model, History history, int[] ids) {
     LockRules rules = model instanceof ForcedOrderModel lock ? lock.forcedOrder() : null;
     if (rules == null) {
       return Optional.empty();
@@ -74,7 +78,7 @@ interface FastPath {
   }
 
   /** A few grants of a lock contradict each other, whatever the other operations did. */
-  record OfContradiction<S>(Partition<S> partition, Finding finding) implements FastPath {
+  record OfContradiction<S>(Partition<S> partition, Finding finding) implements OnePass {
     @Override
     public Conclusion conclusion() {
       return Conclusion.INVALID;
@@ -106,7 +110,7 @@ interface FastPath {
 
   /** The order of a lock's grants is told by their tokens or returns. */
   record OfLock<S>(Model<S> model, History history, int[] ids, ForcedOrder found)
-      implements FastPath {
+      implements OnePass {
     @Override
     public Conclusion conclusion() {
       return found.result() == ForcedOrder.Result.VALID ? Conclusion.VALID : Conclusion.INVALID;
@@ -128,36 +132,46 @@ interface FastPath {
     }
   }
 
-  /** The order of a queue's elements is told by when they have to leave. */
-  record OfQueue(History history, int[] ids, MemoryBudget budget, QueueOrder found)
-      implements FastPath {
+  /** The model's own procedure has decided. */
+  record OfModel<S>(Partition<S> partition, Decidable.Decision<S> decision) implements OnePass {
     private static final long STEPS_MAX = 1_000_000;
 
     @Override
     public Conclusion conclusion() {
-      return found.result() == QueueOrder.Result.VALID ? Conclusion.VALID : Conclusion.INVALID;
+      return decision instanceof Decidable.Order ? Conclusion.VALID : Conclusion.INVALID;
     }
 
     @Override
     public long steps() {
-      return ids.length;
+      return partition.ids().length;
     }
 
     @Override
     public int[] order() {
-      return found.order();
+      return ((Decidable.Order<S>) decision).order();
     }
 
-    /** A search among the few elements that contradict each other. */
+    /** A search among the few operations that contradict each other. */
     @Override
     public Evidence counterexample(long deadlineNanos) {
-      PartitionSearch<List<Object>> search =
-          new PartitionSearch<>(Queue.of(found.contradicting()), history, ids, budget);
+      Decidable.Conflict<S> conflict = (Decidable.Conflict<S>) decision;
+      History history = partition.history();
+      PartitionSearch<S> search =
+          new PartitionSearch<>(conflict.model(), history, conflict.ids(), partition.budget());
       Optional<Conclusion> conclusion = search.run(STEPS_MAX);
       search.abandon();
-      return conclusion.equals(Optional.of(Conclusion.INVALID))
-          ? search.counterexample(deadlineNanos)
-          : new Evidence.Unexplained();
+      if (!conclusion.equals(Optional.of(Conclusion.INVALID))) {
+        return new Evidence.Unexplained();
+      }
+      Evidence.Counterexample why = search.counterexample(deadlineNanos);
+      int[] prefix = conflict.prefix();
+      if (prefix.length == 0) {
+        return why;
+      }
+      Replay<S> replay = Replay.of(partition.model(), history, prefix);
+      return why.after(
+          new Evidence.GoodPrefix(prefix, replay.describe()),
+          replay.refusals(history, partition.ids(), prefix, history.returnedAt(why.accused())));
     }
   }
 }

@@ -1,0 +1,41 @@
+package io.holdfast.checker;
+
+import io.holdfast.checker.explain.Replay;
+import io.holdfast.checker.verdict.Conclusion;
+import io.holdfast.checker.verdict.Evidence;
+import io.holdfast.checker.verdict.Method;
+import java.util.Optional;
+
+/** One way to decide a partition, in small pieces. Used by one thread at a time. */
+interface Procedure {
+  /**
+   * Continues for about this many steps.
+   *
+   * @return the conclusion; {@link Conclusion#UNKNOWN} if it gives up; empty if there is more to do
+   */
+  Optional<Conclusion> run(long stepsMax);
+
+  /** Steps done so far. */
+  long steps();
+
+  /** Its steps, weighted. Of the procedures of a partition, the one with the least runs next. */
+  default long cost() {
+    return steps();
+  }
+
+  /** How the verdict names it. */
+  Method method();
+
+  /** After a valid conclusion: the order, which the caller replays. */
+  Replay.Route witness();
+
+  /**
+   * After an invalid conclusion: why.
+   *
+   * @param deadlineNanos when to use the best explanation so far, by {@link System#nanoTime}
+   */
+  Evidence counterexample(long deadlineNanos);
+
+  /** Returns its share of the memory budget. The evidence remains available. */
+  default void releaseMemory() {}
+}

@@ -1,0 +1,163 @@
+package io.holdfast.checker;
+
+import io.holdfast.checker.explain.Finding;
+import io.holdfast.checker.explain.Replay;
+import io.holdfast.checker.model.FencedLock;
+import io.holdfast.checker.search.PartitionSearch;
+import io.holdfast.checker.sweep.LockSweep;
+import io.holdfast.checker.verdict.Conclusion;
+import io.holdfast.checker.verdict.Evidence;
+import io.holdfast.checker.verdict.Method;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the procedures for a partition. */
+final class Procedures {
+  private Procedures() {}
+
+  /** The general search alone. */
+  static <S> List<Procedure> searchOnly(Partition<S> partition) {
+    return List.of(new BySearch<>(partition));
+  }
+
+  /**
+   * A single pass if one decides the partition. Otherwise the search and the sweep: each decides
+   * histories that the other cannot.
+   *
+   * @param hasForm whether the operations have the form that a lock's forced order needs
+   */
+  static <S> List<Procedure> withShortcuts(Partition<S> partition, boolean hasForm) {
+    return OnePass.decide(partition, hasForm)
+        .map(List::<Procedure>of)
+        .orElseGet(() -> List.of(new BySearch<>(partition), new BySweep<>(partition)));
+  }
+
+  private static final class BySearch<S> implements Procedure {
+    /** Steps of the sweep for each step of the search. */
+    private static final long WEIGHT = 4;
+
+    private final PartitionSearch<S> search;
+
+    BySearch(Partition<S> partition) {
+      search =
+          new PartitionSearch<>(
+              partition.model(), partition.history(), partition.ids(), partition.budget());
+    }
+
+    @Override
+    public Optional<Conclusion> run(long stepsMax) {
+      return search.run(stepsMax);
+    }
+
+    @Override
+    public long steps() {
+      return search.steps();
+    }
+
+    @Override
+    public long cost() {
+      return WEIGHT * steps();
+    }
+
+    @Override
+    public Method method() {
+      return Method.SEARCH;
+    }
+
+    @Override
+    public Replay.Route witness() {
+      return new Replay.Route(search.order(), Replay.Guide.NONE);
+    }
+
+    @Override
+    public Evidence counterexample(long deadlineNanos) {
+      return search.counterexample(deadlineNanos);
+    }
+
+    @Override
+    public void releaseMemory() {
+      search.abandon();
+    }
+  }
+
+  /** Gives up at once unless the model is a lock that the sweep supports. */
+  private static final class BySweep<S> implements Procedure {
+    /** Steps per operation before the search begins. */
+    private static final long HEAD_START = 200;
+
+    /** Tokens guide the search of an exclusive lock well, so there the search begins. */
+    private static final long HEAD_START_WITH_TOKENS = -4;
+
+    private final Partition<S> partition;
+    private @Nullable LockSweep<S> sweep;
+    private long steps;
+
+    /** A witness, or the good prefix that {@link #finding} cannot follow. */
+    private Replay.@Nullable Route route;
+
+    private @Nullable Finding finding;
+
+    BySweep(Partition<S> partition) {
+      this.partition = partition;
+    }
+
+    @Override
+    public Optional<Conclusion> run(long stepsMax) {
+      if (sweep == null) {
+        sweep =
+            LockSweep.of(
+                    partition.model(), partition.history(), partition.ids(), partition.budget())
+                .orElse(null);
+      }
+      if (sweep == null) {
+        return Optional.of(Conclusion.UNKNOWN);
+      }
+      Conclusion found = sweep.run(stepsMax).orElse(null);
+      steps = sweep.steps();
+      if (found == Conclusion.VALID) {
+        route = sweep.route();
+      } else if (found == Conclusion.INVALID) {
+        finding = sweep.finding();
+        route = sweep.goodPrefix();
+      }
+      return Optional.ofNullable(found);
+    }
+
+    @Override
+    public long steps() {
+      return steps;
+    }
+
+    @Override
+    public long cost() {
+      long lead = partition.model() instanceof FencedLock ? HEAD_START_WITH_TOKENS : HEAD_START;
+      return steps - lead * partition.ids().length;
+    }
+
+    @Override
+    public Method method() {
+      return Method.SEARCH;
+    }
+
+    @Override
+    public Replay.Route witness() {
+      return Objects.requireNonNull(route);
+    }
+
+    @Override
+    public Evidence counterexample(long deadlineNanos) {
+      return Explanations.of(
+          Objects.requireNonNull(finding), this::witness, partition, deadlineNanos);
+    }
+
+    @Override
+    public void releaseMemory() {
+      if (sweep != null) {
+        sweep.releaseMemory();
+        sweep = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Decides the history of a register without a search. */
+@NullMarked
+package io.holdfast.checker.registers;
+
+import org.jspecify.annotations.NullMarked;
