@@ -1,5 +1,6 @@
 package io.holdfast.server.storage;
 
+import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.DiskFiles.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The file that names the last record that may have been acknowledged.
  *
  * <p>A segment alone cannot show where it ends: a last record whose sectors were lost later looks
- * exactly like one that a power cut tore. So a commit makes its record durable, then makes this
- * file durable, and is acknowledged after both. Whatever is unreadable up to the position in this
- * file is damage. One fsync for both would not do, because a power cut could keep the position and
- * tear its record.
+ * exactly like one that a power cut tore. Whatever is unreadable up to the position in this file is
+ * damage, so a position is written only after its record is durable. A record without a {@link
+ * RecordCopies copy} is acknowledged only when its position is durable too. For one with a copy the
+ * position is written without an fsync: it survives the process, but perhaps not a power cut.
  *
  * <p>The position is stored twice, in different pages, and the higher readable copy counts. So one
  * damaged or stale sector here hides nothing. A position is only a lower bound, and stays true when
@@ -53,7 +54,7 @@ final class LogEnd {
   /**
    * The stored position; {@link Position#NONE} in a directory without the file. Changes nothing.
    *
-   * @throws io.holdfast.raft.spi.StorageException if no copy is readable
+   * @throws StorageException if no copy is readable
    */
   Position read(Set<String> names) {
     if (!names.contains(FileNames.LOG_END)) {
@@ -85,24 +86,48 @@ final class LogEnd {
    * @param position of a record that is durable, in a segment whose name is durable
    */
   void moveTo(Position position) {
-    ByteBuffer frame =
-        Frame.allocate(BODY_BYTES).putLong(position.segment()).putLong(position.record());
-    byte[] sealed = Frame.seal(frame, FILE_NUMBER, 1, 0);
+    byte[] sealed = seal(position);
     for (int copy = 0; copy < COPIES; copy++) {
       System.arraycopy(sealed, 0, pages, copy * PagedVolume.PAGE_BYTES, COPY_BYTES);
     }
     try {
-      if (file == null) {
-        file = openOrCreate();
-      }
-      writeDurably(file);
+      writeDurably(file());
     } catch (IOException e) {
-      String segment = disk.describe(FileNames.segment(position.segment()));
-      throw StoreFile.ioFailure(
-          description,
-          "writing the end marker for record " + position.record() + " of " + segment,
-          e);
+      throw failure(position, e);
     }
+  }
+
+  /**
+   * Like {@link #moveTo}, but leaves it to the kernel when the position reaches the disk. That may
+   * happen in the middle of a later write, so the second copy is left alone.
+   */
+  void moveWithoutFsync(Position position) {
+    try {
+      file().write(0, seal(position), 0, COPY_BYTES);
+    } catch (IOException e) {
+      throw failure(position, e);
+    }
+  }
+
+  private static byte[] seal(Position position) {
+    ByteBuffer frame =
+        Frame.allocate(BODY_BYTES).putLong(position.segment()).putLong(position.record());
+    return Frame.seal(frame, FILE_NUMBER, 1, 0);
+  }
+
+  private StorageException failure(Position position, IOException cause) {
+    String segment = disk.describe(FileNames.segment(position.segment()));
+    return StoreFile.ioFailure(
+        description,
+        "writing the end marker for record " + position.record() + " of " + segment,
+        cause);
+  }
+
+  private DiskFile file() throws IOException {
+    if (file == null) {
+      file = openOrCreate();
+    }
+    return file;
   }
 
   /** The file gets its name only when it is readable, so that no crash looks like damage. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A segment with a successor counts exactly the records its successor names: the successor
  *       was started after a commit, or after a recovery that had settled the end.
  *   <li>The log reaches at least the record that {@link LogEnd} names.
+ *   <li>In the newest segment, an intact {@link RecordCopies copy} replaces an unreadable record.
  *   <li>The newest segment ends at its first unreadable record, if that is torn (one commit was
  *       under way) and nothing follows it. Anything else is damage to acknowledged data.
  *   <li>Segments may be missing at the front only, and only if no entry of the log was in them.
@@ -30,6 +31,7 @@ final class LogRecovery {
   private final StorageIdentity identity;
   private final EntryLocations locations = new EntryLocations();
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+  private final List<StoreFile.Repair> repairs = new ArrayList<>();
   private HardState hardState = HardState.INITIAL;
   private @Nullable SegmentStart start;
 
@@ -38,13 +40,15 @@ final class LogRecovery {
    *
    * @param newestSegment 0 when nothing was ever stored
    * @param newestRecords how many records of the newest segment are valid
+   * @param repairs what must be written to the newest segment so that all of those are readable
    */
   record RecoveredLog(
       HardState hardState,
       EntryLocations locations,
       List<Entry> entries,
       long newestSegment,
-      long newestRecords) {}
+      long newestRecords,
+      List<StoreFile.Repair> repairs) {}
 
   LogRecovery(DiskFiles disk, StorageIdentity identity) {
     this.disk = disk;
@@ -81,7 +85,7 @@ final class LogRecovery {
 
   private RecoveredLog replayAll(SortedSet<Long> numbers) {
     if (numbers.isEmpty()) {
-      return new RecoveredLog(hardState, locations, List.of(), 0, 0);
+      return new RecoveredLog(hardState, locations, List.of(), 0, 0, repairs);
     }
     long newest = numbers.last();
     long oldest = newest;
@@ -100,7 +104,8 @@ final class LogRecovery {
           "the file is missing, and with it the log entries from index " + missing,
           null);
     }
-    return new RecoveredLog(hardState, locations, new ArrayList<>(entries), newest, newestRecords);
+    return new RecoveredLog(
+        hardState, locations, new ArrayList<>(entries), newest, newestRecords, repairs);
   }
 
   /**
@@ -117,6 +122,9 @@ final class LogRecovery {
       long record = 2;
       while (counted == 0 || record <= counted) {
         ByteBuffer body = file.get(record);
+        if (body == null && counted == 0) {
+          body = restore(file, description, record);
+        }
         if (body == null) {
           requireEnd(file, description, record, counted, LogCodec.letsSlotsWait(begun.format()));
           break;
@@ -128,6 +136,19 @@ final class LogRecovery {
       }
       return record - 1;
     }
+  }
+
+  private @Nullable ByteBuffer restore(StoreFile file, String description, long record) {
+    if (file.hasWrongSlot(record - 1)) {
+      throw StoreFile.damaged(
+          description, "the slot of record " + (record - 1) + " is unreadable", null);
+    }
+    StoreFile.Repair repair = file.restoreFromCopy(record);
+    if (repair == null) {
+      return null;
+    }
+    repairs.add(repair);
+    return file.get(record);
   }
 
   private static void requireEnd(
@@ -155,7 +176,7 @@ final class LogRecovery {
     }
   }
 
-  /** Slots do not show the latest records. This protects a store that has no {@link LogEnd} yet. */
+  /** Slots do not show the latest records, and {@link LogEnd} may be behind or missing. */
   private static void requireNothingAfter(StoreFile file, String description, long record) {
     if (file.isCut()) {
       throw StoreFile.damaged(

@@ -25,6 +25,7 @@ import org.mapdb.volume.Volume;
  * damaged chain of pointers ends in an exception instead of running for ever.
  */
 final class PagedVolume extends Volume {
+  static final int SECTOR_BYTES = 512;
   static final int PAGE_BYTES = 4096;
   static final int SLICE_BYTES = 64 * 1024;
 
@@ -237,8 +238,13 @@ final class PagedVolume extends Volume {
 
   private byte[] sliceToChange(long offset, int length) {
     byte[] slice = slice(offset);
-    dirtyPages.set((int) (offset / PAGE_BYTES), (int) ((offset + length - 1) / PAGE_BYTES) + 1);
+    markChanged(offset, offset + length);
     return slice;
+  }
+
+  /** Makes the next {@link #flush()} write the pages of a range. */
+  void markChanged(long from, long to) {
+    dirtyPages.set((int) (from / PAGE_BYTES), (int) ((to - 1) / PAGE_BYTES) + 1);
   }
 
   private void spend(long bytes) {
@@ -396,6 +402,10 @@ final class PagedVolume extends Volume {
   @Override
   public boolean getFileLocked() {
     return false;
+  }
+
+  static long endOfMapDbPage(long offset) {
+    return (offset / MAPDB_PAGE_BYTES + 1) * MAPDB_PAGE_BYTES;
   }
 
   static long roundUp(long value, long multiple) {

@@ -14,13 +14,18 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The log and the hard state: a row of append-only segment files. Each call of {@link #append} is
- * one record, which is forced and then noted in {@link LogEnd}. Single-threaded and deterministic;
- * after an exception it must not be used again, because what the disk holds is then unknown.
+ * one record, which is forced and then noted in {@link LogEnd}; if it has a {@link RecordCopies
+ * copy}, that takes one fsync. Single-threaded and deterministic; after an exception it must not be
+ * used again, because what the disk holds is then unknown.
  */
 final class SegmentedLog {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
+
   /** A record is one durable batch, so this bounds a single batch. */
   static final long RECORD_BYTES_MAX = 256L << 20;
 
@@ -53,6 +58,7 @@ final class SegmentedLog {
   private boolean activeLetsSlotsWait;
   private long newestSegment;
   private long newestRecords;
+  private List<StoreFile.Repair> repairs = List.of();
 
   SegmentedLog(DiskFiles disk, StorageIdentity identity, StorageLimits limits) {
     this.disk = disk;
@@ -72,6 +78,7 @@ final class SegmentedLog {
     locations = found.locations();
     newestSegment = found.newestSegment();
     newestRecords = found.newestRecords();
+    repairs = found.repairs();
     return found;
   }
 
@@ -84,7 +91,15 @@ final class SegmentedLog {
     if (newestSegment == 0) {
       return;
     }
-    try (DiskFile file = disk.open(FileNames.segment(newestSegment))) {
+    String name = FileNames.segment(newestSegment);
+    try (DiskFile file = disk.open(name)) {
+      for (StoreFile.Repair repair : repairs) {
+        LOG.warn(
+            "{}: restoring record {} from its copy. Unless the power failed, check the disk",
+            disk.describe(name),
+            repair.record());
+        file.write(repair.offset(), repair.bytes().array(), 0, repair.bytes().capacity());
+      }
       byte[] zeros = new byte[PagedVolume.PAGE_BYTES];
       byte[] slice = new byte[PagedVolume.SLICE_BYTES];
       long size = file.size();
@@ -152,15 +167,22 @@ final class SegmentedLog {
               + " proposals and replication batches");
     }
     StoreFile file = segmentFor(frame.capacity());
-    file.put(frame);
+    long skippedBefore = file.skippedBytes();
+    boolean copied = false;
     if (activeLetsSlotsWait) {
-      file.commitRecords();
+      copied = file.commitWithCopy(frame);
     } else {
+      file.put(frame);
       file.commit();
     }
     newestRecords = file.records();
-    markEnd();
-    activeBytes += frame.capacity();
+    // A copy is lost with its file, so the end marker must name each segment durably.
+    if (copied && activeBytes > 0) {
+      end.moveWithoutFsync(new LogEnd.Position(newestSegment, newestRecords));
+    } else {
+      markEnd();
+    }
+    activeBytes += frame.capacity() + file.skippedBytes() - skippedBefore;
     for (LogOperation operation : operations) {
       apply(operation);
     }
@@ -290,16 +312,18 @@ final class SegmentedLog {
    * this record.
    */
   void close() {
-    end.close();
     StoreFile file = active;
-    if (file != null) {
-      active = null;
-      try (file) {
+    active = null;
+    try (file) {
+      if (file != null) {
+        markEnd();
         if (file.records() < StorageLimits.SEGMENT_RECORDS_CEILING) {
           file.put(Frame.allocate(0));
           file.commit();
         }
       }
+    } finally {
+      end.close();
     }
   }
 

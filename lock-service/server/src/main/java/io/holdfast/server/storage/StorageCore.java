@@ -127,8 +127,8 @@ public final class StorageCore {
   }
 
   /**
-   * Makes the batches durable, all or none, with one force of the segment and one of the log's end
-   * (more when a segment starts or must grow first).
+   * Makes the batches durable, all or none, with one force of the segment (more when the record has
+   * no {@link RecordCopies copy}, or a segment starts or must grow first).
    */
   public void commit(List<Batch> batches) {
     for (Batch batch : batches) {

@@ -1,6 +1,8 @@
 package io.holdfast.server.storage;
 
 import static io.holdfast.server.storage.PagedVolume.MAPDB_PAGE_BYTES;
+import static io.holdfast.server.storage.PagedVolume.SECTOR_BYTES;
+import static io.holdfast.server.storage.PagedVolume.endOfMapDbPage;
 
 import com.google.common.base.Throwables;
 import io.holdfast.raft.spi.StorageException;
@@ -51,13 +53,16 @@ final class StoreFile implements Closeable {
   private static final long SLOT_LINKED = 0x8;
   private static final long SLOT_OFFSET = 0x0000_FFFF_FFFF_FFF0L;
   private static final int SLOT_SIZE_SHIFT = 48;
-  private static final int SECTOR_BYTES = 512;
 
   private final String description;
   private final long number;
   private final PagedVolume volume;
   private final StoreDirect store;
+  private final RecordCopies copies;
   private long records;
+
+  /** Space between records that holds only copies and zeros. */
+  private long skippedBytes;
 
   /** The last record whose end was needed, and that end: 0 if no record can follow it. */
   private long endedRecord;
@@ -75,11 +80,15 @@ final class StoreFile implements Closeable {
    */
   record Growth(int preallocateBytes, SliceMemory memory) {}
 
+  /** The bytes of an unreadable record, taken from its copy, and where they belong. */
+  record Repair(long record, long offset, ByteBuffer bytes) {}
+
   private StoreFile(
       String description, long number, PagedVolume volume, boolean exists, long records) {
     this.description = description;
     this.number = number;
     this.volume = volume;
+    this.copies = new RecordCopies(volume);
     this.records = records;
     this.store =
         new StoreDirect(
@@ -153,9 +162,42 @@ final class StoreFile implements Closeable {
 
   /** Appends a record; {@link #commit} makes it durable. */
   void put(ByteBuffer frame) {
+    boolean unused = put(frame, false);
+  }
+
+  /**
+   * Appends a record and makes it durable with one fsync. If it follows, its slot may reach the
+   * file later.
+   *
+   * @return whether the record has a {@link RecordCopies copy}
+   */
+  boolean commitWithCopy(ByteBuffer frame) {
+    boolean copied = put(frame, true);
+    volume.letSlotsWait(allFollow);
+    commit();
+    volume.letSlotsWait(false);
+    return copied;
+  }
+
+  private boolean put(ByteBuffer frame, boolean wantsCopy) {
     long record = records + 1;
     byte[] bytes = Frame.seal(frame, number, record, records);
-    long stored = guarded(description, "record " + record, () -> put(record, bytes));
+    return guarded(
+        description,
+        "record " + record,
+        () -> {
+          boolean canFollow = endOfRecord != 0 && endOfRecord == dataTail();
+          boolean copied = wantsCopy && canFollow && copies.add(endOfRecord, bytes);
+          if (!copied) {
+            skipCopies();
+          }
+          requireId(record, put(record, bytes));
+          records = record;
+          return copied;
+        });
+  }
+
+  private void requireId(long record, long stored) {
     if (stored != record) {
       throw new StorageException(
           description
@@ -165,7 +207,6 @@ final class StoreFile implements Closeable {
               + record
               + " was expected. Stop this peer and report it; its data is unchanged");
     }
-    records = record;
   }
 
   private long put(long record, byte[] bytes) {
@@ -189,18 +230,26 @@ final class StoreFile implements Closeable {
   }
 
   private void beginNextSector() {
-    long tail = volume.getLong(DATA_TAIL) & SLOT_OFFSET;
-    long next = (tail / SECTOR_BYTES + 1) * SECTOR_BYTES;
+    long tail = dataTail();
     if (tail != 0) {
-      volume.putLong(DATA_TAIL, DataIO.parity4Set(next % MAPDB_PAGE_BYTES == 0 ? 0 : next));
+      moveDataTail((tail / SECTOR_BYTES + 1) * SECTOR_BYTES);
     }
   }
 
-  /** Like {@link #commit}, but the slots of records that follow may reach the file later. */
-  void commitRecords() {
-    volume.letSlotsWait(allFollow);
-    commit();
-    volume.letSlotsWait(false);
+  private void skipCopies() {
+    long end = copies.leaveBehind();
+    if (end != 0) {
+      skippedBytes += end - dataTail();
+      moveDataTail(end);
+    }
+  }
+
+  private long dataTail() {
+    return volume.getLong(DATA_TAIL) & SLOT_OFFSET;
+  }
+
+  private void moveDataTail(long offset) {
+    volume.putLong(DATA_TAIL, DataIO.parity4Set(endAt(offset)));
   }
 
   /** Writes the new records, and forces the file once. */
@@ -230,10 +279,40 @@ final class StoreFile implements Closeable {
     return records;
   }
 
+  long skippedBytes() {
+    return skippedBytes;
+  }
+
   /** The body of a record, or null if the record is missing or damaged. */
   @Nullable ByteBuffer get(long record) {
-    ByteBuffer body = read(record, () -> store.get(record, Serializer.BYTE_ARRAY_NOSIZE));
+    ByteBuffer body = getBySlot(record);
     return body != null ? body : read(record, () -> readFollowing(record));
+  }
+
+  private @Nullable ByteBuffer getBySlot(long record) {
+    return read(record, () -> store.get(record, Serializer.BYTE_ARRAY_NOSIZE));
+  }
+
+  /** Whether the slot of a readable record is damaged, so that the record's end is unknown. */
+  boolean hasWrongSlot(long record) {
+    return readSlot(record) != 0 && getBySlot(record) == null;
+  }
+
+  /**
+   * Replaces an unreadable record by its copy, in memory only. The record before it must be
+   * readable and have no {@link #hasWrongSlot wrong slot}.
+   *
+   * @return null if there is no intact copy
+   */
+  @Nullable Repair restoreFromCopy(long record) {
+    long offset = endOf(record - 1);
+    byte[] copy =
+        offset == 0 ? null : RecordCopies.find(writtenFrom(offset), offset, number, record);
+    if (copy == null) {
+      return null;
+    }
+    volume.putData(offset, copy, 0, copy.length);
+    return new Repair(record, offset, ByteBuffer.wrap(copy));
   }
 
   private @Nullable ByteBuffer read(long record, Supplier<byte @Nullable []> place) {
@@ -367,15 +446,20 @@ final class StoreFile implements Closeable {
    * length before anything is written to it.
    */
   boolean isCut() {
-    return volume.fileBytes() < endOfPage(lastPage());
+    return volume.fileBytes() < endOfMapDbPage(lastPage());
   }
 
   /**
-   * Whether a later record was begun in the last page, which shows that this one was durable. It
-   * trusts no slot: a damaged one hides the records that follow.
+   * Whether a later record or its copy was begun, which shows that this one was durable. The last
+   * page may hold nothing but a torn write, so this record's own page is searched too.
    */
   boolean hasRecordAfter(long record) {
-    return Frame.hasHeaderAfter(writtenFrom(lastPage()), number, record);
+    long offset = endOf(record - 1);
+    long lastPage = lastPage();
+    return Frame.hasHeaderAfter(writtenFrom(lastPage), number, record)
+        || (offset != 0
+            && offset < lastPage
+            && Frame.hasHeaderAfter(writtenFrom(offset), number, record));
   }
 
   private long lastPage() {
@@ -384,13 +468,9 @@ final class StoreFile implements Closeable {
 
   /** The rest of a page up to its last byte that is not zero, in whole units. */
   private byte[] writtenFrom(long offset) {
-    long lastByte = volume.lastNonZero(offset, Math.min(endOfPage(offset), volume.length()));
+    long lastByte = volume.lastNonZero(offset, Math.min(endOfMapDbPage(offset), volume.length()));
     int units = lastByte < offset ? 0 : (int) (lastByte - offset) / Frame.UNIT_BYTES + 1;
     return bytesAt(offset, units * Frame.UNIT_BYTES);
-  }
-
-  private static long endOfPage(long offset) {
-    return (offset / MAPDB_PAGE_BYTES + 1) * MAPDB_PAGE_BYTES;
   }
 
   private boolean hasZeroSector(long offset, int size) {

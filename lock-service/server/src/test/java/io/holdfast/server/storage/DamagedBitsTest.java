@@ -49,9 +49,10 @@ class DamagedBitsTest {
       SimulatedDisk disk = new SimulatedDisk();
       StorageCore core = new StorageCore(disk, Workload.IDENTITY, Workload.SMALL);
       core.recover();
-      core.commit(List.of(entry(1, 0)));
+      // Too large for copies, which would restore the record.
+      core.commit(List.of(entry(1, RecordCopies.RECORD_BYTES_MAX)));
       byte[] before = disk.bytes(segment);
-      core.commit(List.of(entry(2, bytes)));
+      core.commit(List.of(entry(2, RecordCopies.RECORD_BYTES_MAX + bytes)));
       int start =
           Arrays.mismatch(before, disk.bytes(segment)) / Frame.UNIT_BYTES * Frame.UNIT_BYTES;
       long end = 8L * (start + Frame.HEADER_BYTES);

@@ -60,7 +60,7 @@ class DamagedSectorsTest {
     assertThat(wasSpare(newest)).isTrue();
 
     damageEverything(disk.afterKill());
-    damageEverything(disk.afterPowerCut(random));
+    damageEverything(afterPowerCut());
     core.closeLog();
     damageEverything(disk.afterKill());
 
@@ -78,7 +78,7 @@ class DamagedSectorsTest {
     append(10);
     vote();
 
-    damageEverything(disk.afterPowerCut(random));
+    damageEverything(afterPowerCut());
 
     requireCounts(1_000, 100, 200);
   }
@@ -93,16 +93,14 @@ class DamagedSectorsTest {
       }
     }
     compactTo(acknowledged.last().index(), 100);
-    for (int i = 0; i < 1_000; i++) {
+    for (int i = 0; i < 900; i++) {
       append(16_000);
     }
-    vote();
+    int last = sectorOfAVote();
     String newest = newestSegment();
     assertThat(newest).isEqualTo(FileNames.segment(3));
     assertThat(wasSpare(newest)).isTrue();
-    SimulatedDisk image = disk.afterPowerCut(random);
-    int[] written = image.writtenSectors(newest);
-    int last = written[written.length - 1];
+    SimulatedDisk image = afterPowerCut();
 
     damageSectors(image, newest, sector -> sector % STRIDE == 0 || Math.abs(sector - last) < 3);
 
@@ -120,7 +118,7 @@ class DamagedSectorsTest {
     disk.observe(
         operation -> {
           for (int cut = 0; cut < 3; cut++) {
-            images.add(disk.afterPowerCut(random));
+            images.add(afterPowerCut());
           }
         });
     State before = acknowledged;
@@ -155,7 +153,7 @@ class DamagedSectorsTest {
   void aDamagedCopyOfTheLogsEndHidesNoDamageToTheLastRecord() {
     start(TINY);
     append(10);
-    append(1_500);
+    append(RecordCopies.RECORD_BYTES_MAX);
     int[] written = disk.writtenSectors(FIRST);
     disk.replaceSector(FIRST, written[written.length - 1], new byte[0]);
     assertThat(disk.writtenSectors(FileNames.LOG_END)).hasSize(2);
@@ -178,10 +176,15 @@ class DamagedSectorsTest {
     for (int i = 0; i < 100; i++) {
       append(30);
     }
+    int last = sectorOfAVote();
     disk.delete(FileNames.LOG_END);
-    int[] written = disk.writtenSectors(FIRST);
+    for (int sector : disk.writtenSectors(FIRST)) {
+      if (sector > last + 1) {
+        disk.replaceSector(FIRST, sector, new byte[0]); // They wrote no copies.
+      }
+    }
 
-    damageSectors(disk, FIRST, sector -> sector < written[written.length - 1] - 1);
+    damageSectors(disk, FIRST, sector -> sector < last - 1);
 
     requireCounts(100, 10, 20);
     storage(disk).recover();
@@ -202,6 +205,18 @@ class DamagedSectorsTest {
 
     assertThat(disk.list()).doesNotContain(FIRST);
     assertThat(stateIn(disk)).isEqualTo(acknowledged);
+  }
+
+  private SimulatedDisk afterPowerCut() {
+    return RecordCopiesTest.withDurableLogEnd(disk.afterPowerCut(random));
+  }
+
+  /** Commits a vote, and returns the sector in which its record begins. */
+  private int sectorOfAVote() {
+    byte[] before = disk.bytes(newestSegment());
+    vote();
+    byte[] after = disk.bytes(newestSegment());
+    return Arrays.mismatch(before, after) / SECTOR_BYTES;
   }
 
   private StorageCore storage(SimulatedDisk on) {

@@ -84,7 +84,7 @@ class MapDbLogStorageTest {
       released.countDown();
       listener.awaitAcknowledged(100);
       assertThat(listener.acknowledged).containsExactly(1L, 2L, 100L);
-      assertThat(forces).hasValue(2 * 2);
+      assertThat(forces).hasValue(2);
       assertThat(storage.commits()).isEqualTo(3);
     }
   }
@@ -99,9 +99,9 @@ class MapDbLogStorageTest {
     }
   }
 
-  /** The third commit forces its segment, then the log's end. */
+  /** The first commit takes two fsyncs. The third is large, so it also forces the log's end. */
   @ParameterizedTest
-  @ValueSource(ints = {5, 6})
+  @ValueSource(ints = {4, 5})
   void nothingIsAcknowledgedAfterAFailedForce(int failing) {
     AtomicInteger forces = new AtomicInteger();
     try (MapDbLogStorage storage = startedOverSimulatedDisk()) {
@@ -112,7 +112,9 @@ class MapDbLogStorageTest {
             }
           });
       for (long index = 1; index <= 50 && listener.failures.isEmpty(); index++) {
-        storage.persist(append(index));
+        byte[] payload = new byte[index == 3 ? RecordCopies.RECORD_BYTES_MAX : 1];
+        Entry entry = Entry.command(new EntryId(1, index), payload);
+        storage.persist(new Batch(index, null, null, 0, List.of(entry)));
         listener.awaitAcknowledged(index);
       }
       assertThat(listener.lastAcknowledged()).isEqualTo(2);

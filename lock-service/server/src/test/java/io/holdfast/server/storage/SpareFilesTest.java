@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
+import io.holdfast.raft.HardState;
 import io.holdfast.raft.spi.LogStorage.Batch;
 import io.holdfast.raft.spi.LogStorage.Fetch;
 import io.holdfast.server.storage.DiskFiles.DiskFile;
@@ -35,13 +36,14 @@ class SpareFilesTest {
 
   @Test
   void theNextSegmentIsMadeStepByStep() {
+    core.commit(List.of(new Batch(0, new HardState(1, null, 77), null, 0, List.of())));
     for (int i = 0; i < 2 * RECORDS; i++) {
       long before = disk.totalBytes();
       int forces = disk.count(Operation.FORCE);
       append(1, 100);
       assertThat(disk.totalBytes() - before).isLessThanOrEqualTo(STEP_BYTES);
       if (disk.totalBytes() > before) {
-        assertThat(disk.count(Operation.FORCE) - forces).as("commit and step").isEqualTo(2 + 1);
+        assertThat(disk.count(Operation.FORCE) - forces).as("commit and step").isEqualTo(1 + 1);
       }
     }
     assertThat(FileNames.segments(disk.list())).hasSize(3);

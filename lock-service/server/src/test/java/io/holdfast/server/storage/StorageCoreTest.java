@@ -94,7 +94,7 @@ class StorageCoreTest {
   }
 
   @Test
-  void aGroupOfBatchesCostsOneWriteOfTheSegmentAndOneOfTheLogsEnd() {
+  void aGroupOfBatchesCostsOneFsync() {
     append(1, 1, 1);
     int forces = disk.count(Operation.FORCE);
     int writes = disk.count(Operation.WRITE);
@@ -105,7 +105,7 @@ class StorageCoreTest {
               batch(null, null, 0, entries(i + 2, 2 * i + 2, 2 * i + 2)),
               batch(null, null, 0, entries(i + 2, 2 * i + 3, 2 * i + 3))));
     }
-    assertThat(disk.count(Operation.FORCE) - forces).isEqualTo(2 * 9);
+    assertThat(disk.count(Operation.FORCE) - forces).isEqualTo(9);
     assertThat(disk.count(Operation.WRITE) - writes).isEqualTo(2 * 9);
     assertThat(recoverAgain().entries()).hasSize(19);
   }

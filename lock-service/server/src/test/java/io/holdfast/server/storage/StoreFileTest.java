@@ -27,16 +27,16 @@ class StoreFileTest {
     StoreFile file =
         StoreFile.create(
             disk, NAME, NAME, NUMBER, new StoreFile.Growth(1 << 20, new SliceMemory(16)));
-    put(file, 160);
+    file.put(frame(160));
     file.commit();
     return file;
   }
 
-  private void put(StoreFile file, int frameBytes) {
+  private ByteBuffer frame(int frameBytes) {
     int bodyBytes = frameBytes - Frame.HEADER_BYTES;
     ByteBuffer frame = Frame.allocate(bodyBytes);
-    file.put(frame.position(frame.capacity()));
     sizes.add(bodyBytes);
+    return frame.position(frame.capacity());
   }
 
   /**
@@ -48,8 +48,7 @@ class StoreFileTest {
     try (StoreFile file = begun()) {
       for (int i = 0; i < 600; i++) {
         int kind = random.nextInt(30);
-        put(file, kind == 0 ? 96 : kind == 1 ? 160 : 65_520);
-        file.commitRecords();
+        file.commitWithCopy(frame(kind == 0 ? 96 : kind == 1 ? 160 : 65_520));
         requireAll(disk, sizes.size());
       }
     }
@@ -62,8 +61,8 @@ class StoreFileTest {
       try (StoreFile file = begun()) {
         for (int i = 0; i < 40; i++) {
           byte[] before = disk.bytes(NAME);
-          put(file, 16 * (2 + random.nextInt(random.nextInt(4) == 0 ? 9_000 : 2_000)));
-          file.commitRecords();
+          int units = 2 + random.nextInt(random.nextInt(4) == 0 ? 9_000 : 2_000);
+          file.commitWithCopy(frame(16 * units));
           byte[] after = disk.bytes(NAME);
           System.arraycopy(before, 0, after, 0, SLOTS_END);
           SimulatedDisk image = new SimulatedDisk();
