@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One acquire of a lock, or of several at once, until it becomes a lease, is refused, or is
  * withdrawn. However it ends, it leaves no unknown hold behind: if the lock is granted after the
- * caller has gone, the client releases it.
+ * caller has gone, the client releases it. Its state is the {@link AcquirePhase} of its request and
+ * that of its {@link Caller}.
  */
 public final class Acquisition {
   /**
@@ -51,6 +52,14 @@ public final class Acquisition {
     public Wish {
       locks = List.copyOf(locks);
     }
+  }
+
+  private enum Caller {
+    WAITING,
+    /** Its wait time is over. It accepts a grant that the cancellation finds, but no retry. */
+    OVERDUE,
+    /** It has its result or has withdrawn. Later grants are released. */
+    GONE
   }
 
   /** Pause before a lock is asked for again that an earlier attempt still holds. */
@@ -93,18 +102,9 @@ public final class Acquisition {
   /** Whether the request was sent while a release or withdrawal of its waiter was in flight. */
   private boolean sentBesideLeftovers;
 
-  /** The leader is being asked whether a grant still stands. */
-  private boolean checking;
-
-  private boolean queued;
-  private boolean cancelling;
-
-  /** The service has forgotten its answer, and the client releases a possible grant. */
-  private boolean forgotten;
-
-  /** The caller has its answer or has gone. Later grants are released. */
-  private boolean done;
-
+  private AcquirePhase phase = AcquirePhase.IDLE;
+  private Caller caller = Caller.WAITING;
+  private long queuedNanos;
   private boolean ownHoldReported;
   private @Nullable Cancellable deadline;
 
@@ -138,10 +138,28 @@ public final class Acquisition {
     session.whenOpen(new Opened());
   }
 
+  private void enter(AcquirePhase next) {
+    if (!phase.leadsTo(next)) {
+      throw new IllegalStateException(
+          "the acquire of " + wish.locks() + " cannot go from " + phase + " to " + next);
+    }
+    phase = next;
+  }
+
+  /** The request is not sent again, and gets no more events. */
+  private void settle(AcquirePhase next) {
+    enter(next);
+    session.settled(sequence);
+  }
+
+  private boolean hasCaller() {
+    return caller != Caller.GONE;
+  }
+
   private final class Opened implements Completion<SessionCore> {
     @Override
     public void succeeded(SessionCore opened) {
-      if (!done) {
+      if (hasCaller()) {
         owner = session.leases().names().take(wish.locks(), wish.terms().owner(), waiter);
         if (!takesPartInDeadlockDetection()) {
           waiter = null;
@@ -169,6 +187,7 @@ public final class Acquisition {
   }
 
   private void send() {
+    enter(AcquirePhase.SENT);
     sequence = session.sequence().next();
     notGranted = Moment.now(runtime);
     revoked.clear();
@@ -261,7 +280,7 @@ public final class Acquisition {
       } else if (failure.detail().error() == ErrorCode.REQUEST_TOO_OLD) {
         lookForGrants();
       } else if (isInTheWayOfItself(failure)) {
-        session.settled(sequence);
+        settle(AcquirePhase.IDLE);
         runtime.schedule(LEFTOVER_NANOS, Acquisition.this::askAgain);
       } else {
         refused(failure);
@@ -274,9 +293,7 @@ public final class Acquisition {
    * possible grant, and asks anew if the caller still wants the lock.
    */
   private void lookForGrants() {
-    session.settled(sequence);
-    queued = false;
-    forgotten = true;
+    settle(AcquirePhase.SEARCHING);
     session.holds().releaseHoldsOf(owner, wish.locks(), this::searched);
   }
 
@@ -284,15 +301,14 @@ public final class Acquisition {
    * @param cleared whether the owner's name is known to be free; if not, a retry takes another
    */
   private void searched(boolean cleared) {
-    forgotten = false;
-    if (session.hasEnded()) {
-      askElsewhere(CallFailure.sessionLost("the session ended before the lock was granted"));
-    } else if (!cleared) {
-      askAfterEndedGrant();
-    } else if (done || cancelling) {
-      notGranted();
-    } else {
+    enter(AcquirePhase.IDLE);
+    if (session.hasEnded() || !cleared) {
+      askUnderNewName();
+    } else if (caller == Caller.WAITING) {
       send();
+    } else {
+      freeNames();
+      finish(List.of());
     }
   }
 
@@ -315,29 +331,28 @@ public final class Acquisition {
   }
 
   boolean waitsBeside(Acquisition other) {
-    return other != this && !done && waiter != null && waiter.equals(other.waiter);
+    return other != this && hasCaller() && waiter != null && waiter.equals(other.waiter);
   }
 
   private void askAgain() {
     if (session.hasEnded()) {
-      askElsewhere(CallFailure.sessionLost("the session ended before the lock was granted"));
-    } else if (!done) {
+      askElsewhere();
+    } else if (hasCaller()) {
       send();
     }
   }
 
   /** All locks were granted. */
   void granted(GrantReport report) {
-    if (sequence == 0 || checking) {
+    if (!phase.isPending()) {
       return;
     }
-    if (done || !report.needsCheck()) {
+    if (!hasCaller() || !report.needsCheck()) {
       take(report, report.standing() != Standing.ENDED);
       return;
     }
+    enter(AcquirePhase.CHECKING);
     session.sequence().settled(sequence);
-    queued = false;
-    checking = true;
     Consumer<List<Grant>> checked =
         unchecked -> take(report, unchecked.isEmpty() || report.standing() == Standing.LATE);
     new HoldCheck(session, report.grants(), revoked::add, checked).run();
@@ -345,7 +360,7 @@ public final class Acquisition {
 
   /** An event comes over the attachment, and so does any revocation that follows it. */
   void grantedByEvent(GrantReport report) {
-    missedEvents &= checking;
+    missedEvents &= phase == AcquirePhase.CHECKING;
     granted(report);
   }
 
@@ -371,21 +386,20 @@ public final class Acquisition {
    * @param stands false if a hold has ended, or if that cannot be found out
    */
   private void take(GrantReport report, boolean stands) {
-    checking = false;
-    session.settled(sequence);
+    settle(AcquirePhase.IDLE);
     List<Grant> grants = report.grants();
     if (session.hasEnded()) {
-      askElsewhere(CallFailure.sessionLost("the session ended before the lock was granted"));
+      askElsewhere();
       return;
     }
     long holdMillis = wish.terms().holdMillis();
     long spentNanos = holdMillis == 0 ? 0 : spentNanos(report.index());
     boolean isOver = holdMillis != 0 && spentNanos >= holdMillis * 1_000_000;
-    if (done || !stands || isOver || grants.stream().anyMatch(this::hasEnded)) {
+    if (!hasCaller() || !stands || isOver || grants.stream().anyMatch(this::hasEnded)) {
       for (Grant grant : grants) {
         session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
       }
-      askAfterEndedGrant();
+      askUnderNewName();
       return;
     }
     List<LeaseCore> leases = new ArrayList<>(grants.size());
@@ -400,8 +414,7 @@ public final class Acquisition {
     if (missedEvents) {
       session.compareHolds();
     }
-    conclude();
-    completion.succeeded(leases);
+    finish(leases);
   }
 
   private boolean hasEnded(Grant hold) {
@@ -418,22 +431,20 @@ public final class Acquisition {
     return Math.max(0, from.nanosUntil(Moment.now(runtime)) - session.ttlNanos() / 2);
   }
 
-  private void askAfterEndedGrant() {
-    if (done) {
-      return;
-    }
-    if (cancelling) {
-      conclude();
-      completion.succeeded(List.of());
-    } else {
-      queued = false;
+  /** The service may still have a hold under the name of the last request. */
+  private void askUnderNewName() {
+    if (session.hasEnded()) {
+      askElsewhere();
+    } else if (caller == Caller.WAITING) {
       session.whenOpen(new Opened());
+    } else {
+      finish(List.of());
     }
   }
 
   /** Finds a later moment to count the longest hold from, if keep-alives give none. */
   void confirmTimedWait() {
-    if (queued && !done && wish.terms().holdMillis() != 0) {
+    if (phase == AcquirePhase.QUEUED && hasCaller() && wish.terms().holdMillis() != 0) {
       session.sequence().repeat(sequence);
     }
   }
@@ -457,7 +468,7 @@ public final class Acquisition {
    */
   void lookForOwnHold(Set<String> held, CoreListener listener) {
     long waitedNanos = runtime.nanoTime() - startedNanos;
-    if (ownHoldReported || done || waitedNanos < LONG_WAIT_NANOS) {
+    if (ownHoldReported || !hasCaller() || waitedNanos < LONG_WAIT_NANOS) {
       return;
     }
     for (String lock : wish.locks()) {
@@ -469,9 +480,13 @@ public final class Acquisition {
     }
   }
 
+  private void askElsewhere() {
+    askElsewhere(CallFailure.sessionLost("the session ended before the lock was granted"));
+  }
+
   /** A waiting request holds nothing yet, so it need not give up if its session is lost. */
   private void askElsewhere(CallFailure sessionLost) {
-    if (done) {
+    if (!hasCaller()) {
       return;
     }
     SessionCore next = sessions.get();
@@ -481,22 +496,28 @@ public final class Acquisition {
     }
     session = next;
     sequence = 0;
-    queued = false;
-    cancelling = false;
+    owner = "";
+    caller = Caller.WAITING;
     session.whenOpen(new Opened());
   }
 
   private void queued() {
-    queued = true;
+    if (phase == AcquirePhase.SENT) {
+      enter(AcquirePhase.QUEUED);
+      queuedNanos = runtime.nanoTime();
+    }
     Moment asOf = session.sequence().waitingAsOf(sequence);
     notGranted = asOf == null ? notGranted : notGranted.orLater(asOf);
-    if (done) {
+    if (!hasCaller() && phase == AcquirePhase.QUEUED) {
       cancelAtService();
     }
   }
 
   /** The service ended the wait. */
   void waitEnded(WaitEnd reason) {
+    if (!phase.isPending() && reason != WaitEnd.SESSION_ENDED) {
+      return;
+    }
     switch (reason) {
       case TIMEOUT, REPLACED -> notGranted();
       case CANCELLED -> confirmCancellation();
@@ -509,22 +530,19 @@ public final class Acquisition {
    * be a grant. The response to the client's own cancellation, or to a retry, tells them apart.
    */
   private void confirmCancellation() {
-    if (!cancelling) {
+    if (phase != AcquirePhase.CANCELLING) {
       session.sequence().repeat(sequence);
     }
   }
 
   private void notGranted() {
-    session.settled(sequence);
+    settle(AcquirePhase.IDLE);
     freeNames();
-    if (!done) {
-      conclude();
-      completion.succeeded(List.of());
-    }
+    finish(List.of());
   }
 
   private void refused(CallFailure failure) {
-    session.settled(sequence);
+    settle(AcquirePhase.IDLE);
     if (failure.kind() == CallFailure.Kind.SESSION_LOST) {
       askElsewhere(failure);
       return;
@@ -543,15 +561,22 @@ public final class Acquisition {
     }
   }
 
+  private void finish(List<LeaseCore> leases) {
+    if (hasCaller()) {
+      conclude();
+      completion.succeeded(leases);
+    }
+  }
+
   private void finish(CallFailure failure) {
-    if (!done) {
+    if (hasCaller()) {
       conclude();
       completion.failed(failure);
     }
   }
 
   private void conclude() {
-    done = true;
+    caller = Caller.GONE;
     if (deadline != null) {
       deadline.cancel();
       deadline = null;
@@ -563,17 +588,15 @@ public final class Acquisition {
    */
   private void timeIsOver() {
     deadline = null;
-    if (done) {
+    if (!hasCaller()) {
       return;
     }
-    if (queued && !cancelling) {
-      // The service should have reported the end of the wait. Perhaps it did, on a connection that
-      // broke.
-      deadline = runtime.schedule(settings.patienceNanos(wish.waitMillis()), this::timeIsOver);
-      cancelAtService();
+    if (phase == AcquirePhase.QUEUED) {
+      cancelOverdueWait();
       return;
     }
-    boolean uncertain = forgotten || checking || session.sequence().mayTakeEffect(sequence);
+    boolean uncertain =
+        phase.isPending() ? session.sequence().mayTakeEffect(sequence) : phase != AcquirePhase.IDLE;
     String what = "the acquire of " + wish.locks() + " timed out" + session.trouble();
     withdraw();
     completion.failed(
@@ -583,31 +606,46 @@ public final class Acquisition {
   }
 
   /**
+   * The service should have reported the end of the wait; perhaps it did, on a connection that
+   * broke. But it extends a short wait to the time that a cached hold gets for its recall.
+   */
+  private void cancelOverdueWait() {
+    long recallNanos = queuedNanos + Limits.RECALL_WAIT_MILLIS * 1_000_000 - runtime.nanoTime();
+    if (recallNanos > 0) {
+      deadline = runtime.schedule(recallNanos, this::timeIsOver);
+      return;
+    }
+    deadline = runtime.schedule(settings.patienceNanos(wish.waitMillis()), this::timeIsOver);
+    caller = Caller.OVERDUE;
+    cancelAtService();
+  }
+
+  /**
    * The caller no longer wants the lock. If it is granted before the service learns of that, the
    * client releases it. Does nothing after the end.
    */
   public void withdraw() {
-    if (done) {
+    if (!hasCaller()) {
       return;
     }
     conclude();
     session.sequence().leftBehind(sequence, waiter);
-    if (forgotten || checking) {
-      return; // A request under way will end it.
-    }
-    if (queued) {
-      cancelAtService();
-    } else if (!session.sequence().mayTakeEffect(sequence)) {
-      session.settled(sequence);
-      freeNames();
+    switch (phase) {
+      case IDLE -> freeNames();
+      case SENT -> {
+        if (!session.sequence().mayTakeEffect(sequence)) {
+          notGranted();
+        }
+      }
+      case QUEUED -> cancelAtService();
+      case CANCELLING, CHECKING, SEARCHING -> {
+        // The request in flight will end it.
+      }
     }
   }
 
   private void cancelAtService() {
-    if (cancelling) {
-      return;
-    }
-    cancelling = true;
+    enter(AcquirePhase.CANCELLING);
     RequestSequence requests = session.sequence();
     long waiting = sequence;
     Call cancel =
