@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -218,6 +219,10 @@ class LockedWorkTest {
             List::of,
             Optional::of,
             it -> Map.of("key", Set.of(it)),
+            it -> Map.of(it, "value"),
+            it -> Map.entry(it, "value"),
+            it -> Map.of("key", it).entrySet(),
+            AtomicReference::new,
             it -> new Object[] {null, it},
             CompletableFuture::completedStage);
     for (Function<Object, Object> wrapper : wrappers) {

@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.work;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +12,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +90,15 @@ public record ReturnedWork(
           return collection.toArray();
         }
         if (result instanceof Map<?, ?> map) {
-          return map.values().toArray();
+          return Stream.concat(
+                  Arrays.stream(map.keySet().toArray()), Arrays.stream(map.values().toArray()))
+              .toArray();
+        }
+        if (result instanceof Map.Entry<?, ?> entry) {
+          return new @Nullable Object[] {entry.getKey(), entry.getValue()};
+        }
+        if (result instanceof AtomicReference<?> reference) {
+          return new @Nullable Object[] {reference.get()};
         }
       }
     } catch (RuntimeException ignored) {
