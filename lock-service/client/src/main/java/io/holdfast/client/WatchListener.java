@@ -22,8 +22,8 @@ public interface WatchListener {
   }
 
   /**
-   * Changes were lost, because the watch began too far back or the client was disconnected for
-   * long. Read the locks again.
+   * Changes were lost, because the watch began too far back or only on a retry, or the client was
+   * disconnected for long. Read the locks again.
    *
    * @param index later changes than this log index follow
    */

@@ -114,12 +114,63 @@ class RetryTest {
 
   @Test
   void slowPeerIsKeptAndAskedAgainLessAndLess() {
-    script.clusterAnswer = new Reply.ClusterState("p1", null, 1, 1, 1, List.of(), null);
+    LeaderHint itself = new LeaderHint("p1", "a:1");
+    script.clusterAnswer = new Reply.ClusterState("p1", itself, 1, 1, 1, List.of(), null);
     CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
     script.advanceMillis(60_000);
     assertThat(script.lines).hasSize(1);
     assertThat(script.line().timesOf(Request.Acquire.class))
         .containsExactly(0L, 2_000L, 6_000L, 14_000L, 30_000L);
+  }
+
+  /** As a learner does that was removed without hearing of it. */
+  private void answerOnlyPingsAs(String peer) {
+    LeaderHint leader = new LeaderHint("p1", "z:1");
+    script.clusterAnswer = new Reply.ClusterState(peer, leader, 1, 1, 1, List.of(), null);
+    script.answersSessions = false;
+    script.answersKeepAlives = false;
+  }
+
+  @Test
+  void followerThatAnswersOnlyPingsIsLeft() {
+    answerOnlyPingsAs("p4");
+    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
+    Script.Line first = script.line();
+    script.advanceMillis(2_500);
+    assertThat(first.open).isFalse();
+  }
+
+  @Test
+  void peerWhoseForwardedRequestsAllTimeOutIsLeft() {
+    answerOnlyPingsAs("p4");
+    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
+    Script.Line first = script.line();
+    for (int round = 0; round < 2; round++) {
+      script.advanceMillis(1_500);
+      first.answer(Request.OpenSession.class, Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "late"));
+    }
+    assertThat(first.open).isFalse();
+  }
+
+  @Test
+  void leaderThatAnswersOnlyPingsIsKept() {
+    answerOnlyPingsAs("p1");
+    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
+    script.advanceMillis(7_000);
+    assertThat(script.lines).singleElement().matches(line -> line.open);
+  }
+
+  @Test
+  void pingsDoNotHideAnUnansweredKeepAlive() {
+    Script other = new Script();
+    HoldfastClient patient = other.builder("a:1").requestTimeout(Duration.ofMinutes(1)).build();
+    Lease lease = other.held(patient.lock("x"));
+    Script.Line first = other.line();
+    other.clusterAnswer = new Reply.ClusterState("p4", null, 1, 1, 1, List.of(), null);
+    other.answersKeepAlives = false;
+    CompletableFuture<Void> unused = lease.publishAsync("v");
+    other.advanceMillis(Script.TTL_MILLIS * 2 / 3);
+    assertThat(first.open).isFalse();
   }
 
   @Test
@@ -327,6 +378,19 @@ class RetryTest {
     assertThat(((Request.Release) script.line().last(Request.Release.class).request()).token())
         .as("what is granted later is given back")
         .isEqualTo(4);
+  }
+
+  @Test
+  void shortWaitLeavesTheTimeForARecallWhateverTheRequestTimeout() {
+    Script other = new Script();
+    HoldfastClient hasty = other.builder("a:1").requestTimeout(Duration.ofSeconds(2)).build();
+    CompletableFuture<Optional<Lease>> unused =
+        hasty.lock("x").tryAcquireAsync(Duration.ofMillis(1));
+    other.advanceMillis(30);
+    other.line().answer(Request.Acquire.class, new Reply.Queued("x", 0, Script.SESSION));
+    other.advanceMillis(Limits.RECALL_WAIT_MILLIS);
+    assertThat(other.line().timesOf(Request.CancelWait.class))
+        .containsExactly(30 + Limits.RECALL_WAIT_MILLIS);
   }
 
   @Test

@@ -50,6 +50,80 @@ class WatchTest {
     assertThat(script.line().all(Request.Watch.class)).hasSize(1);
   }
 
+  /** Records the calls other than changes. */
+  private List<String> notices(Script peer) {
+    List<String> notices = new ArrayList<>();
+    Watch unused =
+        peer.client("a:1")
+            .watch(
+                "x",
+                new WatchListener() {
+                  @Override
+                  public void changed(LockChange change) {}
+
+                  @Override
+                  public void reset(long index) {
+                    notices.add("reset");
+                  }
+
+                  @Override
+                  public void refused(HoldfastException why) {
+                    notices.add(why.getClass().getSimpleName());
+                  }
+                });
+    return notices;
+  }
+
+  @Test
+  void onlyAWatchThatStartsOnARetryIsReset() {
+    Script atOnce = new Script();
+    Script refusing = new Script();
+    Script breaking = new Script();
+    List<Script> peers = List.of(atOnce, refusing, breaking);
+    List<List<String>> notices = peers.stream().map(this::notices).toList();
+    refusing.line().answer(Request.Watch.class, Reply.Failed.of(ErrorCode.OVERLOADED, "disk"));
+    refusing.advanceMillis(100);
+    breaking.reconnect();
+    for (Script peer : peers) {
+      peer.line().answer(Request.Watch.class, new Reply.Watching(1, 9, false));
+      peer.reconnect();
+      peer.line().answer(Request.Watch.class, new Reply.Watching(1, 12, false));
+    }
+    assertThat(notices).containsExactly(List.of(), List.of("reset"), List.of("reset"));
+  }
+
+  private static void refuseCredentials(Script peer, long millis) {
+    peer.answersGreetings = false;
+    peer.line().breakOff();
+    for (long passed = 0; passed < millis; passed += 100) {
+      peer.advanceMillis(100);
+      peer.line().answer(Request.Hello.class, Reply.Failed.of(ErrorCode.UNAUTHORIZED, "who?"));
+    }
+  }
+
+  @Test
+  void refusedCredentialsEndANewWatchAtOnce() {
+    Script peer = new Script();
+    List<String> notices = notices(peer);
+    refuseCredentials(peer, 100);
+    assertThat(notices).containsExactly("AccessDeniedException");
+  }
+
+  @Test
+  void refusedCredentialsEndARunningWatchAfterTheRequestTimeout() {
+    Script peer = new Script();
+    List<String> notices = notices(peer);
+    for (int rotation = 0; rotation < 3; rotation++) {
+      peer.line().answer(Request.Watch.class, new Reply.Watching(1, 9, false));
+      refuseCredentials(peer, 4_000);
+      peer.answersGreetings = true;
+      peer.advanceMillis(1_000);
+    }
+    assertThat(notices).isEmpty();
+    refuseCredentials(peer, 10_000);
+    assertThat(notices).containsExactly("AccessDeniedException");
+  }
+
   @Test
   void leavesAPeerThatDoesNotAnswer() {
     Script.Line silent = watching();

@@ -249,6 +249,14 @@ public final class ClientCore implements Link.Owner {
   }
 
   @Override
+  public void refused(Reply.Failed refusal) {
+    for (WatchCore watch : List.copyOf(watches)) {
+      watch.credentialsRefused(refusal, settings.requestTimeoutNanos());
+    }
+    watches.removeIf(WatchCore::isClosed);
+  }
+
+  @Override
   public void leaveCluster(String why) {
     List.copyOf(sessions).forEach(session -> session.leaveCluster(why));
     watches.forEach(WatchCore::leaveCluster);

@@ -63,6 +63,9 @@ final class Line implements Connector.Listener {
   private boolean greeted;
   long lastReceivedNanos;
 
+  /** When the last message came that {@link #showsService}. */
+  long lastServedNanos;
+
   /** Since when the peer only answers that it cannot serve; 0 if it serves. */
   long refusingSinceNanos;
 
@@ -162,12 +165,25 @@ final class Line implements Connector.Listener {
       if (dead) {
         return;
       }
+      if (showsService(message)) {
+        lastServedNanos = lastReceivedNanos;
+      }
       if (message instanceof Event event) {
         owner.event(this, event);
       } else if (message instanceof ServerMessage.Answer answer) {
         received(answer);
       }
     }
+  }
+
+  /** A follower answers pings even if it has lost contact with the leader. */
+  private static boolean showsService(ServerMessage message) {
+    if (message instanceof ServerMessage.Answer answer
+        && answer.reply() instanceof Reply.ClusterState state) {
+      LeaderHint named = state.leader();
+      return named != null && named.peer().equals(state.peer());
+    }
+    return true;
   }
 
   private void received(ServerMessage.Answer answer) {

@@ -40,6 +40,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     /** A line is ready; open calls are sent after this returns. */
     void ready();
 
+    /** A peer has refused the client's credentials. There is no line in use. */
+    void refused(Reply.Failed refusal);
+
     /** An event came. */
     void event(Event event);
 
@@ -104,9 +107,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     return troubles.inBrackets();
   }
 
-  /** The time of the last message on the line in use; only while {@link #isReady}. */
-  long lastReceivedNanos() {
-    return active == null ? 0 : active.lastReceivedNanos;
+  /** When the peer of the line in use last showed that it serves; only while {@link #isReady}. */
+  long lastServedNanos() {
+    return active == null ? 0 : active.lastServedNanos;
   }
 
   /** Takes a call until it has an answer, its caller runs out of time, or it is forgotten. */
@@ -331,6 +334,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     failures++;
     if (refused != null) {
       calls.refuseAll(refused);
+      owner.refused(refused);
     }
     if (candidate == null) {
       connectLater();
@@ -441,7 +445,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
       followLeader();
     }
     boolean refusing =
-        failed.error() == ErrorCode.NO_LEADER || failed.error() == ErrorCode.UNAVAILABLE;
+        failed.error() == ErrorCode.NO_LEADER
+            || failed.error() == ErrorCode.UNAVAILABLE
+            || failed.error() == ErrorCode.OUTCOME_UNKNOWN;
     long now = runtime.nanoTime();
     if (refusing) {
       troubles.note(line.address, failed.message(), now);

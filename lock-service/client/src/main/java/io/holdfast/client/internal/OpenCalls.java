@@ -329,10 +329,18 @@ final class OpenCalls {
     sweepIfNeeded();
   }
 
-  /** If answers are missing, the peer is either silent, and the client leaves it, or slow. */
+  /**
+   * If answers are missing, the peer is either silent or cut off, and the client leaves it, or
+   * slow.
+   */
   private void doubt(Line line, List<Call> unanswered, long now) {
     if (now - line.lastReceivedNanos >= settings.attemptTimeoutNanos()) {
       carrier.drop("the peer stopped responding with requests in flight");
+      return;
+    }
+    if (Math.min(now - owedSinceNanos, now - line.lastServedNanos)
+        >= settings.attemptTimeoutNanos()) {
+      carrier.drop("the peer gets no responses from the leader");
       return;
     }
     for (Call call : unanswered) {

@@ -295,7 +295,7 @@ public final class SessionCore {
     if (state != State.OPEN) {
       return;
     }
-    if (link.isReady() && link.lastReceivedNanos() - sentNanos < 0) {
+    if (link.isReady() && link.lastServedNanos() - sentNanos < 0) {
       link.drop("a keep-alive was not acknowledged");
     }
     keepAlive();

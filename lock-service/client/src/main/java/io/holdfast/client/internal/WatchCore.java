@@ -39,11 +39,17 @@ public final class WatchCore {
   /** The number of events of entry {@link #lastIndex} that come again after resuming. */
   private int repeatsToSkip;
 
-  /** Whether the listener still has to hear that its events came from another cluster. */
+  /** Whether the listener still has to hear that changes may have been skipped. */
   private boolean resetDue;
 
   /** Whether a request is in flight on the line in use; a second would bring each event twice. */
   private boolean asking;
+
+  private boolean askedBefore;
+  private boolean everStarted;
+
+  /** Since when every connection has been refused for its credentials, or null. */
+  private @Nullable Long refusedSinceNanos;
 
   private boolean suspended;
   private boolean closed;
@@ -100,11 +106,25 @@ public final class WatchCore {
   void start() {
     number = 0;
     asking = false;
+    refusedSinceNanos = link.isReady() ? null : refusedSinceNanos;
     if (suspended) {
       return;
     }
+    // Without a position, this attempt skips the changes since the first one.
+    resetDue |= askedBefore && lastIndex == 0;
     repeatsToSkip = seenOfLast;
     asking = link.sendOnce(new Request.Watch(lock, prefix, lastIndex), this::answered);
+    askedBefore |= asking;
+  }
+
+  /** Ends the watch; one that has been running first waits for the credentials to be renewed. */
+  void credentialsRefused(Reply.Failed refusal, long graceNanos) {
+    long now = runtime.nanoTime();
+    long since = refusedSinceNanos == null ? now : refusedSinceNanos;
+    refusedSinceNanos = since;
+    if (!everStarted || now - since >= graceNanos) {
+      abandon(CallFailure.of(refusal, false));
+    }
   }
 
   /**
@@ -119,6 +139,7 @@ public final class WatchCore {
     asking = false;
     if (reply instanceof Reply.Watching watching) {
       number = watching.watch();
+      everStarted = true;
       if (closed || suspended) {
         endAtPeer();
         return;
