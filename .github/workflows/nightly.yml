@@ -111,6 +111,34 @@ jobs:
         with:
           name: simulation
           path: simulation
+  speed:
+    name: speed against the last release
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - name: Check out the newest recorded release
+        run: |
+          releases=(lock-service/compatibility/releases/*)
+          git worktree add --detach ../baseline "$(git rev-list -1 "${releases[@]##*/}")"
+      - name: Compare; a loss beyond the noise exits with 3
+        run: ./holdfast compare --systems holdfast --baseline ../baseline --rounds 9 --starts 5 --out speed
+      - name: Show the tables
+        if: always()
+        run: cat speed/performance.md >>"$GITHUB_STEP_SUMMARY"
+      - name: Keep every round
+        if: always()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: speed
+          path: speed
   fuzz:
     name: fuzzing of the peer's inputs and the checker's readers
     runs-on: ubuntu-24.04
