@@ -26,6 +26,9 @@ public final class Recorder {
     for (Map.Entry<String, Path> jar : Signatures.published(checkout).entrySet()) {
       Files.write(release.file("api/" + jar.getKey() + ".txt"), Signatures.list(jar.getValue()));
     }
+    for (Declarations kind : Declarations.values()) {
+      Files.write(release.file(kind.recording() + ".txt"), kind.of(checkout).all());
+    }
     Path scratch = Files.createTempDirectory("holdfast-recorder");
     try {
       Files.write(

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -36,6 +39,13 @@ final class Signatures {
       Pattern.compile(
           ".*/internal/.*|io/holdfast/checker/(?!(history|input|model|report|verdict)/[^/]+$).+/.*"
               + "|io/holdfast/server/(?!embedded/).*");
+
+  /** Of the harness, these types are public, with those that their signatures name. */
+  private static final Pattern HARNESS_ROOTS =
+      Pattern.compile(
+          "io/holdfast/chaos/((system|driver)/.*|run/Attack|containers/Images|report/RunRecord)");
+
+  private static final Pattern HARNESS_TYPE = Pattern.compile("io/holdfast/chaos/[\\w/$]+");
 
   private static final int VISIBLE = ACC_PUBLIC | ACC_PROTECTED;
   private static final int CLASS_FILE_FLAGS = 0xffff;
@@ -70,10 +80,28 @@ final class Signatures {
         types.put(type.name, type);
       }
     }
+    Set<String> harness = new TreeSet<>();
+    types.keySet().stream()
+        .filter(HARNESS_ROOTS.asMatchPredicate())
+        .forEach(root -> reach(root, types, harness));
     return types.values().stream()
+        .filter(type -> harness.contains(type.name) || !HARNESS_TYPE.matcher(type.name).matches())
         .filter(type -> isVisible(type.name, types) && !INTERNAL.matcher(type.name).matches())
         .flatMap(Lister::lines)
         .toList();
+  }
+
+  /** Adds a type, its nested types, and all that their signatures name. */
+  private static void reach(String name, Map<String, Lister> types, Set<String> reached) {
+    if (types.containsKey(name) && isVisible(name, types) && reached.add(name)) {
+      Stream.concat(
+              types.keySet().stream().filter(it -> it.startsWith(name + "$")),
+              types
+                  .get(name)
+                  .lines()
+                  .flatMap(line -> HARNESS_TYPE.matcher(line).results().map(MatchResult::group)))
+          .forEach(next -> reach(next, types, reached));
+    }
   }
 
   private static boolean isVisible(String name, Map<String, Lister> types) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A rolling upgrade from each release, under that release's own client. */
 class UpgradeIT {
   private static final Release FIRST = new Release("c5b9ff6");
+  private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");
 
   @TempDir private Path folder;
   private final List<Peer> peers = new ArrayList<>();
@@ -77,14 +78,19 @@ class UpgradeIT {
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(2);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(3);
 
-      assertCachedLockIsPlain(endpoints);
+      if (WITHOUT_CACHING.contains(release.name())) {
+        assertCachedLockIsPlain(endpoints);
+      } else {
+        assertTriesRecallCachedLocks(endpoints, client, "mixed");
+        peers.get(0).await("old and new peers have the same state", this::digestsAreEqual);
+      }
 
       upgrade(2);
       upgrade(3);
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(3);
       assertThat(client.applyAsLong("release", "throughout")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(2);
-      assertTriesRecallCachedLocks(endpoints, client);
+      assertTriesRecallCachedLocks(endpoints, client, "upgraded");
       peers.get(0).await("all peers have the same state", this::digestsAreEqual);
     }
   }
@@ -110,13 +116,13 @@ class UpgradeIT {
 
   /** A loaded machine may miss the time for a recall, so each try gets further chances. */
   private void assertTriesRecallCachedLocks(
-      String[] endpoints, ToLongBiFunction<String, String> old) throws Exception {
+      String[] endpoints, ToLongBiFunction<String, String> old, String prefix) throws Exception {
     Peer peer = peers.get(0);
     AtomicInteger names = new AtomicInteger();
     try (HoldfastClient current = currentClient(endpoints)) {
       Callable<String> idleCachedLock =
           () -> {
-            String name = "cached-" + names.incrementAndGet();
+            String name = prefix + "-" + names.incrementAndGet();
             current.lock(name).cached().acquire().release();
             return name;
           };

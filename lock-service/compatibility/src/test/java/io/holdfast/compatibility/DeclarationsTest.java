@@ -1,0 +1,50 @@
+package io.holdfast.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** This checkout declares what each release declared outside Java. */
+class DeclarationsTest {
+  @ParameterizedTest
+  @EnumSource
+  void nothingIsRemovedOrChanged(Declarations kind) throws Exception {
+    List<Release> recorded =
+        Release.all().stream()
+            .filter(it -> Files.exists(it.file(kind.recording() + ".txt")))
+            .toList();
+    assertThat(recorded).as("releases with a recording").isNotEmpty();
+    Facts today = kind.of(Release.CHECKOUT);
+    for (Release release : recorded) {
+      release.assertHolds(kind.recording(), today);
+    }
+  }
+
+  @Test
+  void aGoFunctionMayRenameItsParametersAndGainVariadicOnes() {
+    List<String> before = go("func (c *Client) Put(a, b string, f func(int, int)) error {\n}");
+    assertThat(before)
+        .containsExactly(
+            "func *Client.Put takes [string, string, func(int, int)] and returns [error]");
+    assertThat(
+            go(
+                """
+                func (c *Client) Put(
+                \tkey string, value string, // why
+                \treport func(int, int), options ...Option,
+                ) (err error) {
+                }"""))
+        .containsAll(before);
+  }
+
+  private static List<String> go(String source) {
+    List<String> facts = new ArrayList<>();
+    GoApi.list(source, facts::add);
+    return facts;
+  }
+}
