@@ -4,6 +4,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.ForcedOrderModel;
 import io.holdfast.checker.model.LockForm;
 import io.holdfast.checker.model.LockRules;
@@ -36,12 +37,14 @@ public final class LinearizabilityChecker {
   }
 
   /**
-   * Judges the history by the model.
+   * Judges the history by the model, after its {@link Review}, which also lists what the model does
+   * not check.
    *
    * @throws HistoryException if the model does not understand one of its operations
    */
-  public <S> Verdict check(Model<S> model, History history) {
+  public <S> Verdict check(Model<S> model, History recorded) {
     long began = System.nanoTime();
+    History history = Review.of(model, recorded).history();
     LockRules rules = model instanceof ForcedOrderModel lock ? lock.forcedOrder() : null;
     demandTimes(model, rules, history);
     boolean hasForm = demandKnownOperations(model, rules, history);

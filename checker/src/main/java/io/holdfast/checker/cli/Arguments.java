@@ -3,6 +3,7 @@ package io.holdfast.checker.cli;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.ReadOptions;
+import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +59,15 @@ final class Arguments {
               + " the number of permits, leased-lock:0.01 for the fraction of the TTL by"
               + " which a lease may end early. The models are listed below.")
   @Nullable String model;
+
+  @Option(
+      names = "--model-path",
+      paramLabel = "PATH",
+      description = "Directories and jars with your own model; --model is then its class name.")
+  @Nullable String modelPath;
+
+  /** The model that the options name. */
+  Optional<Model<?>> namedModel = Optional.empty();
 
   @Option(
       names = "--format",
@@ -165,7 +175,13 @@ final class Arguments {
         .setOverwrittenOptionsAllowed(true)
         .parseArgs(words);
     if (arguments.model != null) {
-      Models.named(arguments.model);
+      arguments.namedModel =
+          Optional.of(
+              arguments.modelPath == null
+                  ? Models.named(arguments.model)
+                  : OwnModel.load(arguments.model, arguments.modelPath));
+    } else if (arguments.modelPath != null) {
+      throw new IllegalArgumentException("--model-path requires --model with the name of a class");
     }
     arguments.readOptions();
     arguments.checkOptions();

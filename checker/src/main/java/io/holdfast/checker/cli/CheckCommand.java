@@ -46,6 +46,11 @@ public final class CheckCommand {
   private final PrintStream err;
   private final List<Checked> checked = new ArrayList<>();
   private final List<Failure> failures = new ArrayList<>();
+
+  /** The runs that were found in a directory and have no operations. */
+  private final List<Failure> skipped = new ArrayList<>();
+
+  private final Set<Path> runs = new HashSet<>();
   private Arguments arguments = new Arguments();
   private CheckOptions options = CheckOptions.defaults();
   private String command = "";
@@ -89,7 +94,6 @@ public final class CheckCommand {
     }
     command = "holdfast check " + String.join(" ", words);
     List<Path> files = new ArrayList<>();
-    Set<Path> runs = new HashSet<>();
     for (Path path : arguments.paths) {
       try {
         List<Path> found = isStandardInput(path) ? List.of(path) : HistoryFiles.of(path);
@@ -125,7 +129,11 @@ public final class CheckCommand {
     try {
       checkFile(file, report);
     } catch (InputException e) {
-      fail(file, String.valueOf(e.getMessage()));
+      if (e.isWithoutOperations() && runs.contains(file)) {
+        skipOrReplace(file, report);
+      } else {
+        fail(file, String.valueOf(e.getMessage()));
+      }
     } catch (RuntimeException | Error e) {
       if (!isFullHeap(e)) {
         fail(file, file + ": " + unexpected(e));
@@ -137,24 +145,39 @@ public final class CheckCommand {
     }
   }
 
+  /** A run that was aborted while it saved its history may still have its operations in the log. */
+  private void skipOrReplace(Path file, @Nullable Path report) {
+    Optional<Path> other = HistoryFiles.after(file);
+    if (other.isPresent()) {
+      runs.add(other.get());
+      checkGuarded(other.get(), report);
+      return;
+    }
+    skipped.add(new Failure(file.toString(), "the run has no operations"));
+    if (!arguments.json) {
+      out.println(TextOutput.masked("skipped  " + file + ": the run has no operations"));
+    }
+  }
+
   private void checkFile(Path file, @Nullable Path report) {
     long began = System.nanoTime();
     HistoryReader.Reading reading =
         isStandardInput(file)
-            ? HistoryReader.readStream(STANDARD_INPUT, in, arguments.readOptions())
-            : HistoryReader.readFile(file, arguments.readOptions());
+            ? HistoryReader.readStream(
+                STANDARD_INPUT, in, arguments.readOptions(), arguments.namedModel)
+            : HistoryReader.readFile(file, arguments.readOptions(), arguments.namedModel);
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     History history = reading.history();
     List<Note> notes = new ArrayList<>(reading.notes());
-    String name = arguments.model;
-    if (name == null) {
+    Model<?> model = arguments.namedModel.orElse(null);
+    if (model == null) {
       ModelGuess guess = ModelGuess.of(file.toString(), reading);
-      name = guess.name();
+      model = Models.named(guess.name());
       notes.addAll(guess.notes());
     }
-    Model<?> model = Models.named(name);
     announce(file, reading, model);
     Verdict verdict = check(file, model, history);
+    InitialValue.note(model, history, verdict).ifPresent(notes::add);
     Checked.Basis basis =
         new Checked.Basis(
             reading.format().title(),
@@ -280,6 +303,9 @@ public final class CheckCommand {
   }
 
   private int finish() {
+    if (checked.isEmpty() && failures.isEmpty() && !skipped.isEmpty()) {
+      fail(Path.of(skipped.get(0).file()), "no run was checked, because none has operations");
+    }
     Conclusion overall = Conclusion.VALID;
     for (Checked each : checked) {
       overall = overall.and(each.verdict().conclusion());
@@ -287,7 +313,7 @@ public final class CheckCommand {
     Path junit = arguments.junit;
     if (junit != null) {
       try {
-        JunitOutput.write(withFolder(junit), checked, failures);
+        JunitOutput.write(withFolder(junit), checked, failures, skipped);
       } catch (IOException e) {
         fail(junit, junit + ": the JUnit file cannot be written: " + e);
       }
@@ -296,7 +322,13 @@ public final class CheckCommand {
       Optional<Conclusion> told = failures.isEmpty() ? Optional.of(overall) : Optional.empty();
       List<String> errors = failures.stream().map(Failure::message).toList();
       try {
-        JsonOutput.write(out, told, checked, errors, arguments.witness);
+        JsonOutput.write(
+            out,
+            told,
+            checked,
+            errors,
+            skipped.stream().map(Failure::file).toList(),
+            arguments.witness);
       } catch (IOException e) {
         err.println("holdfast check: cannot write to standard output: " + e.getMessage());
         return ERROR;

@@ -8,6 +8,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds the histories in the folder of a run, or in a Jepsen store with many runs. */
@@ -51,14 +53,23 @@ final class HistoryFiles {
     return found;
   }
 
+  /** The next best copy of the history of the run in which this file was found. */
+  static Optional<Path> after(Path file) {
+    return copies(file::resolveSibling).dropWhile(copy -> !copy.equals(file)).skip(1).findFirst();
+  }
+
+  private static Stream<Path> copies(Function<String, Path> inFolder) {
+    return NAMES.stream()
+        .flatMap(name -> Stream.of(name, name + ".gz"))
+        .map(inFolder)
+        .filter(Files::isRegularFile);
+  }
+
   private static void collect(Path folder, List<Path> found) throws IOException {
-    for (String name : NAMES) {
-      for (Path file : List.of(folder.resolve(name), folder.resolve(name + ".gz"))) {
-        if (Files.isRegularFile(file)) {
-          found.add(file);
-          return;
-        }
-      }
+    Optional<Path> best = copies(folder::resolve).findFirst();
+    if (best.isPresent()) {
+      found.add(best.get());
+      return;
     }
     List<Path> below;
     // A store's links "latest" and "current" lead to runs that are found anyway.

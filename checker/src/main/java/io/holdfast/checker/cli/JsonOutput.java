@@ -27,6 +27,7 @@ final class JsonOutput {
       Optional<Conclusion> overall,
       List<Checked> files,
       List<String> errors,
+      List<String> skipped,
       boolean witness)
       throws IOException {
     try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
@@ -42,6 +43,11 @@ final class JsonOutput {
       json.writeArrayFieldStart("errors");
       for (String error : errors) {
         json.writeString(error);
+      }
+      json.writeEndArray();
+      json.writeArrayFieldStart("skipped");
+      for (String file : skipped) {
+        json.writeString(file);
       }
       json.writeEndArray();
       json.writeEndObject();

@@ -20,7 +20,11 @@ final class JunitOutput {
 
   private JunitOutput() {}
 
-  static void write(Path target, List<Checked> checked, List<CheckCommand.Failure> failures)
+  static void write(
+      Path target,
+      List<Checked> checked,
+      List<CheckCommand.Failure> failures,
+      List<CheckCommand.Failure> skipped)
       throws IOException {
     StringWriter text = new StringWriter();
     try {
@@ -29,11 +33,12 @@ final class JunitOutput {
       xml.writeCharacters("\n");
       xml.writeStartElement("testsuite");
       xml.writeAttribute("name", SUITE);
-      xml.writeAttribute("tests", Integer.toString(checked.size() + failures.size()));
+      xml.writeAttribute(
+          "tests", Integer.toString(checked.size() + failures.size() + skipped.size()));
       xml.writeAttribute("failures", Long.toString(count(checked, Conclusion.INVALID)));
       xml.writeAttribute(
           "errors", Long.toString(count(checked, Conclusion.UNKNOWN) + failures.size()));
-      xml.writeAttribute("skipped", "0");
+      xml.writeAttribute("skipped", Integer.toString(skipped.size()));
       xml.writeAttribute("time", seconds(checked.stream().mapToLong(JunitOutput::millis).sum()));
       for (Checked result : checked) {
         writeCase(xml, result);
@@ -41,6 +46,12 @@ final class JunitOutput {
       for (CheckCommand.Failure failure : failures) {
         beginCase(xml, failure.file(), 0);
         writeProblem(xml, "error", "error", failure.message(), failure.message());
+        xml.writeEndElement();
+      }
+      for (CheckCommand.Failure run : skipped) {
+        beginCase(xml, run.file(), 0);
+        xml.writeEmptyElement("skipped");
+        xml.writeAttribute("message", run.message());
         xml.writeEndElement();
       }
       xml.writeCharacters("\n");

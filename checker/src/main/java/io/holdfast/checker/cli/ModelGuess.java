@@ -5,6 +5,7 @@ import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.input.InputException;
 import io.holdfast.checker.input.Note;
+import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Models;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,9 @@ record ModelGuess(String name, List<Note> notes) {
           0,
           "no model fits the operations "
               + String.join(", ", history.functions())
-              + "; specify one with --model");
+              + "; the built-in models know "
+              + String.join(", ", Functions.names())
+              + "; rename the operations, or load your own model with --model-path");
     }
     String name = guess.get();
     for (Note note : reading.notes()) {

@@ -17,10 +17,10 @@ final class Details {
 
   void add(int id, String text) {
     String before = get(id);
-    String whole =
-        before == null || text.startsWith(before + ", ") || text.equals(before)
-            ? text
-            : before + ", " + text;
+    if (before != null && (", " + before + ", ").contains(", " + text + ", ")) {
+      return;
+    }
+    String whole = before == null || text.startsWith(before + ", ") ? text : before + ", " + text;
     whole = whole.substring(0, Math.min(whole.length(), LENGTH_MAX));
     String kept =
         distinct.size() < TEXTS_MAX
@@ -33,6 +33,13 @@ final class Details {
       texts = Arrays.copyOf(texts, Math.max(id + 1, 2 * texts.length));
     }
     texts[id] = kept;
+  }
+
+  Details copy() {
+    Details copy = new Details();
+    copy.distinct.putAll(distinct);
+    copy.texts = texts.clone();
+    return copy;
   }
 
   @Nullable String get(int id) {

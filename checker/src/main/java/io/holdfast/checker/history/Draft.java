@@ -2,6 +2,7 @@ package io.holdfast.checker.history;
 
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,23 +74,59 @@ public final class Draft {
 
   /** Replaces the value of its invocation. */
   public void setInput(int id, @Nullable Object value) {
+    builder.own();
     slot.set(value);
     builder.inputs.set(id, slot);
   }
 
   /** Replaces the value of its completion. */
   public void setOutput(int id, @Nullable Object value) {
+    builder.own();
     slot.set(value);
     builder.outputs.set(id, slot);
   }
 
   /** Makes a completed operation {@link Outcome#NOT_DONE}, so that it is not judged. */
   public void dismiss(int id) {
-    builder.outcomes[id] = HistoryBuilder.NOT_DONE;
+    builder.own();
+    builder.outcomes[id] =
+        outcome(id) == Outcome.FAIL ? HistoryBuilder.DISMISSED_FAILURE : HistoryBuilder.NOT_DONE;
+  }
+
+  /** Makes a completed operation a failure without an output. */
+  public void refuse(int id) {
+    setOutput(id, null);
+    builder.outcomes[id] = HistoryBuilder.FAIL;
+  }
+
+  /** Adds to what a report shows about the operation. */
+  public void detail(int id, String text) {
+    builder.detail(id, text);
+  }
+
+  /** Renames the functions; several may get the same name. */
+  public void renameFunctions(UnaryOperator<String> renaming) {
+    List<String> renamed = functions().stream().map(renaming).toList();
+    if (renamed.equals(functions())) {
+      return;
+    }
+    builder.own();
+    Names names = new Names();
+    int[] ids = renamed.stream().mapToInt(names::id).toArray();
+    for (int id = 0; id < builder.size; id++) {
+      builder.functionIds[id] = ids[builder.functionIds[id]];
+    }
+    builder.functions = names;
+  }
+
+  /** The history as it is now. Do not use the draft or its builder afterwards. */
+  public History build() {
+    return builder.build();
   }
 
   /** Replaces the key of every operation by the one that the function gives for its id. */
   public void setKeys(IntFunction<String> keyOf) {
+    builder.own();
     Names keys = new Names();
     for (int id = 0; id < builder.size; id++) {
       builder.keyIds[id] = keys.id(keyOf.apply(id));

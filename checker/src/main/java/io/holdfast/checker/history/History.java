@@ -31,8 +31,8 @@ public final class History {
   private final int[] returnedLines;
   private final ValueColumn inputs;
   private final ValueColumn outputs;
-  private final String[] functionNames;
-  private final String[] keyNames;
+  private final Names functionTable;
+  private final Names keyTable;
   private final List<String> functions;
   private final List<String> keys;
   private final List<Mark> marks;
@@ -40,6 +40,7 @@ public final class History {
   private final Details details;
   private final boolean timed;
   private final boolean disordered;
+  private final boolean checksNilInTransactions;
   private volatile int @Nullable [][] operationsByKey;
 
   History(HistoryBuilder from) {
@@ -57,15 +58,63 @@ public final class History {
     returnedLines = from.returnedLines;
     inputs = from.inputs;
     outputs = from.outputs;
-    functionNames = from.functions.names().toArray(String[]::new);
-    keyNames = from.keys.names().toArray(String[]::new);
-    functions = List.of(functionNames);
-    keys = List.of(keyNames);
+    functionTable = from.functions;
+    keyTable = from.keys;
+    functions = List.copyOf(functionTable.names());
+    keys = List.copyOf(keyTable.names());
     marks = List.copyOf(from.marks);
     errors = Collections.unmodifiableMap(new HashMap<>(from.errors));
     details = from.details;
     timed = from.timed;
     disordered = from.disordered;
+    checksNilInTransactions = from.checksNilInTransactions;
+  }
+
+  /**
+   * A draft of this history with its values in {@linkplain PlainValues#of normal form}. Changing it
+   * leaves this history as it is.
+   */
+  public Draft normalized() {
+    HistoryBuilder to = new HistoryBuilder();
+    to.borrowed = true;
+    to.size = size;
+    to.events = events;
+    to.processes = processes;
+    to.functionIds = functionIds;
+    to.keyIds = keyIds;
+    to.outcomes = outcomes;
+    to.invokedAt = invokedAt;
+    to.returnedAt = returnedAt;
+    to.invokedNanos = invokedNanos;
+    to.returnedNanos = returnedNanos;
+    to.invokedLines = invokedLines;
+    to.returnedLines = returnedLines;
+    to.inputs = inputs.normalized();
+    to.outputs = outputs.normalized();
+    to.functions = functionTable;
+    to.keys = keyTable;
+    to.marks.addAll(marks);
+    to.errors.putAll(errors);
+    to.details = details;
+    to.timed = timed;
+    to.disordered = disordered;
+    to.checksNilInTransactions = checksNilInTransactions;
+    return to.draft();
+  }
+
+  /** Whether a read of {@code null} in a transaction is an observation rather than a wildcard. */
+  public boolean checksNilInTransactions() {
+    return checksNilInTransactions;
+  }
+
+  /** Whether every value is a {@link LockValue} or {@code null}. */
+  public boolean hasOnlyLockValues() {
+    return inputs.hasOnlyLockValues() && outputs.hasOnlyLockValues();
+  }
+
+  /** Whether the operation was recorded as a failure, which the rules of its format ignore. */
+  public boolean isDismissedFailure(int id) {
+    return outcomes[id] == HistoryBuilder.DISMISSED_FAILURE;
   }
 
   /** How many operations there are. */
@@ -93,8 +142,8 @@ public final class History {
     return new Operation(
         id,
         processes[id],
-        functionNames[functionIds[id]],
-        keyNames[keyIds[id]],
+        functions.get(functionIds[id]),
+        keys.get(keyIds[id]),
         inputs.get(id),
         outputs.get(id),
         outcome(id),

@@ -13,15 +13,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Every method that takes an event throws {@link HistoryException} when the event cannot follow
  * what came before: a second invocation while the first is open, a completion without invocation,
  * time that runs backwards. Not thread-safe.
+ *
+ * <p>Values may be of any class. Each is copied into {@linkplain PlainValues#of normal form} when
+ * it is added, and the built-in models compare that copy.
  */
 public final class HistoryBuilder {
   /** The outcomes, each at the place that is its code in the column. */
-  static final Outcome[] OUTCOMES = {Outcome.UNKNOWN, Outcome.OK, Outcome.FAIL, Outcome.NOT_DONE};
+  static final Outcome[] OUTCOMES = {
+    Outcome.UNKNOWN, Outcome.OK, Outcome.FAIL, Outcome.NOT_DONE, Outcome.NOT_DONE
+  };
 
   private static final byte UNKNOWN = 0;
   private static final byte OK = 1;
-  private static final byte FAIL = 2;
+  static final byte FAIL = 2;
   static final byte NOT_DONE = 3;
+  static final byte DISMISSED_FAILURE = 4;
 
   /** Processes from 0 to this are looked up in an array, others in a map. */
   private static final int DENSE_PROCESSES = 1 << 16;
@@ -40,15 +46,20 @@ public final class HistoryBuilder {
   int[] returnedLines = new int[64];
   ValueColumn inputs = new ValueColumn(64);
   ValueColumn outputs = new ValueColumn(64);
-  final Names functions = new Names();
+  Names functions = new Names();
   Names keys = new Names();
   final List<Mark> marks = new ArrayList<>();
   final Map<Integer, String> errors = new HashMap<>();
-  final Details details = new Details();
+  Details details = new Details();
   boolean timed;
 
   /** Whether some events had earlier times than those recorded before them. */
   boolean disordered;
+
+  boolean checksNilInTransactions;
+
+  /** Whether the columns that a {@link Draft} rewrites still belong to a history. */
+  boolean borrowed;
 
   private boolean toleratesDisorder;
   private int[] openOfDense = new int[64];
@@ -66,6 +77,24 @@ public final class HistoryBuilder {
    */
   public void tolerateDisorder() {
     toleratesDisorder = true;
+  }
+
+  /** Makes a read of {@code null} in a transaction an observation instead of a wildcard. */
+  public void checkNilInTransactions() {
+    checksNilInTransactions = true;
+  }
+
+  /** Copies what it borrowed, before a change. */
+  void own() {
+    if (borrowed) {
+      borrowed = false;
+      functionIds = functionIds.clone();
+      keyIds = keyIds.clone();
+      outcomes = outcomes.clone();
+      inputs = inputs.copy();
+      outputs = outputs.copy();
+      details = details.copy();
+    }
   }
 
   /** Sets the line of the next event in its file, counted from 1. */
@@ -220,6 +249,7 @@ public final class HistoryBuilder {
    * answered. It has no effect on the verdict.
    */
   public void detail(int id, String text) {
+    own();
     details.add(id, text);
   }
 
@@ -256,7 +286,9 @@ public final class HistoryBuilder {
    * afterwards.
    */
   public History build() {
-    resize(size);
+    if (!borrowed) {
+      resize(size);
+    }
     return new History(this);
   }
 

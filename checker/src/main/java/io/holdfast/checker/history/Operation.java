@@ -5,9 +5,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One operation: the request of a process, its times and its result.
  *
- * <p>Values are {@code null}, {@link Boolean}, {@link Long}, {@link Double}, {@link
- * java.math.BigInteger} beyond 64 bits, {@link String}, {@link LockValue}, a {@code List} of such
- * values or a {@code Map} from {@code String} to such values.
+ * <p>Values from files, and those in {@linkplain PlainValues#of normal form}, are {@code null},
+ * {@link Boolean}, {@link Long}, {@link Double}, {@link java.math.BigInteger} beyond 64 bits,
+ * {@link String}, {@link LockValue}, a {@code List} of such values or a {@code Map} from {@code
+ * String} to such values. Objects of other classes that were given to a {@link HistoryBuilder} stay
+ * as they are.
  *
  * @param id position among the history's operations, in the order of their invocations, from 0
  * @param process the sequential client that ran it; negative for the service itself
@@ -42,6 +44,22 @@ public record Operation(
   /** Whether the outcome is unknown, so that the operation stays open to the end. */
   public boolean isPending() {
     return returnedAt == NEVER;
+  }
+
+  /** The same operation with another outcome and no output. */
+  public Operation withOutcome(Outcome other) {
+    return new Operation(
+        id,
+        process,
+        function,
+        key,
+        input,
+        null,
+        other,
+        invokedAt,
+        returnedAt,
+        invokedNanos,
+        returnedNanos);
   }
 
   /** Latest time in nanoseconds at which it can have taken effect; unbounded while pending. */

@@ -13,12 +13,35 @@ final class ValueColumn {
   private byte[] kinds;
   private long[] firsts;
   private long[] seconds;
-  private final List<@Nullable Object> objects = new ArrayList<>();
+  private final List<@Nullable Object> objects;
+
+  /** The callers' own objects, for the rows in which they differ from the normal form. */
+  private @Nullable Object[] recorded = {};
 
   ValueColumn(int capacity) {
     kinds = new byte[capacity];
     firsts = new long[capacity];
     seconds = new long[capacity];
+    objects = new ArrayList<>();
+  }
+
+  private ValueColumn(ValueColumn shared, List<@Nullable Object> objects) {
+    kinds = shared.kinds;
+    firsts = shared.firsts;
+    seconds = shared.seconds;
+    this.objects = objects;
+  }
+
+  /** The values in normal form; it shares their storage, so it must not be changed. */
+  ValueColumn normalized() {
+    return recorded.length == 0 ? this : new ValueColumn(this, objects);
+  }
+
+  ValueColumn copy() {
+    ValueColumn copy = new ValueColumn(this, new ArrayList<>(objects));
+    copy.resize(kinds.length);
+    copy.recorded = recorded.clone();
+    return copy;
   }
 
   void resize(int capacity) {
@@ -31,6 +54,12 @@ final class ValueColumn {
     if (kinds[row] == ValueSlot.OBJECT) {
       objects.set((int) firsts[row], null);
     }
+    if (value.recorded != null && row >= recorded.length) {
+      recorded = Arrays.copyOf(recorded, kinds.length);
+    }
+    if (row < recorded.length) {
+      recorded[row] = value.recorded;
+    }
     kinds[row] = value.kind;
     if (value.kind == ValueSlot.OBJECT && value.object != null) {
       firsts[row] = objects.size();
@@ -42,6 +71,9 @@ final class ValueColumn {
   }
 
   @Nullable Object get(int row) {
+    if (row < recorded.length && recorded[row] != null) {
+      return recorded[row];
+    }
     long first = firsts[row];
     long second = seconds[row];
     return switch (kinds[row]) {
@@ -57,6 +89,15 @@ final class ValueColumn {
 
   boolean isPlain(int row) {
     return kinds[row] != ValueSlot.OBJECT;
+  }
+
+  boolean hasOnlyLockValues() {
+    for (byte kind : kinds) {
+      if (kind == ValueSlot.LONG || kind == ValueSlot.PAIR) {
+        return false;
+      }
+    }
+    return objects.stream().allMatch(object -> object == null || object instanceof LockValue);
   }
 
   boolean isNull(int row) {

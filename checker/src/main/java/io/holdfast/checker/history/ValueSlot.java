@@ -21,6 +21,9 @@ public final class ValueSlot {
   long second;
   @Nullable Object object;
 
+  /** The caller's own object, if its normal form cannot replace it. */
+  @Nullable Object recorded;
+
   /** Makes an empty slot, which stands for {@code null}. */
   public ValueSlot() {}
 
@@ -28,23 +31,27 @@ public final class ValueSlot {
   public void clear() {
     kind = NULL;
     object = null;
+    recorded = null;
   }
 
   /** Holds an integer. */
   public void setLong(long value) {
     kind = LONG;
+    recorded = null;
     first = value;
   }
 
   /** Holds a list of two integers, as a compare-and-set has it. */
   public void setPair(long one, long other) {
     kind = PAIR;
+    recorded = null;
     first = one;
     second = other;
   }
 
   /** Holds the value of a lock operation; {@link LockValue#NONE} for numbers that are absent. */
   public void setLock(LockValue value) {
+    recorded = null;
     if (value.mode() == null && value.permits() == LockValue.NONE) {
       setLock(value.token(), value.owner(), value.ttlMillis());
       if (kind != OBJECT && value.limit() == LockValue.NONE) {
@@ -57,6 +64,7 @@ public final class ValueSlot {
 
   /** Holds {@code {"token", "owner", "ttl"}}; {@link LockValue#NONE} for missing numbers. */
   public void setLock(long token, long owner, long ttlMillis) {
+    recorded = null;
     first = token;
     if (owner == LockValue.NONE && ttlMillis == LockValue.NONE) {
       kind = TOKEN;
@@ -72,13 +80,21 @@ public final class ValueSlot {
     }
   }
 
-  /** Holds any value that {@link Operation} allows. */
+  /** Holds any value, together with a copy in {@linkplain PlainValues#of normal form}. */
   public void set(@Nullable Object value) {
+    Object plain = PlainValues.of(value);
+    setPlain(plain);
+    boolean replaced =
+        value instanceof Integer
+            || (kind == PAIR && value instanceof List && value.equals(plain))
+            || PlainValues.isAlike(value, plain);
+    recorded = replaced ? null : value;
+  }
+
+  private void setPlain(@Nullable Object value) {
     if (value == null) {
       clear();
     } else if (value instanceof Long number) {
-      setLong(number);
-    } else if (value instanceof Integer number) {
       setLong(number);
     } else if (value instanceof LockValue lock) {
       setLock(lock);

@@ -6,7 +6,9 @@ import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Makes a history of the rows of one file. All formats share it, so that a field means the same in
@@ -21,29 +23,33 @@ final class Assembler {
 
   private final String file;
   private final ReadOptions options;
-  private final boolean jepsen;
+  private final UnaryOperator<String> naming;
   private final Notes notes = new Notes();
   private final HistoryBuilder builder = new HistoryBuilder();
   private final Draft draft = builder.draft();
-  private final LockValues lockValues = new LockValues(builder, notes);
+  private final LockValues lockValues = new LockValues(draft, notes);
   private final Events events;
-  private final Outputs outputs = new Outputs(notes);
   private final Records records;
+  private final BitSet skipped = new BitSet();
   private Layout layout = Layout.UNDECIDED;
   private Rules rules;
 
-  Assembler(String file, Format format, ReadOptions options) {
+  Assembler(String file, Format format, ReadOptions options, UnaryOperator<String> naming) {
+    this.naming = naming;
     this.file = file;
     this.options = options;
-    jepsen =
+    boolean jepsen =
         switch (format) {
           case JSON_LINES, CSV -> false;
           case EDN, KV_LOG, JEPSEN_LOG, JEPSEN_TEXT, JSON_ARRAY -> true;
         };
     rules = jepsen ? Rules.KNOSSOS : Rules.STRICT;
-    Failures failures = new Failures(notes, options.strict().orElse(false));
-    events = new Events(builder, notes, lockValues, failures, jepsen);
-    records = new Records(builder, notes, lockValues, outputs, failures);
+    Failures failures = new Failures(options.strict().orElse(false));
+    if (options.strict().orElse(false)) {
+      builder.checkNilInTransactions();
+    }
+    events = new Events(builder, notes, lockValues, failures, jepsen, naming);
+    records = new Records(builder, notes, lockValues, new Outputs(notes), failures, naming);
   }
 
   /** Sets the rules that hold unless the options say otherwise. */
@@ -51,7 +57,23 @@ final class Assembler {
     rules = usual;
   }
 
+  /** The name under which an operation enters the history. */
+  String function(String written) {
+    return naming.apply(written);
+  }
+
+  /** Whether the line was found to hold no operation. */
+  boolean isSkipped(int line) {
+    return skipped.get(line);
+  }
+
+  /** Says that the line is a mark, whose text has no effect on the verdict. */
+  void annotates(int line) {
+    skipped.set(line);
+  }
+
   void skipLine(int line) {
+    skipped.set(line);
     notes.add(Kind.OTHER_LINES, line);
   }
 
@@ -87,11 +109,10 @@ final class Assembler {
         records.finish();
       }
       if (draft.size() == 0) {
-        throw new HistoryException(
-            "no operations; expected " + format.explanation() + " (" + format.title() + ")");
+        throw InputException.withoutOperations(
+            file, "no operations; expected " + format.explanation() + " (" + format.title() + ")");
       }
-      new IndependentKeys(draft, notes).apply(options.independent(), jepsen);
-      outputs.review(draft);
+      new IndependentKeys(draft, notes).apply(options.independent());
       lockValues.finish();
       review(options.strict().map(is -> is ? Rules.STRICT : Rules.KNOSSOS).orElse(rules));
     } catch (HistoryException e) {
@@ -116,9 +137,6 @@ final class Assembler {
         reviewSuccess(id, function, chosen);
       } else if (draft.outcome(id) == Outcome.FAIL && !chosen.judgesFailureOf(function)) {
         draft.dismiss(id);
-        if (Failures.OBSERVING.contains(function)) {
-          notes.add(Kind.FAILURES, draft.returnedLine(id), function);
-        }
       }
       if (someKeyless && draft.key(id).isEmpty()) {
         notes.add(Kind.MISSING_KEYS, draft.invokedLine(id));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import io.holdfast.checker.history.PlainValues;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
@@ -148,7 +149,8 @@ final class CsvReader {
     }
     row.begin(line, 0);
     int function = header.fields().indexOf(Optional.of(Field.FUNCTION));
-    boolean texts = function >= 0 && TEXT_FUNCTIONS.contains(trim(cells.get(function)));
+    boolean texts =
+        function >= 0 && TEXT_FUNCTIONS.contains(assembler.function(trim(cells.get(function))));
     for (int i = 0; i < named; i++) {
       row.put(names.get(i), cell(i, cells.get(i), texts));
     }
@@ -189,7 +191,7 @@ final class CsvReader {
     if (field == Field.CALL || field == Field.RETURN || field == Field.TIME) {
       checkTime(column, lower);
     }
-    return Values.ofNumber(new BigDecimal(text));
+    return PlainValues.ofNumber(new BigDecimal(text));
   }
 
   private void checkTime(int column, String text) {

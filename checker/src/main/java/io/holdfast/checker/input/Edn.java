@@ -1,5 +1,6 @@
 package io.holdfast.checker.input;
 
+import io.holdfast.checker.history.PlainValues;
 import java.io.IOException;
 import java.io.Reader;
 import java.math.BigDecimal;
@@ -292,14 +293,14 @@ final class Edn {
     }
     if (text.length() <= NUMBER_LENGTH_MAX) {
       if (DECIMAL.matcher(text).matches()) {
-        return Values.ofNumber(new BigDecimal(text.replaceFirst("[NM]$", "")));
+        return PlainValues.ofNumber(new BigDecimal(text.replaceFirst("[NM]$", "")));
       }
       if (HEXADECIMAL.matcher(text).matches()) {
-        return Values.ofNumber(new BigInteger(text.replaceAll("0[xX]|N", ""), 16));
+        return PlainValues.ofNumber(new BigInteger(text.replaceAll("0[xX]|N", ""), 16));
       }
       if (RATIO.matcher(text).matches()) {
         BigDecimal divisor = new BigDecimal(text.substring(end + 1));
-        return Values.ofNumber(
+        return PlainValues.ofNumber(
             new BigDecimal(text.substring(0, end)).divide(divisor, MathContext.DECIMAL128));
       }
     }

@@ -6,14 +6,9 @@ import java.util.Set;
 
 /** Decides what a failure with an error observed: nothing, unless the error names a refusal. */
 final class Failures {
-  /** Functions whose failure observes something in some model. */
-  static final Set<String> OBSERVING =
-      Set.of("cas", "tryAcquire", "release", "keepAlive", "dequeue");
-
   private static final Set<String> REFUSALS =
       Set.of("dequeue empty", "dequeue exhausted", "tryAcquire busy", "cas mismatch");
 
-  private final Notes notes;
   private final boolean strict;
 
   /**
@@ -21,8 +16,7 @@ final class Failures {
    *
    * @param strict whether strict rules were asked for; a format's default is not enough
    */
-  Failures(Notes notes, boolean strict) {
-    this.notes = notes;
+  Failures(boolean strict) {
     this.strict = strict;
   }
 
@@ -32,20 +26,11 @@ final class Failures {
   }
 
   /** The outcome of a failure with this error. */
-  Outcome withError(String function, String error, int line) {
-    if (isRefusal(function, error)) {
-      return Outcome.FAIL;
-    }
-    if (OBSERVING.contains(function)) {
-      notes.add(
-          namesRefusal(function, error) ? Note.Kind.REFUSALS : Note.Kind.FAILURES_WITH_ERROR,
-          line,
-          function + " " + Values.shown(error));
-    }
-    return Outcome.NOT_DONE;
+  Outcome withError(String function, String error) {
+    return isRefusal(function, error) ? Outcome.FAIL : Outcome.NOT_DONE;
   }
 
-  private static boolean namesRefusal(String function, String error) {
+  static boolean namesRefusal(String function, String error) {
     String word = error.startsWith(":") ? error.substring(1) : error;
     return REFUSALS.contains(function + " " + word.toLowerCase(Locale.ROOT));
   }

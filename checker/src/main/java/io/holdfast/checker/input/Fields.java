@@ -81,6 +81,11 @@ final class Fields {
     return has(field) ? row.values.get(place(field)) : null;
   }
 
+  /** The name under which the row has the field. */
+  String name(Field field) {
+    return row.names.get(place(field));
+  }
+
   /** The unit that the name of a time gives, or 0. */
   long unitNanos(Field field) {
     return has(field)
@@ -118,8 +123,7 @@ final class Fields {
   /** The refusal of a field's value. */
   HistoryException unexpected(Field field, String expected) {
     return new HistoryException(
-        "\"%s\" is %s; expected %s"
-            .formatted(row.names.get(place(field)), Values.shown(get(field)), expected));
+        "\"%s\" is %s; expected %s".formatted(name(field), Values.shown(get(field)), expected));
   }
 
   /** The names in the row, for a message. */

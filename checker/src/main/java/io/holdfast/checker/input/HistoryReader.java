@@ -1,16 +1,22 @@
 package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.model.Functions;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.zip.ZipException;
 
@@ -61,25 +67,82 @@ public final class HistoryReader {
    * @throws InputException when the file cannot be read or is no history
    */
   public static Reading readFile(Path file, ReadOptions options) {
-    String name = file.toString();
+    return open(file, in -> readStream(file.toString(), in, options));
+  }
+
+  /**
+   * Reads the file for a model. The history is {@linkplain Review reviewed}, and the notes say what
+   * that model does not check.
+   *
+   * @param model empty for the one that {@link Models#guess} finds
+   * @throws InputException when the file cannot be read or is no history
+   */
+  public static Reading readFile(Path file, ReadOptions options, Optional<Model<?>> model) {
+    return open(file, in -> readStream(file.toString(), in, options, model));
+  }
+
+  private static Reading open(Path file, Function<InputStream, Reading> reader) {
     try (InputStream in = Files.newInputStream(file)) {
-      return readStream(name, in, options);
+      return reader.apply(in);
     } catch (IOException e) {
-      throw refusal(name, e);
+      throw refusal(file.toString(), e);
     }
   }
 
   /**
-   * Reads the stream to its end. It may be closed afterwards.
+   * Reads the stream to its end. It may be closed afterwards. Operations keep their names, so that
+   * any model can judge them; the notes are those for the model that {@link Models#guess} finds.
    *
    * @param name stands for the stream in messages
    * @throws InputException when the stream cannot be read or is no history
    */
   public static Reading readStream(String name, InputStream in, ReadOptions options) {
+    Reading reading = parse(name, in, options, UnaryOperator.identity());
+    try {
+      List<Note> notes = reviewed(reading, Optional.empty()).notes();
+      return new Reading(reading.history(), reading.format(), notes);
+    } catch (HistoryException onlyForTheGuess) {
+      // The check rejects it if the caller's model does too.
+      return reading;
+    }
+  }
+
+  /** Reads the stream for a model, as {@link #readFile(Path, ReadOptions, Optional)} does. */
+  public static Reading readStream(
+      String name, InputStream in, ReadOptions options, Optional<Model<?>> model) {
+    UnaryOperator<String> naming =
+        model.isPresent() ? function -> Functions.of(model.get(), function) : Functions::usual;
+    try {
+      Reading reading = parse(name, in, options, naming);
+      for (Note note : reading.notes()) {
+        // Only a user's model may expect a read to return more than was written.
+        if (note.kind() == Note.Kind.DOUBTFUL_RESULTS
+            && model.map(Models::isBuiltIn).orElse(true)) {
+          throw new HistoryException(note.text());
+        }
+      }
+      return reviewed(reading, model);
+    } catch (HistoryException e) {
+      throw new InputException(name, e.line(), 0, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Reading reviewed(Reading reading, Optional<Model<?>> named) {
+    Optional<Model<?>> model = named.or(() -> Models.guess(reading.history()).map(Models::named));
+    if (model.isEmpty()) {
+      return reading;
+    }
+    Review review = Review.of(model.get(), reading.history());
+    return new Reading(
+        review.history(), reading.format(), Notes.merged(reading.notes(), review.notes()));
+  }
+
+  private static Reading parse(
+      String name, InputStream in, ReadOptions options, UnaryOperator<String> naming) {
     try {
       TextInput text = TextInput.open(name, in);
       Format format = options.format().orElseGet(() -> guess(name, text.start()));
-      Assembler assembler = new Assembler(name, format, options);
+      Assembler assembler = new Assembler(name, format, options, naming);
       switch (format) {
         case JSON_LINES, JSON_ARRAY -> JsonReader.read(text.reader(), assembler);
         case EDN, KV_LOG -> EdnReader.read(text.reader(), assembler);
@@ -87,10 +150,18 @@ public final class HistoryReader {
         case JEPSEN_TEXT -> JepsenLogReader.readText(text.reader(), assembler);
         case CSV -> CsvReader.read(text.reader(), assembler);
       }
+      Decoded decoded = text.decoded();
+      boolean edn = format == Format.EDN || format == Format.KV_LOG;
+      OptionalInt malformed =
+          decoded.firstMalformedLine(edn ? decoded::isEdnComment : assembler::isSkipped);
+      if (malformed.isPresent()) {
+        throw assembler.problem(
+            malformed.getAsInt(), 0, "invalid UTF-8; expected a UTF-8 text file");
+      }
       // JSON and EDN close each operation with a bracket, so a cut is a syntax error there.
       boolean lines =
           format == Format.CSV || format == Format.JEPSEN_LOG || format == Format.JEPSEN_TEXT;
-      if (lines && !text.ending().isLineBreak()) {
+      if (lines && !decoded.endsWithLineBreak()) {
         assembler.unterminated();
       }
       return assembler.finish(format);
@@ -105,8 +176,6 @@ public final class HistoryReader {
       problem = "no such file";
     } else if (cause instanceof AccessDeniedException) {
       problem = "cannot be read: permission denied";
-    } else if (cause instanceof CharacterCodingException) {
-      problem = "invalid UTF-8; expected a UTF-8 text file";
     } else if (cause instanceof EOFException) {
       problem = "the gzip data is truncated; expected a complete file";
     } else if (cause instanceof ZipException) {
@@ -119,7 +188,7 @@ public final class HistoryReader {
   private static Format guess(String name, String start) {
     String code = COMMENT.matcher(start).replaceAll("").strip();
     if (code.isEmpty()) {
-      throw new InputException(name, 0, 0, "only whitespace; expected a history");
+      throw InputException.withoutOperations(name, "only whitespace; expected a history");
     }
     if (JSON_OBJECT.matcher(code).lookingAt()) {
       return Format.JSON_LINES;
@@ -139,7 +208,7 @@ public final class HistoryReader {
     if (CsvReader.recognizes(start)) {
       return Format.CSV;
     }
-    if (LOG.matcher(code).find()) {
+    if (LOG.matcher(code).find() || name.matches("(?s)(.*[/\\\\])?jepsen\\.log(\\.gz)?")) {
       return Format.JEPSEN_LOG;
     }
     throw new InputException(

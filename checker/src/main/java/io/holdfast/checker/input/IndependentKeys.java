@@ -2,9 +2,11 @@ package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -13,16 +15,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes and splits the {@code [key value]} pairs of {@code jepsen.independent}.
  *
- * <p>A pair alone proves nothing, since a register may hold pairs and every {@code cas} has one.
- * The proof is an operation that makes no sense otherwise, such as a read invoked with {@code [key
- * nil]} or a {@code cas} with {@code [key [old new]]}.
+ * <p>A pair alone proves nothing, since a register may hold pairs, every {@code cas} has one, and a
+ * lock operation may carry one as a label. Keys are split only if every operation fits, and one
+ * makes no sense otherwise, such as a read invoked with {@code [key nil]}. In doubt the values are
+ * those of one object, with a note: a wrong split would hide every conflict between the keys.
  */
 final class IndependentKeys {
-  private static final String CHOICE =
-      "use --independent if values are [key value] pairs, or --no-independent if they are values"
-          + " of one object";
   private static final Set<String> WITHOUT_ARGUMENT =
       Set.of("read", "get", "dequeue", "increment", "decrement");
+
+  /** These may return the previous value, so another pair in their output proves nothing. */
+  private static final Set<String> UPDATES = Set.of("write", "put", "append", "enqueue");
 
   private final Draft draft;
   private final Notes notes;
@@ -32,65 +35,74 @@ final class IndependentKeys {
     this.notes = notes;
   }
 
-  /**
-   * Splits the pairs if that is asked for or evident.
-   *
-   * @param jepsen whether the file is in one of Jepsen's formats
-   */
-  void apply(Optional<Boolean> asked, boolean jepsen) {
+  /** Splits the pairs if that is asked for or evident. */
+  void apply(Optional<Boolean> asked) {
     boolean hasKeys = !draft.keys().equals(List.of(""));
     if (asked.orElse(false) && hasKeys) {
       throw new HistoryException(
           "--independent takes keys from the values, but operations have a \"key\" already");
     }
-    if (asked.isPresent() ? asked.get() : !hasKeys && recognize(jepsen)) {
+    if (asked.isPresent() ? asked.get() : !hasKeys && recognize()) {
       split();
       notes.add(Kind.INDEPENDENT_KEYS, 0);
     }
   }
 
-  private boolean recognize(boolean jepsen) {
-    int proof = -1;
-    int misfit = -1;
-    int observer = -1;
+  private boolean recognize() {
+    boolean proof = false;
+    boolean misfit = false;
     boolean pairs = false;
-    boolean others = false;
+    boolean labels = false;
+    boolean keyedGrants = false;
+    boolean writesNil = false;
+    boolean readsOfNil = false;
     for (int id = 0; id < draft.size(); id++) {
-      Object input = draft.input(id);
+      String function = draft.function(id);
       Object output = draft.outcome(id) == Outcome.OK ? draft.output(id) : null;
-      List<?> pair = pair(input);
-      boolean cas = draft.function(id).equals("cas");
-      if (pair == null || !fits(id, pair, output) || isData(id, pair)) {
-        misfit = misfit < 0 ? id : misfit;
-        others |= input != null || (output != null && pair(output) == null);
-      } else if (proves(draft.function(id), pair, output)) {
-        proof = proof < 0 ? id : proof;
-      } else if (output != null && !output.equals(input)) {
-        others = true;
+      List<?> input = pair(draft.input(id));
+      if (input == null || !fits(id, input, output) || isData(id, input)) {
+        misfit |= !isKeyless(id);
+        continue;
+      }
+      pairs = true;
+      List<?> answer = pair(output);
+      if (LockValues.FUNCTIONS.contains(function)) {
+        boolean understood = input.get(1) == null || isLockValue(input.get(1));
+        proof |= understood;
+        labels |= !understood;
+        keyedGrants |= answer != null && isLockValue(answer.get(1));
+      } else if (WITHOUT_ARGUMENT.contains(function)) {
+        // A read that repeats its result may have read a pair that ends in nil.
+        boolean repeats = input.equals(output);
+        proof |= input.get(1) == null && answer != null && !repeats;
+        readsOfNil |= input.get(1) == null;
+      } else if (UPDATES.contains(function)) {
+        writesNil |= input.get(1) == null;
       } else {
-        pairs |= !cas;
-        observer = WITHOUT_ARGUMENT.contains(draft.function(id)) ? id : observer;
+        proof |=
+            function.equals("cas")
+                || function.equals("txn")
+                || function.equals("delete")
+                || (answer != null && !answer.equals(input));
       }
     }
-    if (proof >= 0 && misfit >= 0) {
-      throw new HistoryException(
-          "this operation has no [key value] pair, or completes with another key, but the one of line "
-              + draft.invokedLine(proof)
-              + " has such a pair; "
-              + CHOICE,
-          draft.invokedLine(misfit));
+    boolean evident = keyedGrants || (!labels && (proof || (readsOfNil && !writesNil)));
+    if (pairs && (misfit || !evident)) {
+      notes.add(Kind.UNSPLIT_PAIRS, 0);
     }
-    if (proof >= 0 || others || !pairs) {
-      return proof >= 0;
-    }
-    if (misfit < 0 && observer >= 0) {
-      throw new HistoryException("all values are pairs; " + CHOICE, draft.invokedLine(observer));
-    }
-    if (misfit < 0 && jepsen) {
-      return true;
-    }
-    notes.add(Kind.UNSPLIT_PAIRS, 0);
-    return false;
+    return evident && !misfit;
+  }
+
+  private static boolean isLockValue(@Nullable Object value) {
+    return value instanceof LockValue
+        || (value instanceof Map<?, ?> map && LockValues.hasLockField(map));
+  }
+
+  /** Whether it is a read that was never answered and names no key. */
+  private boolean isKeyless(int id) {
+    return draft.input(id) == null
+        && draft.outcome(id) != Outcome.OK
+        && draft.function(id).equals("read");
   }
 
   /** Whether it is two steps of a transaction, or a cas between lists, rather than a pair. */
@@ -106,14 +118,6 @@ final class IndependentKeys {
     }
     List<?> answer = pair(output);
     return answer == null ? !(output instanceof List) : answer.get(0).equals(input.get(0));
-  }
-
-  private static boolean proves(String function, List<?> input, @Nullable Object output) {
-    return (WITHOUT_ARGUMENT.contains(function) && input.get(1) == null)
-        || LockValues.FUNCTIONS.contains(function)
-        || function.equals("cas")
-        || (function.equals("txn") && input.get(1) instanceof List)
-        || (pair(output) != null && !input.equals(output));
   }
 
   private void split() {
@@ -143,7 +147,7 @@ final class IndependentKeys {
     Object input = draft.input(id);
     boolean ok = draft.outcome(id) == Outcome.OK;
     Object output = ok ? draft.output(id) : null;
-    if (input == null && !ok && draft.function(id).equals("read")) {
+    if (isKeyless(id)) {
       return null;
     }
     List<?> pair = pair(input == null ? output : input);

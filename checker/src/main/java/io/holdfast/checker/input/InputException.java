@@ -4,6 +4,8 @@ package io.holdfast.checker.input;
 public final class InputException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private boolean withoutOperations;
+
   /**
    * Makes the exception.
    *
@@ -19,5 +21,16 @@ public final class InputException extends RuntimeException {
             + (line > 0 && column > 0 ? ":" + column : "")
             + ": "
             + problem);
+  }
+
+  static InputException withoutOperations(String file, String problem) {
+    InputException exception = new InputException(file, 0, 0, problem);
+    exception.withoutOperations = true;
+    return exception;
+  }
+
+  /** Whether the only problem is that the file has no operations, as after an aborted run. */
+  public boolean isWithoutOperations() {
+    return withoutOperations;
   }
 }

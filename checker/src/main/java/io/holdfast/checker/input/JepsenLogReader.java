@@ -103,6 +103,7 @@ final class JepsenLogReader {
       row.put("f", parts[2].replaceFirst("^:", ""));
       row.put("value", rest.equals("nil") ? null : rest);
       inError = true;
+      assembler.annotates(line);
     }
     assembler.add(row);
   }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.holdfast.checker.history.PlainValues;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
@@ -121,7 +122,9 @@ final class JsonReader {
 
   private static Object decimal(JsonParser parser) throws IOException {
     try {
-      return parser.isNaN() ? parser.getDoubleValue() : Values.ofNumber(parser.getDecimalValue());
+      return parser.isNaN()
+          ? parser.getDoubleValue()
+          : PlainValues.ofNumber(parser.getDecimalValue());
     } catch (NumberFormatException e) {
       throw new JsonParseException(parser, "a number out of range", e);
     }

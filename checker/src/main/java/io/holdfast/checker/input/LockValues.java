@@ -3,10 +3,10 @@ package io.holdfast.checker.input;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.Draft;
-import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,7 +35,6 @@ final class LockValues {
   private static final Pattern TOKEN_NAME = Pattern.compile("(?i)fence|(fenc(e|ing).?)?token");
   private static final Set<String> SETTINGS = Set.of("ttl", "mode", "permits", "limit");
 
-  private final HistoryBuilder builder;
   private final Draft draft;
   private final Notes notes;
 
@@ -50,10 +49,9 @@ final class LockValues {
 
   private record Grant(int id, long number) {}
 
-  LockValues(HistoryBuilder builder, Notes notes) {
-    this.builder = builder;
+  LockValues(Draft draft, Notes notes) {
+    this.draft = draft;
     this.notes = notes;
-    draft = builder.draft();
   }
 
   /** Converts a value as soon as it is read if that is possible, so that no map is retained. */
@@ -101,7 +99,7 @@ final class LockValues {
   void attachDetails(int id) {
     String text = takeDetails();
     if (text != null) {
-      builder.detail(id, text);
+      draft.detail(id, text);
     }
   }
 
@@ -141,6 +139,9 @@ final class LockValues {
     if (input instanceof Map<?, ?> map) {
       return convertAt(draft.invokedLine(id), function, map);
     }
+    if (isGrant(function) && (input.equals("shared") || input.equals("exclusive"))) {
+      return LockValue.mode(input.toString());
+    }
     notes.add(Kind.UNREAD_VALUES, draft.invokedLine(id), function + " " + Values.shown(input));
     // A number may be a token and a list a pair with a key: models with tokens must refuse them.
     if (input instanceof List || integer(input) != NONE) {
@@ -157,7 +158,7 @@ final class LockValues {
       read = convertAt(line, function, map);
       draft.setOutput(id, read == null ? map : read);
     }
-    boolean understood = read instanceof LockValue || read instanceof Boolean;
+    boolean understood = read instanceof LockValue || PlainValues.truth(read) != null;
     if (!isGrant(function) || understood || output.equals(input)) {
       return;
     }
@@ -192,7 +193,7 @@ final class LockValues {
     return value instanceof Long number ? number : NONE;
   }
 
-  private static boolean hasLockField(Map<?, ?> map) {
+  static boolean hasLockField(Map<?, ?> map) {
     return map.get("mode") != null
         || NUMBERS.stream().anyMatch(name -> map.get(name) instanceof Long);
   }

@@ -57,7 +57,17 @@ public record Note(Kind kind, long count, String text) {
     /** Successful operations carry an error. */
     OK_WITH_ERROR,
     /** How times were interpreted. */
-    TIMES;
+    TIMES,
+    /** An answer or an outcome {@code false} was taken for a failure. */
+    FALSE_OUTCOMES,
+    /** Failures mean nothing to the model, so what they observed was not judged. */
+    IGNORED_FAILURES,
+    /** Reads of nil in transactions were not judged. */
+    NIL_IN_TRANSACTIONS,
+    /** The result of a read may be a status rather than the value that was read. */
+    DOUBTFUL_RESULTS,
+    /** An invalid history observed a value that nobody wrote, perhaps the initial one. */
+    INITIAL_VALUE;
 
     /** Its name in JSON output, such as {@code nil-reads}. */
     public String title() {

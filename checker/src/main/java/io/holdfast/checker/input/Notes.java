@@ -52,9 +52,20 @@ final class Notes {
     return all;
   }
 
+  /** The first notes, and those of the second whose kind is not among them. */
+  static List<Note> merged(List<Note> first, List<Note> second) {
+    Map<Kind, Note> byKind = new EnumMap<>(Kind.class);
+    second.forEach(note -> byKind.put(note.kind(), note));
+    first.forEach(note -> byKind.put(note.kind(), note));
+    return List.copyOf(byKind.values());
+  }
+
   private String text(Kind kind, Tally tally) {
     String examples = String.join(", ", tally.examples) + (tally.more ? ", ..." : "");
-    String first = (tally.count == 1 ? " (line " : " (the first at line ") + tally.line + ")";
+    String first =
+        tally.line == 0
+            ? ""
+            : (tally.count == 1 ? " (line " : " (the first at line ") + tally.line + ")";
     return switch (kind) {
       case NO_EFFECT ->
           "the history shows no operation that took effect, so the verdict says little about"
@@ -156,7 +167,31 @@ final class Notes {
           counted(tally, "ok event with an error is", "ok events with an error are")
               + " treated as successful"
               + first;
-      case REENTRY, TIMES -> examples;
+      case FALSE_OUTCOMES ->
+          counted(tally, "operation is", "operations are")
+              + " treated as failed because of the answer false"
+              + first
+              + ": "
+              + examples
+              + "; record ok, fail or info to state the outcome";
+      case IGNORED_FAILURES ->
+          counted(tally, "failure was", "failures were")
+              + " not checked, because the model takes no observation from them"
+              + first
+              + ": "
+              + examples
+              + "; record an answer such as \"not found\" as ok, with the value that it stands for";
+      case NIL_IN_TRANSACTIONS ->
+          counted(tally, "transaction has", "transactions have")
+              + " reads of nil that were not checked, as in Knossos"
+              + first
+              + "; with --strict, nil is a value like any other";
+      case DOUBTFUL_RESULTS ->
+          examples
+              + first
+              + ", which nobody wrote and which may be a status; expected the value that was read, or"
+              + " none for an absent key, and the status as ok, fail or info in \"outcome\"";
+      case REENTRY, TIMES, INITIAL_VALUE -> examples;
     };
   }
 

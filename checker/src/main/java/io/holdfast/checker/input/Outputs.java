@@ -1,19 +1,17 @@
 package io.holdfast.checker.input;
 
-import io.holdfast.checker.history.Draft;
+import static io.holdfast.checker.history.PlainValues.truth;
+
 import io.holdfast.checker.history.HistoryException;
-import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads outputs that say whether an operation succeeded. The models ignore them, so each one that
- * is not understood here is refused or noted. One instance serves a whole file.
+ * Reads the outputs of records that say whether an operation succeeded. One instance serves a whole
+ * file.
  */
 final class Outputs {
   /** Functions whose answer {@code false} is a refusal. */
@@ -33,9 +31,6 @@ final class Outputs {
           "expire",
           "resize");
 
-  /** Functions of a set, whose {@code false} is a result. */
-  private static final Set<String> MEMBERSHIP = Set.of("add", "remove", "contains");
-
   private static final String EXPECTED =
       "; expected true or false, or an \"outcome\" field with ok, fail or info";
 
@@ -49,18 +44,6 @@ final class Outputs {
 
   Outputs(Notes notes) {
     this.notes = notes;
-  }
-
-  /** The truth value of a boolean or of a word for one; {@code null} for anything else. */
-  private static @Nullable Boolean truth(@Nullable Object output) {
-    if (output instanceof Boolean said) {
-      return said;
-    }
-    return switch (output instanceof String word ? word.strip().toLowerCase(Locale.ROOT) : "") {
-      case "true", "yes", "ok", "success" -> true;
-      case "false", "no", "fail", "failed", "busy" -> false;
-      default -> null;
-    };
   }
 
   static boolean isRefusal(String function, @Nullable Object output) {
@@ -101,6 +84,9 @@ final class Outputs {
   private boolean succeeded(String function, Object output, int line) {
     Boolean truth = truth(output);
     if (truth != null) {
+      if (!truth) {
+        notes.add(Kind.FALSE_OUTCOMES, line, returned(function, output));
+      }
       return truth;
     }
     boolean cas = function.equals("cas");
@@ -147,79 +133,7 @@ final class Outputs {
     return one ? (Object) true : output;
   }
 
-  /** Checks the outputs of all successful operations, once keys are split off. */
-  void review(Draft draft) {
-    boolean counter = isCounter(draft);
-    for (int id = 0; id < draft.size(); id++) {
-      if (draft.outcome(id) == Outcome.OK && !understand(draft, id, counter)) {
-        notes.add(
-            Kind.UNREAD_OUTPUTS,
-            draft.returnedLine(id),
-            returned(draft.function(id), draft.output(id)));
-      }
-    }
-  }
-
-  private static boolean understand(Draft draft, int id, boolean counter) {
-    String function = draft.function(id);
-    Object output = draft.output(id);
-    if (output instanceof LockValue && LockValues.FUNCTIONS.contains(function)) {
-      return true;
-    }
-    Boolean truth = truth(output);
-    if (function.equals("addAndGet")) {
-      return output instanceof Long;
-    }
-    Object input = draft.input(id);
-    if (output == null || (output.equals(input) && !(output instanceof Boolean))) {
-      return !function.equals("contains");
-    }
-    if (MEMBERSHIP.contains(function) && !counter) {
-      // "ok" says that an add succeeded, not that it changed the set.
-      if (output instanceof String word && word.matches("(?i)true|false")) {
-        draft.setOutput(id, truth);
-      }
-      return draft.output(id) instanceof Boolean;
-    }
-    if (isRefusal(function, output) && !isOperand(input, output)) {
-      throw new HistoryException(
-          "%s is ok but returned %s; expected type fail for a refusal"
-              .formatted(function, Values.shown(output)),
-          draft.returnedLine(id));
-    }
-    if (truth != null && LockValues.FUNCTIONS.contains(function)) {
-      draft.setOutput(id, truth);
-    }
-    // LockValues notes the values of grants and the fields of maps; a multi-register has lists.
-    boolean readElsewhere =
-        LockValues.isGrant(function)
-            || (output instanceof Map && LockValues.FUNCTIONS.contains(function))
-            || (output instanceof List && function.equals("write"));
-    boolean ignored =
-        REFUSABLE.contains(function) || UPDATES.contains(function) || function.equals("add");
-    return !ignored || readElsewhere || Boolean.TRUE.equals(truth) || output.equals(input);
-  }
-
-  private static boolean isCounter(Draft draft) {
-    List<String> functions = draft.functions();
-    if (!functions.contains("add")) {
-      return false;
-    }
-    for (int id = 0; id < draft.size(); id++) {
-      boolean counts =
-          switch (draft.function(id)) {
-            case "increment", "decrement", "addAndGet" -> true;
-            case "read" -> draft.output(id) instanceof Long;
-            default -> false;
-          };
-      if (counts) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static String returned(String function, @Nullable Object output) {
+  static String returned(String function, @Nullable Object output) {
     return function + " returned " + Values.shown(output);
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * is concurrent with it, because a coarse clock does not tell which came first.
  */
 final class Records {
-  private static final Set<String> OBSERVERS = Set.of("read", "get", "dequeue");
+  static final Set<String> OBSERVERS = Set.of("read", "get", "dequeue");
 
   private final HistoryBuilder builder;
   private final Notes notes;
@@ -31,6 +32,8 @@ final class Records {
   private final Outputs outputs;
   private final Failures failures;
   private final Fields fields = new Fields(Field::ofRecord);
+  private final UnaryOperator<String> naming;
+  private final Results results = new Results();
   private final Row flat = new Row();
   private final RecordTimes times = new RecordTimes();
   private final ValueSlot slot = new ValueSlot();
@@ -61,7 +64,9 @@ final class Records {
       Notes notes,
       LockValues lockValues,
       Outputs outputs,
-      Failures failures) {
+      Failures failures,
+      UnaryOperator<String> naming) {
+    this.naming = naming;
     this.builder = builder;
     this.notes = notes;
     this.lockValues = lockValues;
@@ -86,7 +91,7 @@ final class Records {
     }
     Entry entry = new Entry();
     entry.line = row.line;
-    entry.function = shared(function());
+    entry.function = shared(naming.apply(function()));
     String further = fields.further(notes);
     entry.tokenBeside = lockValues.readBeside(entry.function, fields, row.line);
     entry.key = shared(Objects.toString(fields.get(Field.KEY), ""));
@@ -96,6 +101,12 @@ final class Records {
     Outcome told = readValues(entry, outcome());
     readTimes(entry);
     entry.outcome = settle(entry, told);
+    results.add(
+        entry.function,
+        entry.input,
+        entry.outcome == Outcome.OK ? entry.output : null,
+        fields,
+        row.line);
     entry.input = lockValues.early(entry.function, entry.input);
     entry.output =
         entry.outcome == Outcome.OK ? lockValues.early(entry.function, entry.output) : null;
@@ -187,7 +198,7 @@ final class Records {
     return outcome;
   }
 
-  private static @Nullable Outcome outcomeNamed(@Nullable Object value) {
+  static @Nullable Outcome outcomeNamed(@Nullable Object value) {
     return switch (value instanceof String word ? word.toLowerCase(Locale.ROOT) : "") {
       case "ok", "success" -> Outcome.OK;
       case "fail", "failed" -> Outcome.FAIL;
@@ -241,7 +252,7 @@ final class Records {
   private Outcome settle(Entry entry, @Nullable Outcome told) {
     if (told == Outcome.FAIL && entry.error != null) {
       entry.returned = Objects.requireNonNullElse(entry.returned, entry.call);
-      return failures.withError(entry.function, entry.error, entry.line);
+      return failures.withError(entry.function, entry.error);
     }
     if (entry.returned == null) {
       boolean answered =
@@ -272,9 +283,17 @@ final class Records {
     if (told == null) {
       return outputs.outcome(entry.function, entry.input, entry.output, entry.line);
     }
-    return told == Outcome.OK && Outputs.isRefusal(entry.function, entry.output)
-        ? Outcome.FAIL
-        : told;
+    if (Boolean.FALSE.equals(fields.get(Field.OUTCOME))) {
+      notes.add(
+          Note.Kind.FALSE_OUTCOMES,
+          entry.line,
+          entry.function + " with \"" + fields.name(Field.OUTCOME) + "\" false");
+    } else if (told == Outcome.OK && Outputs.isRefusal(entry.function, entry.output)) {
+      notes.add(
+          Note.Kind.FALSE_OUTCOMES, entry.line, Outputs.returned(entry.function, entry.output));
+      return Outcome.FAIL;
+    }
+    return told;
   }
 
   private String shared(String text) {
@@ -293,6 +312,7 @@ final class Records {
               + notes.unknownFields());
     }
     outputs.checkNumbers();
+    results.review(notes);
     times.note(notes);
     Comparator<Entry> byReturn =
         Comparator.comparing(entry -> entry.returned, Comparator.nullsLast(BigDecimal::compareTo));

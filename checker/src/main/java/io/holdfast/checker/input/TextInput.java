@@ -5,8 +5,6 @@ import java.io.BufferedReader;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -18,9 +16,9 @@ import java.util.zip.GZIPInputStream;
  *
  * @param start its beginning, from which the format is recognized
  * @param reader all of it
- * @param ending how it ends, once the reader is exhausted
+ * @param decoded how it ends and where it is malformed, once the reader is exhausted
  */
-record TextInput(String start, BufferedReader reader, Ending ending) {
+record TextInput(String start, BufferedReader reader, Decoded decoded) {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int MAGIC_BYTES = 4;
 
@@ -53,9 +51,8 @@ record TextInput(String start, BufferedReader reader, Ending ending) {
     String start = new String(in.readNBytes(BUFFER_BYTES), charset);
     in.reset();
     rejectNonText(name, start);
-    // A decoder reports malformed input, which a charset would replace.
-    Ending ending = new Ending(new InputStreamReader(in, charset.newDecoder()));
-    return new TextInput(start, new BufferedReader(ending), ending);
+    Decoded decoded = new Decoded(in, charset);
+    return new TextInput(start, new BufferedReader(decoded), decoded);
   }
 
   private static String magic(InputStream in) throws IOException {
@@ -67,7 +64,7 @@ record TextInput(String start, BufferedReader reader, Ending ending) {
 
   private static void rejectNonText(String name, String start) {
     if (start.isEmpty()) {
-      throw new InputException(name, 0, 0, "the file is empty; expected a history");
+      throw InputException.withoutOperations(name, "the file is empty; expected a history");
     }
     int line = 1;
     int column = 0;
@@ -82,36 +79,11 @@ record TextInput(String start, BufferedReader reader, Ending ending) {
             column,
             "a byte of value "
                 + (int) one
-                + ", which suggests a binary file; expected a text file in UTF-8");
+                + ", which suggests a binary file; expected a text file in UTF-8"
+                + (start.startsWith("JEPSEN") || name.matches(".*\\.(jepsen|fressian)")
+                    ? ": check history.edn in the same directory, or the directory itself"
+                    : ""));
       }
-    }
-  }
-
-  /** Remembers the last character that was read. */
-  static final class Ending extends Reader {
-    private final Reader in;
-    private char last;
-
-    private Ending(Reader in) {
-      this.in = in;
-    }
-
-    boolean isLineBreak() {
-      return last == '\n' || last == '\r';
-    }
-
-    @Override
-    public int read(char[] buffer, int offset, int length) throws IOException {
-      int count = in.read(buffer, offset, length);
-      if (count > 0) {
-        last = buffer[offset + count - 1];
-      }
-      return count;
-    }
-
-    @Override
-    public void close() throws IOException {
-      in.close();
     }
   }
 

@@ -3,8 +3,6 @@ package io.holdfast.checker.input;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.LockValue;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
@@ -32,24 +30,9 @@ final class Values {
           "false",
           "0");
 
-  private static final int DIGITS_MAX = 400;
   private static final int SHOWN_MAX = 80;
 
   private Values() {}
-
-  /** A whole number as an integer, so that 1.0 equals 1; any other as a double. */
-  static Object ofNumber(BigDecimal number) {
-    if (number.signum() == 0) {
-      return 0L;
-    }
-    long digits = (long) number.precision() - number.scale();
-    boolean whole = digits > 0 && digits <= DIGITS_MAX && number.stripTrailingZeros().scale() <= 0;
-    return whole ? ofNumber(number.toBigInteger()) : (Object) number.doubleValue();
-  }
-
-  static Object ofNumber(BigInteger number) {
-    return number.bitLength() < Long.SIZE ? (Object) number.longValue() : number;
-  }
 
   /** The error as text; {@code null} for what recorders write when there was none. */
   static @Nullable String error(@Nullable Object value) {

@@ -54,6 +54,14 @@ public final class Counter implements Model<Long> {
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return switch (operation.function()) {
+      case "read", "addAndGet" -> !(operation.output() instanceof Long);
+      default -> Answers.saysMore(operation);
+    };
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "add", "addAndGet" ->

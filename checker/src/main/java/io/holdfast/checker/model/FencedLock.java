@@ -422,6 +422,11 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return Answers.saysMoreOfLock(operation);
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     boolean ok = operation.outcome() == Outcome.OK;
     return switch (operation.function()) {

@@ -121,9 +121,18 @@ public final class KeyValue implements Model<Text>, Lookahead<Text> {
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return !operation.function().equals("get") && Answers.saysMore(operation);
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
-      case "get", "put", "append", "delete" -> null;
+      case "get", "put", "delete" -> null;
+      case "append" ->
+          operation.input() instanceof List
+              ? Problems.badInput(operation, "a string, because lists are not concatenated")
+              : null;
       case "cas" ->
           operation.input() instanceof List<?> pair && pair.size() == 2
               ? null

@@ -2,6 +2,7 @@ package io.holdfast.checker.model;
 
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,23 @@ public interface Model<S> {
   }
 
   /**
+   * Whether the operation succeeded with a result that {@link #step} does not check. The verdict
+   * then gets a note.
+   */
+  default boolean ignoresOutput(Operation operation) {
+    return false;
+  }
+
+  /**
+   * Whether the model gets values in {@linkplain PlainValues#of normal form}, in which {@code
+   * List.of(1, 2)} equals the {@code [1, 2]} of a file. By default, only the built-in models do;
+   * others get the objects that were recorded.
+   */
+  default boolean usesPlainValues() {
+    return Models.isBuiltIn(this);
+  }
+
+  /**
    * A value that is equal for operations that {@link #step} treats alike in every state. By default
    * everything but the times: process, function, input, output and outcome. Leave the process out
    * where it does not matter; add times where they do.
@@ -78,8 +96,10 @@ public interface Model<S> {
   default String describe(Operation operation) {
     Object output = operation.outcome() == Outcome.OK ? operation.output() : null;
     return operation.function()
-        + (operation.input() == null ? "" : " " + operation.input())
-        + (output == null || output.equals(operation.input()) ? "" : " returned " + output)
+        + (operation.input() == null ? "" : " " + PlainValues.shown(operation.input()))
+        + (output == null || output.equals(operation.input())
+            ? ""
+            : " returned " + PlainValues.shown(output))
         + Problems.ending(operation);
   }
 

@@ -1,11 +1,13 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The models by their names. */
@@ -62,6 +64,11 @@ public final class Models {
     return model;
   }
 
+  /** Whether the model is one of those that {@link #named} returns. */
+  public static boolean isBuiltIn(Model<?> model) {
+    return model.getClass().getPackageName().equals(Models.class.getPackageName());
+  }
+
   private static Model<?> withoutParameter(String name) {
     return switch (name) {
       case "kv" -> new KeyValue();
@@ -109,7 +116,10 @@ public final class Models {
    * The name of the model that the history seems to be about, by its functions and values; empty
    * when nothing fits.
    */
-  public static Optional<String> guess(History history) {
+  public static Optional<String> guess(History recorded) {
+    Draft draft = recorded.normalized();
+    draft.renameFunctions(Functions::usual);
+    History history = draft.build();
     Set<String> functions = Set.copyOf(history.functions());
     if (functions.contains("acquire") || functions.contains("tryAcquire")) {
       return Optional.of(guessLock(history, functions));
@@ -120,9 +130,6 @@ public final class Models {
     if (functions.contains("enqueue") || functions.contains("dequeue")) {
       return Optional.of("queue");
     }
-    if (functions.contains("get") || functions.contains("put") || functions.contains("append")) {
-      return Optional.of("kv");
-    }
     if (functions.contains("increment")
         || functions.contains("decrement")
         || functions.contains("addAndGet")) {
@@ -130,6 +137,9 @@ public final class Models {
     }
     if (functions.contains("add") || functions.contains("contains")) {
       return Optional.of(readsNumber(history) ? "counter" : "set");
+    }
+    if (Stream.of("get", "put", "append", "delete").anyMatch(functions::contains)) {
+      return Optional.of("kv");
     }
     if (functions.contains("cas")) {
       return Optional.of("cas-register");
@@ -155,7 +165,7 @@ public final class Models {
   }
 
   private static boolean readsNumber(History history) {
-    int read = history.functions().indexOf("read");
+    int read = Math.max(history.functions().indexOf("read"), history.functions().indexOf("get"));
     for (int id = 0; read >= 0 && id < history.size(); id++) {
       if (history.functionId(id) == read && history.operation(id).output() instanceof Long) {
         return true;
@@ -184,6 +194,13 @@ public final class Models {
           return "rw-lock";
         }
         if (lock.permits() != LockValue.NONE || lock.limit() != LockValue.NONE) {
+          return "semaphore";
+        }
+      } else if (history.operation(id).input() instanceof Map<?, ?> fields) {
+        if (fields.get("mode") != null) {
+          return "rw-lock";
+        }
+        if (fields.get("permits") != null || fields.get("limit") != null) {
           return "semaphore";
         }
       }

@@ -1,5 +1,7 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.history.PlainValues.shown;
+
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Registers that are read and written in atomic transactions, as in Knossos' {@code
  * multi-register}. A transaction is a list of {@code [read, register, value]} and {@code [write,
- * register, value]}. A read of {@code null} matches any value.
+ * register, value]}. A read of {@code null} matches any value, and one of {@link Nil} only {@code
+ * null}.
  */
 final class MultiRegister implements Model<Table> {
   private static final Set<String> FUNCTIONS = Set.of("txn", "read", "write");
@@ -52,10 +55,16 @@ final class MultiRegister implements Model<Table> {
       }
       Table.Entry entry = registers.find(register);
       Object held = entry == null ? initial : entry.value();
-      if (value != null && !value.equals(held)) {
+      if (value != null && !value.equals(held == null ? Nil.OBSERVED : held)) {
         return Step.refused(
             Violation.STALE_READ,
-            () -> "it read " + value + " while register " + register + " holds " + held);
+            () ->
+                "it read "
+                    + Texts.unlike(value, held)
+                    + " while register "
+                    + shown(register)
+                    + " holds "
+                    + Texts.unlike(held, value));
       }
     }
     return Step.to(registers);
@@ -80,6 +89,13 @@ final class MultiRegister implements Model<Table> {
   @Override
   public Object signature(Operation operation) {
     return transaction(operation);
+  }
+
+  @Override
+  public boolean ignoresOutput(Operation operation) {
+    return transaction(operation).stream()
+        .map(item -> (List<?>) item)
+        .anyMatch(access -> !isWrite(access) && access.get(2) == null);
   }
 
   @Override
@@ -109,18 +125,18 @@ final class MultiRegister implements Model<Table> {
 
   @Override
   public String describe(Operation operation) {
-    return operation.function() + " " + transaction(operation) + Problems.ending(operation);
+    return operation.function() + " " + shown(transaction(operation)) + Problems.ending(operation);
   }
 
   @Override
   public String describeState(Table state) {
     if (state.size() == 0) {
-      return "every register holds " + initial;
+      return "every register holds " + shown(initial);
     }
     return state.size() > SHOWN_MAX
         ? state.size() + " registers were written"
         : state.entries().stream()
-            .map(entry -> "register " + entry.key() + " holds " + entry.value())
+            .map(entry -> "register " + shown(entry.key()) + " holds " + shown(entry.value()))
             .sorted()
             .collect(Collectors.joining(", "));
   }

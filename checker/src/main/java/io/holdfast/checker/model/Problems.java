@@ -1,5 +1,7 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.history.PlainValues.shown;
+
 import io.holdfast.checker.history.Operation;
 
 /** Sentences about operations that a model does not understand, shared by several models. */
@@ -13,12 +15,12 @@ final class Problems {
 
   static String badInput(Operation operation, String expected) {
     return "%s is invoked with value %s; expected %s"
-        .formatted(operation.function(), operation.input(), expected);
+        .formatted(operation.function(), shown(operation.input()), expected);
   }
 
   static String badOutput(Operation operation, String expected) {
     return "%s completes with value %s; expected %s"
-        .formatted(operation.function(), operation.output(), expected);
+        .formatted(operation.function(), shown(operation.output()), expected);
   }
 
   /** The end of an operation's description if it did not simply succeed. */

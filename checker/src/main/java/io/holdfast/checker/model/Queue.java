@@ -1,5 +1,7 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.history.PlainValues.shown;
+
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
@@ -93,7 +95,7 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
         ? Step.to(Slice.of(state).withoutFirst())
         : Step.refused(
             Violation.OUT_OF_ORDER,
-            () -> "it returned " + operation.output() + " while " + describeState(state));
+            () -> "it returned " + shown(operation.output()) + " while " + describeState(state));
   }
 
   @Override
@@ -115,6 +117,11 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return operation.function().equals("enqueue") && Answers.saysMore(operation);
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "enqueue" ->
@@ -133,16 +140,16 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
       return switch (state.size()) {
         case 0 ->
             only.size() == 1
-                ? only.iterator().next() + " is not in the queue"
+                ? shown(only.iterator().next()) + " is not in the queue"
                 : "none of them is in the queue";
-        case 1 -> state.get(0) + " is in the queue";
-        default -> state.get(0) + " is in the queue before " + state.get(1);
+        case 1 -> shown(state.get(0)) + " is in the queue";
+        default -> shown(state.get(0)) + " is in the queue before " + shown(state.get(1));
       };
     }
     return switch (state.size()) {
       case 0 -> "the queue is empty";
-      case 1 -> "the queue holds only " + state.get(0);
-      default -> "the queue holds " + state.size() + " elements, first " + state.get(0);
+      case 1 -> "the queue holds only " + shown(state.get(0));
+      default -> "the queue holds " + state.size() + " elements, first " + shown(state.get(0));
     };
   }
 

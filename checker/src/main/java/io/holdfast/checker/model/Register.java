@@ -1,8 +1,11 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.history.PlainValues.shown;
+
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.registers.Zones;
 import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
@@ -30,7 +33,7 @@ public final class Register implements Decidable<Register.Value> {
   private Register(String name, boolean withCas, @Nullable Object initial) {
     this.name = name;
     this.withCas = withCas;
-    this.initial = new Value(initial);
+    this.initial = new Value(PlainValues.of(initial));
   }
 
   /** A register with read and write, holding {@code initial} at first. */
@@ -64,9 +67,9 @@ public final class Register implements Decidable<Register.Value> {
                   Violation.STALE_READ,
                   () ->
                       "it read "
-                          + operation.output()
+                          + Texts.unlike(operation.output(), state.value())
                           + " while the register holds "
-                          + state.value());
+                          + Texts.unlike(state.value(), operation.output()));
       case "write" -> Step.to(new Value(operation.input()));
       default -> compareAndSet(state, operation);
     };
@@ -79,14 +82,21 @@ public final class Register implements Decidable<Register.Value> {
       return equal
           ? Step.refused(
               Violation.STALE_READ,
-              () -> "it found a value other than " + pair.get(0) + ", which the register holds")
+              () ->
+                  "it found a value other than "
+                      + shown(pair.get(0))
+                      + ", which the register holds")
           : Step.to(state);
     }
     return equal
         ? Step.to(new Value(pair.get(1)))
         : Step.refused(
             Violation.STALE_READ,
-            () -> "it found " + pair.get(0) + " while the register holds " + state.value());
+            () ->
+                "it found "
+                    + Texts.unlike(pair.get(0), state.value())
+                    + " while the register holds "
+                    + Texts.unlike(state.value(), pair.get(0)));
   }
 
   @Override
@@ -123,6 +133,11 @@ public final class Register implements Decidable<Register.Value> {
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return !operation.function().equals("read") && Answers.saysMore(operation);
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "read", "write" -> null;
@@ -144,13 +159,17 @@ public final class Register implements Decidable<Register.Value> {
     if (operation.function().equals("cas")
         && operation.input() instanceof List<?> pair
         && pair.size() == 2) {
-      return "cas from " + pair.get(0) + " to " + pair.get(1) + Problems.ending(operation);
+      return "cas from "
+          + shown(pair.get(0))
+          + " to "
+          + shown(pair.get(1))
+          + Problems.ending(operation);
     }
     return Decidable.super.describe(operation);
   }
 
   @Override
   public String describeState(Value state) {
-    return "the register holds " + state.value();
+    return "the register holds " + shown(state.value());
   }
 }

@@ -211,6 +211,11 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return Answers.saysMoreOfLock(operation);
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     if (isResize(operation)) {
       return limit(operation) > 0
@@ -220,6 +225,9 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
     String unknown = TriedLock.super.problem(operation);
     if (unknown != null) {
       return unknown;
+    }
+    if (operation.input() instanceof Long number && number > 1 && number <= limit) {
+      return Problems.badInput(operation, "{\"permits\": " + number + "} if it counts permits");
     }
     if (permits(operation) < 1) {
       return Problems.badInput(operation, "\"permits\" of at least 1");

@@ -1,5 +1,7 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.history.PlainValues.shown;
+
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
@@ -95,7 +97,7 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
                   + said
                   + " while the set "
                   + (present ? "contains " : "does not contain ")
-                  + element);
+                  + shown(element));
     }
     if (operation.function().equals("contains") || adds == present) {
       return Step.to(state);
@@ -131,7 +133,7 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
     for (Object read : (List<?>) Objects.requireNonNull(operation.output())) {
       Object element = element(read);
       if (concerns(element) && !said.add(element)) {
-        return Step.refused(Violation.STALE_READ, () -> "it read " + element + " twice");
+        return Step.refused(Violation.STALE_READ, () -> "it read " + shown(element) + " twice");
       }
     }
     int common = 0;
@@ -141,14 +143,15 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
     if (common < state.size()) {
       return Step.refused(
           Violation.LOST_UPDATE,
-          () -> "it is missing element " + missing(state, said) + ", which the set contains");
+          () ->
+              "it is missing element " + shown(missing(state, said)) + ", which the set contains");
     }
     if (common == said.size()) {
       return Step.to(state);
     }
     return Step.refused(
         Violation.STALE_READ,
-        () -> "it read " + surplus(state, said) + ", which the set does not contain");
+        () -> "it read " + shown(surplus(state, said)) + ", which the set does not contain");
   }
 
   private static Object missing(Elements state, Set<Object> said) {
@@ -176,6 +179,15 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return switch (operation.function()) {
+      case "read" -> false;
+      case "contains" -> !(operation.output() instanceof Boolean);
+      default -> !(operation.output() instanceof Boolean) && Answers.saysMore(operation);
+    };
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "add", "remove", "contains" ->
@@ -198,11 +210,11 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
           + said.size()
           + (said.size() == 1 ? " element, " : " elements, ")
           + (said.stream().map(SetModel::element).anyMatch(only::equals)
-              ? "including element " + only
-              : "without element " + only);
+              ? "including element " + shown(only)
+              : "without element " + shown(only));
     }
     return said.size() <= SHOWN_MAX
-        ? "read returned " + said
+        ? "read returned " + shown(said)
         : "read returned " + said.size() + " elements";
   }
 

@@ -185,6 +185,11 @@ public final class SharedLock implements KnownLock<SharedHolds> {
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return Answers.saysMoreOfLock(operation);
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "acquire", "tryAcquire" -> {

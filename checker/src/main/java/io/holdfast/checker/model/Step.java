@@ -53,6 +53,11 @@ public sealed interface Step<S> {
     return new ToAny<>(states);
   }
 
+  /** The operation does not fit, for a reason in the model's own words. */
+  static <S> Step<S> refused(Supplier<String> explanation) {
+    return refused(Violation.NOT_LINEARIZABLE, explanation);
+  }
+
   /** The operation does not fit. */
   static <S> Step<S> refused(Violation violation, Supplier<String> explanation) {
     return new Refused<>(violation, explanation);

@@ -1,5 +1,10 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.PlainValues;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /** Shortens long texts for people. */
 final class Texts {
   private static final int SHOWN = 48;
@@ -26,6 +31,23 @@ final class Texts {
         + text.substring(from, to)
         + (to < text.length() ? " ..." : "")
         + '"';
+  }
+
+  /** A value that differs from another one; with its type if both would print alike. */
+  static String unlike(@Nullable Object value, @Nullable Object other) {
+    String shown = PlainValues.shown(value);
+    if (value == null || !value.toString().equals(String.valueOf(other))) {
+      return shown;
+    }
+    String type =
+        value instanceof String
+            ? "text"
+            : value instanceof Number
+                ? "number"
+                : value instanceof List
+                    ? "list"
+                    : value instanceof Map ? "map" : value.getClass().getSimpleName();
+    return "the " + type + " " + shown;
   }
 
   /** The text in quotes; of a long one the beginning and the end, where histories differ. */

@@ -21,6 +21,12 @@ interface TriedLock<S> extends Model<S> {
   }
 
   @Override
+  default boolean ignoresOutput(Operation operation) {
+    return Answers.saysMoreOfLock(operation)
+        || (LockHindsight.isGrant(operation) && LockValue.tokenOf(operation.output()) > 0);
+  }
+
+  @Override
   default @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "acquire", "tryAcquire", "release" -> null;

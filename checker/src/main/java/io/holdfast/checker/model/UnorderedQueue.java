@@ -1,5 +1,7 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.history.PlainValues.shown;
+
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
@@ -50,7 +52,7 @@ final class UnorderedQueue implements Hindsight<Table> {
         ? Step.to(changed(state, operation.output(), -1))
         : Step.refused(
             Violation.OUT_OF_ORDER,
-            () -> "it returned " + operation.output() + ", which is not in the queue");
+            () -> "it returned " + shown(operation.output()) + ", which is not in the queue");
   }
 
   private static Table changed(Table state, @Nullable Object element, long by) {
@@ -106,6 +108,11 @@ final class UnorderedQueue implements Hindsight<Table> {
   }
 
   @Override
+  public boolean ignoresOutput(Operation operation) {
+    return form.ignoresOutput(operation);
+  }
+
+  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "enqueue", "dequeue" -> form.problem(operation);
@@ -117,7 +124,7 @@ final class UnorderedQueue implements Hindsight<Table> {
   public String describeState(Table state) {
     return switch (state.size()) {
       case 0 -> "the queue is empty";
-      case 1 -> "the queue holds " + state.entries().get(0).key();
+      case 1 -> "the queue holds " + shown(state.entries().get(0).key());
       default -> "the queue holds " + state.size() + " different elements";
     };
   }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.input.Note;
+import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
@@ -49,9 +51,15 @@ public final class HtmlReport {
   private final Verdict verdict;
   private final Model<?> model;
   private final ReportContext context;
+  private final List<String> notes;
 
   private HtmlReport(History history, Verdict verdict, Model<?> model, ReportContext context) {
-    this.history = history;
+    Review review = Review.of(model, history);
+    this.history = review.history();
+    notes =
+        context.notes().isEmpty()
+            ? review.notes().stream().map(Note::text).toList()
+            : context.notes();
     this.verdict = verdict;
     this.model = model;
     this.context = context;
@@ -120,7 +128,7 @@ public final class HtmlReport {
     }
     json.writeEndArray();
     json.writeFieldName("notes");
-    writeRow(json, context.notes().stream().map(note -> shorten(note, SENTENCE_MAX)).toArray());
+    writeRow(json, notes.stream().map(note -> shorten(note, SENTENCE_MAX)).toArray());
     json.writeStringField("conclusion", verdict.conclusion().word());
     json.writeStringField("model", verdict.model());
     json.writeNumberField("elapsedMillis", verdict.elapsed().toNanos() / 1e6);

@@ -11,10 +11,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -103,6 +105,48 @@ class RealFilesTest {
     assertThat(run(stream(""), "--report", at("r.html"), at("store"))).isZero();
     assertThat(folder.resolve("r-run1-history.txt.html")).exists();
     assertThat(folder.resolve("r-run2-history.csv.html")).exists();
+  }
+
+  @Test
+  void foundRunsWithoutOperationsAreNamedAndSkipped() throws IOException {
+    write("store/a/jepsen.log", "WARN [main] the nodes could not be set up\n");
+    write("store/b/history.edn", "[]\n");
+    write("store/c/history.edn", "");
+    assertThat(run(stream(""), at("store"))).isEqualTo(2);
+    assertThat(err.toString(UTF_8)).contains("no run was checked");
+    write("store/d/history.txt", VALID);
+    assertThat(run(stream(""), "--junit", at("out.xml"), at("store"))).isZero();
+    assertThat(out.toString(UTF_8).lines().filter(line -> line.startsWith("skipped"))).hasSize(3);
+    assertThat(folder.resolve("out.xml")).content().contains("skipped=\"3\"");
+    assertThat(run(stream(""), at("store/c/history.edn"), at("store/d"))).isEqualTo(2);
+    write("store/c/jepsen.log", INVALID.replaceAll("(?m)^", "INFO [worker] jepsen.print: "));
+    assertThat(run(stream(""), at("store"))).isEqualTo(1);
+  }
+
+  @Test
+  void bytesOfAnotherEncodingMatterOnlyInOperations() {
+    String log = VALID.replaceAll("(?m)^", "INFO [worker] jepsen.print: ");
+    String edn = "{:process 0, :type :invoke, :f :write, :value 1}\r\n";
+    Map<String, Integer> codes =
+        Map.of(
+            log + "WARN [main] jepsen.core: \u00e9\n",
+            0,
+            "r\u00e9sultats\nop,value,call,return\nwrite,1,1,2\n",
+            0,
+            "; \u00e9\r\n" + edn,
+            0,
+            log + "INFO [worker] jepsen.print: 0 :invoke :write \"\u00e9\"\n",
+            2,
+            "\r\n\r\n" + edn.replace("1", "\"\u00e9\""),
+            2);
+    codes.forEach(
+        (text, code) -> {
+          byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+          assertThat(run(new ByteArrayInputStream(bytes), "-")).as(text).isEqualTo(code);
+          assertThat(err.toString(UTF_8).contains("-:3: invalid UTF-8")).isEqualTo(code == 2);
+        });
+    assertThat(run(stream("JEPSEN\0\0\0\1"), "-")).isEqualTo(2);
+    assertThat(err.toString(UTF_8)).contains("history.edn");
   }
 
   @Test

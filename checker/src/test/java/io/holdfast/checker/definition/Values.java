@@ -6,6 +6,7 @@ import static io.holdfast.checker.definition.Definition.onlyIf;
 import static io.holdfast.checker.definition.Definition.unknownFunction;
 
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.model.Nil;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -121,7 +122,8 @@ final class Values {
             if (access.get(0).toString().startsWith("w")) {
               after.put(access.get(1), access.get(2));
             } else {
-              fits &= access.get(2) == null || equal(access.get(2), after.get(access.get(1)));
+              Object seen = access.get(2) == Nil.OBSERVED ? null : access.get(2);
+              fits &= access.get(2) == null || equal(seen, after.get(access.get(1)));
             }
           }
           return onlyIf(fits, after);

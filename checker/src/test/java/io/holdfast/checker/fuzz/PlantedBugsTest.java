@@ -37,8 +37,12 @@ class PlantedBugsTest {
 
   static Stream<Bug> bugs() {
     return Stream.of(
-        new Bug("register", "Register", "operation.output(), state.value()", "1, 1"),
-        new Bug("cas-register", "Register", "pair.get(0), state.value()", "pair.get(1), 1L"),
+        new Bug("register", "Register", "equals(operation.output(), state.value()", "equals(1, 1"),
+        new Bug(
+            "cas-register",
+            "Register",
+            "equals(pair.get(0), state.value()",
+            "equals(pair.get(1), 1L"),
         new Bug("multi-register", "MultiRegister", "registers.find(", "state.find("),
         new Bug("unordered-queue", "UnorderedQueue", "copies == 0", "by < 0"),
         new Bug("kv", "KeyValue", "state.is(text(", "state.isBeginningOf(text("),

@@ -4,6 +4,7 @@ import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.model.Nil;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -121,14 +122,14 @@ final class Requests {
   /** The transaction with every combination of values read. */
   private static List<Answer> completions(List<?> accesses) {
     List<Answer> answers = new ArrayList<>(List.of(new Answer(Outcome.FAIL, null)));
-    for (int choice = 0; choice < 27; choice++) {
+    for (int choice = 0; choice < 64; choice++) {
       List<Object> completed = new ArrayList<>();
       int rest = choice;
       for (Object item : accesses) {
         List<?> access = (List<?>) item;
-        Long value = rest % 3 == 2 ? null : Long.valueOf(rest % 3);
+        Object value = Arrays.<@Nullable Object>asList(0L, 1L, null, Nil.OBSERVED).get(rest % 4);
         completed.add(access.get(2) == null ? Arrays.asList("r", access.get(1), value) : access);
-        rest /= 3;
+        rest /= 4;
       }
       answers.add(new Answer(Outcome.OK, completed));
     }

@@ -23,17 +23,24 @@ import org.junit.jupiter.params.provider.FieldSource;
 class EveryFormatTest {
   static final String[] MODELS = Models.NAMES.toArray(String[]::new);
 
-  private static final int SEEDS = 40;
+  private static final int SEEDS = Integer.getInteger("holdfast.formatSeeds", 40);
+  private static final int PROGRAMS = 5;
   private static final int FUZZED_INPUTS = 500;
 
   @ParameterizedTest
   @FieldSource("MODELS")
-  void aHistoryHasOneVerdictInEveryFormat(String model) {
+  void aHistoryHasOneVerdictThroughTheBuilderAndInEveryFormat(String model) {
     Set<Conclusion> seen = EnumSet.noneOf(Conclusion.class);
     for (long seed = 0; seed < SEEDS; seed++) {
       History history = Written.withDistinctTimes(RandomHistories.history(model, seed));
       Conclusion expected = judge(model, history);
       seen.add(expected);
+      Random random = new Random(seed);
+      for (int program = 0; program < PROGRAMS; program++) {
+        assertThat(judge(model, JavaProgram.record(history, random)))
+            .as("seed %s through the builder: %s", seed, history.operations())
+            .isEqualTo(expected);
+      }
       boolean pairs = seed % 2 == 1;
       Optional<Boolean> split = pairs ? Optional.of(true) : Optional.empty();
       ReadOptions options = new ReadOptions(Optional.empty(), split, Optional.of(true));

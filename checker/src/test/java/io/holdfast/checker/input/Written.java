@@ -6,6 +6,7 @@ import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.model.Nil;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,16 +44,32 @@ enum Written {
 
   /** The history with a millisecond between its events, since records are ordered by time. */
   static History withDistinctTimes(History history) {
+    return recorded(history, UnaryOperator.identity(), () -> {});
+  }
+
+  /**
+   * The same with each operation as a program records it. As with strict rules, nil is a value.
+   *
+   * @param afterEvent runs after each event is added
+   */
+  static History recorded(
+      History history, UnaryOperator<Operation> recording, Runnable afterEvent) {
     HistoryBuilder builder = new HistoryBuilder();
+    builder.checkNilInTransactions();
     Map<Long, Runnable> events = new TreeMap<>();
-    for (Operation it : history.operations()) {
-      long call = nanos(it.invokedAt());
-      long end = it.isPending() ? call + 1 : nanos(it.returnedAt());
+    for (Operation original : history.operations()) {
+      long call = nanos(original.invokedAt());
+      long end = original.isPending() ? call + 1 : nanos(original.returnedAt());
       events.put(
-          call, () -> builder.invoke(it.process(), it.function(), it.key(), it.input(), call));
+          call,
+          () -> {
+            Operation it = recording.apply(original);
+            builder.invoke(it.process(), it.function(), it.key(), it.input(), call);
+          });
       events.put(
           end,
           () -> {
+            Operation it = recording.apply(original);
             switch (it.outcome()) {
               case OK -> builder.ok(it.process(), it.output(), end);
               case FAIL -> builder.fail(it.process(), it.output(), end);
@@ -60,7 +78,10 @@ enum Written {
             }
           });
     }
-    events.values().forEach(Runnable::run);
+    for (Runnable event : events.values()) {
+      event.run();
+      afterEvent.run();
+    }
     return builder.build();
   }
 
@@ -145,8 +166,11 @@ enum Written {
     return operation.outcome() == Outcome.NOT_DONE ? "connection refused" : null;
   }
 
-  private static @Nullable Object value(@Nullable Object value, boolean pairs) {
-    Object plain = value;
+  static @Nullable Object value(@Nullable Object value, boolean pairs) {
+    Object plain = value == Nil.OBSERVED ? null : value;
+    if (value instanceof List<?> list) {
+      plain = list.stream().<@Nullable Object>map(element -> value(element, false)).toList();
+    }
     if (value instanceof LockValue lock) {
       Map<String, Object> map = new TreeMap<>(Map.of("waitMillis", 500));
       map.putAll(Map.of("token", lock.token(), "owner", lock.owner(), "ttl", lock.ttlMillis()));

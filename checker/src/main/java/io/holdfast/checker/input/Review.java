@@ -1,0 +1,127 @@
+package io.holdfast.checker.input;
+
+import io.holdfast.checker.history.Draft;
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.model.Functions;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
+import io.holdfast.checker.model.Nil;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A history as a model judges it. Every check and every report passes through here, whether the
+ * history came from a file or from a builder.
+ *
+ * <p>A built-in model gets values in normal form, operations under its own names, the fields of
+ * lock values, and an answer {@code false} as the failure that it stands for. Another model gets
+ * the history as it was recorded, with values in normal form if it {@linkplain
+ * Model#usesPlainValues asks for that}. Reviewing a history twice changes nothing.
+ */
+public final class Review {
+  private final Model<?> model;
+  private final Notes notes = new Notes();
+  private final History history;
+
+  private Review(Model<?> model, History recorded) {
+    this.model = model;
+    if (!model.usesPlainValues()) {
+      history = recorded;
+      return;
+    }
+    Draft draft = recorded.normalized();
+    draft.renameFunctions(function -> Functions.of(model, function));
+    if (Models.isBuiltIn(model) && !recorded.hasOnlyLockValues()) {
+      Identities identities = new Identities(draft, model);
+      for (int id = 0; id < draft.size(); id++) {
+        if (!recorded.inputsPlainLock(id) || !recorded.outputsPlainLock(id)) {
+          identities.add(id);
+          readOutput(draft, id, recorded.checksNilInTransactions());
+        }
+      }
+      identities.demandComparable();
+      new LockValues(draft, notes).finish();
+    }
+    history = draft.build();
+  }
+
+  /**
+   * Reviews the history for this model.
+   *
+   * @throws HistoryException if a built-in model cannot compare or interpret one of the values
+   */
+  public static Review of(Model<?> model, History history) {
+    return new Review(model, history);
+  }
+
+  /** The history that the model judges. Operations keep their ids. */
+  public History history() {
+    return history;
+  }
+
+  /** What was assumed, and what the model does not check; show them with the verdict. */
+  public List<Note> notes() {
+    return Notes.merged(notes.all(), Unchecked.of(model, history));
+  }
+
+  private void readOutput(Draft draft, int id, boolean checksNil) {
+    if (draft.outcome(id) != Outcome.OK) {
+      return;
+    }
+    String function = draft.function(id);
+    Object output = draft.output(id);
+    switch (model.name()) {
+      case "set" -> {
+        // "ok" says that an add succeeded, not that it changed the set.
+        boolean isWord = output instanceof String word && word.matches("(?i)true|false");
+        if (isWord && (function.equals("contains") || !Objects.equals(draft.input(id), output))) {
+          draft.setOutput(id, PlainValues.truth(output));
+        }
+      }
+      case "multi-register" -> {
+        if (checksNil
+            && output instanceof List<?> steps
+            && steps.stream().anyMatch(Review::readsNil)) {
+          draft.setOutput(id, steps.stream().map(Review::observing).toList());
+        }
+      }
+      default -> {
+        if (Outputs.isRefusal(function, output)) {
+          readRefusal(draft, id);
+        }
+      }
+    }
+  }
+
+  private void readRefusal(Draft draft, int id) {
+    Object output = draft.output(id);
+    String returned = Outputs.returned(draft.function(id), output);
+    if (!(draft.input(id) instanceof List<?> operands && operands.contains(output))) {
+      notes.add(Note.Kind.FALSE_OUTCOMES, draft.returnedLine(id), returned);
+      draft.refuse(id);
+    } else if (output instanceof Boolean) {
+      throw new HistoryException(
+          returned + ", which may be a refusal or one of its values; expected fail for a refusal",
+          draft.returnedLine(id));
+    }
+  }
+
+  /** Whether it is a step of a transaction that read {@code null}. */
+  static boolean readsNil(@Nullable Object step) {
+    return step instanceof List<?> access
+        && access.size() == 3
+        && ("r".equals(access.get(0)) || "read".equals(access.get(0)))
+        && access.get(2) == null;
+  }
+
+  private static @Nullable Object observing(@Nullable Object step) {
+    return step instanceof List<?> access && readsNil(access)
+        ? Arrays.asList(access.get(0), access.get(1), Nil.OBSERVED)
+        : step;
+  }
+}

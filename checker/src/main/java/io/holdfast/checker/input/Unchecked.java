@@ -1,0 +1,75 @@
+package io.holdfast.checker.input;
+
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.input.Note.Kind;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
+import java.util.List;
+
+/** Asks a model which answers of a history it does not check. */
+final class Unchecked {
+  private final Model<?> model;
+  private final History history;
+  private final Notes notes = new Notes();
+
+  private Unchecked(Model<?> model, History history) {
+    this.model = model;
+    this.history = history;
+  }
+
+  static List<Note> of(Model<?> model, History history) {
+    Unchecked unchecked = new Unchecked(model, history);
+    for (int id = 0; id < history.size(); id++) {
+      Outcome outcome = history.outcome(id);
+      if (outcome == Outcome.OK) {
+        unchecked.success(history.operation(id));
+      } else if (outcome == Outcome.FAIL
+          || history.isDismissedFailure(id)
+          || (outcome == Outcome.NOT_DONE && history.error(id) != null)) {
+        unchecked.failure(history.operation(id));
+      }
+    }
+    return unchecked.notes.all();
+  }
+
+  private void success(Operation operation) {
+    if (model.problem(operation) != null || !model.ignoresOutput(operation)) {
+      return;
+    }
+    int line = history.returnedLine(operation.id());
+    if (operation.output() instanceof List<?> steps && steps.stream().anyMatch(Review::readsNil)) {
+      notes.add(Kind.NIL_IN_TRANSACTIONS, line);
+    } else {
+      notes.add(
+          Kind.UNREAD_OUTPUTS, line, Outputs.returned(operation.function(), operation.output()));
+    }
+  }
+
+  private void failure(Operation recorded) {
+    boolean offered = recorded.outcome() == Outcome.FAIL;
+    Operation failed = offered ? recorded : recorded.withOutcome(Outcome.FAIL);
+    if (model.problem(failed) != null) {
+      return;
+    }
+    int line = history.returnedLine(failed.id());
+    String function = failed.function();
+    String error = history.error(failed.id());
+    String example = error == null ? function : function + " " + Values.shown(error);
+    if (!model.isRelevant(failed)) {
+      // A failed update of a built-in model is checked in that nobody may see its effect.
+      if (Models.isBuiltIn(model)
+          ? model.isReadOnly(failed.withOutcome(Outcome.UNKNOWN))
+          : error == null) {
+        notes.add(Kind.IGNORED_FAILURES, line, example);
+      }
+    } else if (!offered) {
+      Kind kind =
+          error == null
+              ? Kind.FAILURES
+              : Failures.namesRefusal(function, error) ? Kind.REFUSALS : Kind.FAILURES_WITH_ERROR;
+      notes.add(kind, line, example);
+    }
+  }
+}

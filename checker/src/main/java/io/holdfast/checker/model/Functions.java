@@ -1,0 +1,93 @@
+package io.holdfast.checker.model;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** The names under which the built-in models know operations, and their common synonyms. */
+public final class Functions {
+  /** Each name, followed by its synonyms. */
+  private static final List<String> SYNONYMS =
+      List.of(
+          "read load",
+          "write store",
+          "cas compareAndSet compareAndSwap",
+          "txn transaction",
+          "get",
+          "put set",
+          "append",
+          "delete del",
+          "enqueue enq offer",
+          "dequeue deq poll take",
+          "add insert",
+          "remove",
+          "contains",
+          "increment inc incr",
+          "decrement dec decr",
+          "addAndGet",
+          "acquire lock",
+          "tryAcquire tryLock",
+          "release unlock",
+          "keepAlive renew",
+          "expire",
+          "resize");
+
+  private static final Map<String, String> OF_REGISTERS = Map.of("get", "read", "put", "write");
+  private static final Map<String, String> OF_QUEUES =
+      Map.of("put", "enqueue", "add", "enqueue", "get", "dequeue", "remove", "dequeue");
+
+  /** By model, the names of other models that stand for one of its own. */
+  private static final Map<String, Map<String, String>> BORROWED =
+      Map.of(
+          "register", OF_REGISTERS,
+          "cas-register", OF_REGISTERS,
+          "multi-register", OF_REGISTERS,
+          "kv", Map.of("read", "get", "write", "put", "remove", "delete"),
+          "queue", OF_QUEUES,
+          "unordered-queue", OF_QUEUES,
+          "set", Map.of("get", "read", "delete", "remove"),
+          "counter", Map.of("get", "read"));
+
+  private static final Pattern SEPARATORS = Pattern.compile("[\\s_:-]");
+  private static final Map<String, String> USUAL = new HashMap<>();
+
+  static {
+    for (String names : SYNONYMS) {
+      for (String name : names.split(" ", -1)) {
+        USUAL.put(folded(name), first(names));
+      }
+    }
+  }
+
+  private Functions() {}
+
+  /** The names without their synonyms. */
+  public static List<String> names() {
+    return SYNONYMS.stream().map(Functions::first).toList();
+  }
+
+  /** The usual name of an operation, ignoring case and separators; an unknown one as it is. */
+  public static String usual(String function) {
+    String known = USUAL.get(function);
+    return known != null ? known : USUAL.getOrDefault(folded(function), function);
+  }
+
+  /** The model's name for an operation. Only a built-in model has synonyms. */
+  public static String of(Model<?> model, String function) {
+    if (!Models.isBuiltIn(model)) {
+      return function;
+    }
+    String usual = usual(function);
+    return BORROWED.getOrDefault(model.name(), Map.of()).getOrDefault(usual, usual);
+  }
+
+  private static String first(String names) {
+    return names.split(" ", 2)[0];
+  }
+
+  private static String folded(String name) {
+    return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+  }
+}
