@@ -231,8 +231,7 @@ function select(partition) {
   const shown = operations.filter((o) => whole || o.key === partition.key);
   const order = partition.order || partition.prefix || [];
   const base = partition.prefixLength ? partition.prefixLength - order.length : 0;
-  timeline.show(shown, contradicting(partition), order, bands);
-  if (base > 0) timeline.places = new Map(order.map((id, index) => [id, base + index + 1]));
+  timeline.show(shown, contradicting(partition), order, base + 1, bands);
   writeWhy(partition);
   writeEvidence(partition);
   showDetails(null);
@@ -241,9 +240,9 @@ function select(partition) {
 
 function showFault() {
   if (current && current.story) {
-    timeline.showOnly(new Set([current.decisive, accused(current)]));
+    timeline.showOnly(new Set([current.decisive, accused(current)]), accused(current));
   } else {
-    timeline.showAll();
+    timeline.showStart();
   }
 }
 
@@ -270,6 +269,7 @@ function listen() {
   on("zoom-in", "click", () => timeline.zoom(0.6));
   on("zoom-out", "click", () => timeline.zoom(1 / 0.6));
   on("zoom-all", "click", () => timeline.showAll());
+  on("true-time", "change", (event) => timeline.compress(!event.target.checked));
   on("zoom-fault", "click", showFault);
   on("search", "input", (event) => search(event.target.value));
   on("search", "keydown", (event) => { if (event.key === "Enter") timeline.step(1); });
@@ -277,7 +277,7 @@ function listen() {
   on("key-select", "change", (event) => select(data.partitions[Number(event.target.value)]));
   on("download", "click", saveHistory);
   document.addEventListener("keydown", (event) => {
-    if (event.target.matches("input, select") || event.ctrlKey || event.metaKey || event.altKey) {
+    if (event.target.matches("input[type=search], select") || event.ctrlKey || event.metaKey || event.altKey) {
       if (event.key === "Escape") event.target.blur();
       return;
     }

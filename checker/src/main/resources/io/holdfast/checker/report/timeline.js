@@ -77,13 +77,86 @@ function faultBands(marks, end) {
   return bands;
 }
 
-/** The operations of one key in true time: a lane per process, drawn on a canvas. */
+/** Pixels between two moments of the compressed axis, and the most that a label may claim. */
+const MOMENT_GAP = 8;
+const LABEL_MAX = 300;
+
+/** The index of the last of the ascending values that is at most the given one; 0 if there is none. */
+function floorIndex(values, value) {
+  let low = 0;
+  let high = values.length - 1;
+  while (low < high) {
+    const middle = (low + high + 1) >> 1;
+    if (values[middle] <= value) low = middle;
+    else high = middle - 1;
+  }
+  return low;
+}
+
+/** The axis on which a position is a time. */
+const TRUE_TIME = { position: (time) => time, start: (o) => o.invoked, end: (o) => o.returned };
+
+/**
+ * An axis that keeps the order of all invocations and completions, but not their distances. A position
+ * is a pixel at the zoom at which every bar is as wide as its label.
+ */
+class CompressedAxis {
+  constructor(operations, labelWidth) {
+    // At one time, completions come first, then invocations, then completions of those invocations.
+    const events = [];
+    const unanswered = new Map();
+    for (const o of operations) {
+      // The next operation of a process is drawn over an unanswered one, so it must clear that label.
+      events.push({ time: o.invoked, rank: 1, begins: o, clears: unanswered.get(o.process) });
+      unanswered.set(o.process, o.returned === null ? o : undefined);
+      if (o.returned !== null) events.push({ time: o.returned, rank: o.returned > o.invoked ? 0 : 2, ends: o, clears: o });
+    }
+    events.sort((a, b) => a.time - b.time || a.rank - b.rank);
+    this.starts = new Map();
+    this.ends = new Map();
+    this.times = [];
+    this.positions = [];
+    const cleared = (o) => (o && this.starts.has(o) ? this.starts.get(o) + labelWidth(o) : 0);
+    let position = 0;
+    for (let from = 0, to = 0; from < events.length; from = to) {
+      const { time, rank } = events[from];
+      position += time === this.times[this.times.length - 1] ? 0 : MOMENT_GAP;
+      for (; to < events.length && events[to].time === time && events[to].rank === rank; to++) {
+        position = Math.max(position, cleared(events[to].clears));
+      }
+      for (const { begins, ends } of events.slice(from, to)) (begins ? this.starts : this.ends).set(begins || ends, position);
+      this.times.push(time);
+      this.positions.push(position);
+    }
+    this.length = [...unanswered.values()].reduce((most, o) => Math.max(most, cleared(o)), position) + MOMENT_GAP;
+  }
+
+  start(o) {
+    return this.starts.get(o);
+  }
+
+  end(o) {
+    return o.returned === null ? null : this.ends.get(o);
+  }
+
+  position(time) {
+    if (!this.times.length || time < this.times[0]) return 0;
+    const i = floorIndex(this.times, time);
+    if (i + 1 === this.times.length) return time > this.times[i] ? this.length : this.positions[i];
+    const share = (time - this.times[i]) / (this.times[i + 1] - this.times[i]);
+    return this.positions[i] + share * (this.positions[i + 1] - this.positions[i]);
+  }
+}
+
+/** The operations of one key, drawn on a canvas: a lane for each process that has one in view. */
 class Timeline {
   constructor(canvas, timed, onPick) {
     this.canvas = canvas;
     this.timed = timed;
     this.onPick = onPick;
     this.operations = [];
+    this.compressed = true;
+    this.axis = TRUE_TIME;
     this.from = 0;
     this.to = 1;
     this.picked = null;
@@ -97,27 +170,53 @@ class Timeline {
     this.listen();
   }
 
-  /** Shows other operations; they must be sorted by invocation. */
-  show(operations, contradicting, order, bands) {
+  /** Shows other operations; they must be sorted by invocation. Places count from firstPlace. */
+  show(operations, contradicting, order, firstPlace, bands) {
     this.operations = operations;
     this.contradicting = new Set(contradicting);
-    this.places = new Map(order.map((id, index) => [id, index + 1]));
+    this.places = new Map(order.map((id, index) => [id, firstPlace + index]));
     this.bands = bands;
-    const processes = [...new Set(operations.map((o) => o.process))].sort((a, b) => a - b);
-    this.lanes = new Map(processes.map((process, index) => [process, index]));
-    this.first = operations.length ? operations[0].invoked : 0;
-    this.last = this.first + 1;
-    for (const o of operations) {
-      this.last = Math.max(this.last, o.returned === null ? o.invoked : o.returned);
-    }
-    this.last += (this.last - this.first) * 0.01;
-    this.stackLanes();
     this.picked = null;
-    this.showAll();
+    this.stackRows();
+    this.layOut();
+  }
+
+  /** Switches between the compressed axis and true time, and stays at the operations in view. */
+  compress(compressed) {
+    const visible = this.inView().filter((o) => o.returned !== null);
+    this.compressed = compressed;
+    this.layOut();
+    if (visible.length) this.showOnly(new Set(visible.map((o) => o.id)));
+    else this.showStart();
+  }
+
+  layOut() {
+    if (this.compressed) {
+      const context = prepareCanvas(this.canvas, this.height || 120);
+      const labelWidth = (o) => Math.min(LABEL_MAX, Math.max(28, context.measureText(this.label(o)).width + 10));
+      this.axis = new CompressedAxis(this.operations, labelWidth);
+      this.first = 0;
+      this.last = this.axis.length;
+      return;
+    }
+    this.axis = TRUE_TIME;
+    this.first = this.operations.length ? this.operations[0].invoked : 0;
+    this.last = this.operations.reduce((last, o) => Math.max(last, this.reach(o)), this.first + 1);
+    this.last += (this.last - this.first) * 0.01;
+  }
+
+  label(o) {
+    const place = this.places.get(o.id);
+    return (place ? place + "  " : "") + o.text;
+  }
+
+  /** The position of the completion, or of the invocation if there is none. */
+  reach(o) {
+    return o.returned === null ? this.axis.start(o) : this.axis.end(o);
   }
 
   /** Operations of one process may overlap in foreign histories; then its lane has several rows. */
-  stackLanes() {
+  stackRows() {
     const rowsOf = new Map();
     for (const o of this.operations) {
       const rows = rowsOf.get(o.process) || [];
@@ -127,35 +226,61 @@ class Timeline {
       o.row = row;
       rowsOf.set(o.process, rows);
     }
-    let y = this.top;
-    this.laneTop = new Map();
-    for (const process of this.lanes.keys()) {
-      this.laneTop.set(process, y);
-      y += this.laneHeight * Math.max(1, (rowsOf.get(process) || []).length);
+  }
+
+  inView() {
+    return this.operations.filter((o) => this.axis.start(o) < this.to && (o.returned === null || this.axis.end(o) >= this.from));
+  }
+
+  stackLanes(visible) {
+    const rows = new Map();
+    for (const o of visible) rows.set(o.process, Math.max(rows.get(o.process) || 0, o.row + 1));
+    let top = this.top;
+    this.lanes = new Map();
+    for (const process of [...rows.keys()].sort((a, b) => a - b)) {
+      const height = this.laneHeight * rows.get(process);
+      this.lanes.set(process, { top, height });
+      top += height;
     }
-    this.height = y + 14;
+    this.height = Math.max(top, this.top + this.laneHeight) + 14;
+  }
+
+  /** Pixels that the bars have. */
+  width() {
+    return Math.max(1, this.canvas.clientWidth - this.left - 8);
   }
 
   showAll() {
     this.view(this.first, this.last);
   }
 
-  /** Shows the given operations with some room around them. */
-  showOnly(ids) {
+  /** Shows the beginning; on the compressed axis only as much as leaves every bar its label. */
+  showStart() {
+    this.view(this.first, this.compressed ? Math.min(this.last, this.width()) : this.last);
+  }
+
+  /**
+   * Shows the given operations with some room around them. If that would cost the labels, and one of
+   * them is the focus, shows that one.
+   */
+  showOnly(ids, focus) {
     const wanted = this.operations.filter((o) => ids.has(o.id));
-    if (!wanted.length) return this.showAll();
-    let from = Infinity;
-    let to = -Infinity;
-    for (const o of wanted) {
-      from = Math.min(from, o.invoked);
-      to = Math.max(to, o.returned === null ? o.invoked : o.returned);
+    if (!wanted.length) return this.showStart();
+    const from = wanted.reduce((least, o) => Math.min(least, this.axis.start(o)), Infinity);
+    const to = wanted.reduce((most, o) => Math.max(most, this.reach(o)), -Infinity);
+    if (!this.compressed) {
+      const room = Math.max((to - from) * 0.35, (this.last - this.first) / 2000, 1);
+      return this.view(from - room, to + room);
     }
-    const room = Math.max((to - from) * 0.35, (this.last - this.first) / 2000, 1);
-    this.view(from - room, to + room);
+    const span = Math.min(this.last, this.width());
+    const focused = wanted.find((o) => o.id === focus);
+    const end = (to - from > span && focused ? this.reach(focused) + span / 4 : (from + to + span) / 2);
+    const start = Math.max(0, Math.min(this.last, end) - span);
+    this.view(start, start + span);
   }
 
   view(from, to) {
-    const least = this.timed ? 100 : 2;
+    const least = this.compressed ? 40 : this.timed ? 100 : 2;
     if (to - from < least) {
       const centre = (from + to) / 2;
       from = centre - least / 2;
@@ -179,22 +304,22 @@ class Timeline {
     this.view(this.from + shift, this.to + shift);
   }
 
-  x(time) {
-    const width = this.canvas.clientWidth - this.left - 8;
-    return this.left + ((time - this.from) / (this.to - this.from)) * width;
+  x(position) {
+    return this.left + ((position - this.from) / (this.to - this.from)) * this.width();
   }
 
-  time(x) {
-    const width = this.canvas.clientWidth - this.left - 8;
-    return this.from + ((x - this.left) / width) * (this.to - this.from);
+  position(x) {
+    return this.from + ((x - this.left) / this.width()) * (this.to - this.from);
   }
 
   y(o) {
-    return this.laneTop.get(o.process) + o.row * this.laneHeight;
+    return this.lanes.get(o.process).top + o.row * this.laneHeight;
   }
 
   draw() {
-    const context = prepareCanvas(this.canvas, this.height || 120);
+    const visible = this.inView();
+    this.stackLanes(visible);
+    const context = prepareCanvas(this.canvas, this.height);
     const width = this.canvas.clientWidth;
     this.drawLanes(context, width);
     this.drawBands(context, width);
@@ -204,7 +329,7 @@ class Timeline {
     context.rect(this.left, 0, width - this.left, this.height);
     context.clip();
     this.drawn = [];
-    for (const o of this.operations) this.drawOperation(context, width, o);
+    for (const o of visible) this.drawOperation(context, width, o);
     context.restore();
     this.canvas.dataset.from = String(this.from);
     this.canvas.dataset.to = String(this.to);
@@ -212,12 +337,10 @@ class Timeline {
 
   drawLanes(context, width) {
     let shaded = false;
-    for (const [process] of this.lanes) {
-      const top = this.laneTop.get(process);
-      const next = [...this.laneTop.values()].find((y) => y > top) || this.height - 14;
+    for (const [process, { top, height }] of this.lanes) {
       if (shaded) {
         context.fillStyle = colour("lane");
-        context.fillRect(0, top, width, next - top);
+        context.fillRect(0, top, width, height);
       }
       shaded = !shaded;
       context.fillStyle = colour("quiet");
@@ -229,8 +352,8 @@ class Timeline {
   drawBands(context, width) {
     const labels = [];
     for (const band of this.bands || []) {
-      const x = Math.max(this.left, this.x(band.from));
-      const end = Math.min(width, this.x(band.to));
+      const x = Math.max(this.left, this.x(this.axis.position(band.from)));
+      const end = Math.min(width, this.x(this.axis.position(band.to)));
       if (end < this.left || x > width) continue;
       context.fillStyle = colour("mark-soft");
       context.fillRect(x, this.top, Math.max(1, end - x), this.height);
@@ -261,28 +384,46 @@ class Timeline {
     }));
   }
 
+  /** The marks of the axis, each a position and a text: round times, or times of events if compressed. */
+  ticks() {
+    const origin = this.timed ? this.origin || 0 : 0;
+    const most = Math.max(2, this.width() / 110);
+    const ticks = [];
+    if (this.compressed) {
+      const { positions, times } = this.axis;
+      let next = this.from;
+      for (let i = floorIndex(positions, this.from); i < positions.length && positions[i] <= this.to; i++) {
+        if (positions[i] < next) continue;
+        ticks.push([positions[i], formatSpan(times[i] - origin, this.timed)]);
+        next = positions[i] + (this.to - this.from) / most;
+      }
+      return ticks;
+    }
+    const step = tickDistance(this.to - this.from, most);
+    const format = axisFormat(this.from - origin, this.to - origin, step, this.timed);
+    for (let tick = Math.ceil((this.from - origin) / step) * step; tick <= this.to - origin; tick += step) {
+      ticks.push([tick + origin, format(tick)]);
+    }
+    return ticks;
+  }
+
   drawAxis(context, width) {
-    const step = tickDistance(this.to - this.from, Math.max(2, (width - this.left) / 110));
     context.fillStyle = colour("quiet");
     context.strokeStyle = colour("line");
     context.textAlign = "center";
-    const origin = this.timed ? this.origin || 0 : 0;
-    const format = axisFormat(this.from - origin, this.to - origin, step, this.timed);
-    for (let tick = Math.ceil((this.from - origin) / step) * step; tick <= this.to - origin; tick += step) {
-      const x = this.x(tick + origin);
+    for (const [position, text] of this.ticks()) {
+      const x = this.x(position);
       context.beginPath();
       context.moveTo(x, this.top);
       context.lineTo(x, this.height);
       context.stroke();
-      const half = context.measureText(format(tick)).width / 2;
-      if (x - half >= this.left && x + half <= width) context.fillText(format(tick), x, 12);
+      if (x + context.measureText(text).width / 2 <= width) context.fillText(text, x, 12);
     }
   }
 
   drawOperation(context, width, o) {
-    const x = this.x(o.invoked);
-    const end = o.returned === null ? width : this.x(o.returned);
-    if (end < this.left || x > width) return;
+    const x = this.x(this.axis.start(o));
+    const end = o.returned === null ? width : this.x(this.axis.end(o));
     const y = this.y(o) + 5;
     const wide = Math.max(3, end - x);
     const high = this.laneHeight - 10;
@@ -318,18 +459,16 @@ class Timeline {
   }
 
   drawText(context, o, x, y, wide, high) {
-    const place = this.places.get(o.id);
     const visible = Math.max(x, this.left);
     const room = x + wide - visible;
     if (room < 26) return;
     context.fillStyle = o.outcome === "unknown" ? colour("ink") : colour("on-solid");
     context.textAlign = "left";
-    const text = (place ? place + "  " : "") + o.text;
     context.save();
     context.beginPath();
     context.rect(visible, y, room - 3, high);
     context.clip();
-    context.fillText(text, visible + 4, y + high / 2 + 4);
+    context.fillText(this.label(o), visible + 4, y + high / 2 + 4);
     context.restore();
   }
 
@@ -345,10 +484,11 @@ class Timeline {
   pick(o) {
     this.picked = o;
     if (o) {
-      const end = o.returned === null ? o.invoked : o.returned;
-      if (end < this.from || o.invoked > this.to) {
+      const start = this.axis.start(o);
+      const end = this.reach(o);
+      if (end < this.from || start > this.to) {
         const half = (this.to - this.from) / 2;
-        const centre = (o.invoked + end) / 2;
+        const centre = (start + end) / 2;
         this.view(centre - half, centre + half);
       }
     }
@@ -386,7 +526,7 @@ class Timeline {
     canvas.addEventListener("wheel", (event) => {
       event.preventDefault();
       if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) this.pan(event.deltaX / 1200);
-      else this.zoom(event.deltaY > 0 ? 1.2 : 1 / 1.2, this.time(event.offsetX));
+      else this.zoom(event.deltaY > 0 ? 1.2 : 1 / 1.2, this.position(event.offsetX));
     }, { passive: false });
     canvas.addEventListener("pointerdown", (event) => {
       dragFrom = { x: event.offsetX, from: this.from, to: this.to, moved: false };
@@ -394,8 +534,7 @@ class Timeline {
     });
     canvas.addEventListener("pointermove", (event) => {
       if (dragFrom) {
-        const width = canvas.clientWidth - this.left - 8;
-        const shift = ((dragFrom.x - event.offsetX) / width) * (dragFrom.to - dragFrom.from);
+        const shift = ((dragFrom.x - event.offsetX) / this.width()) * (dragFrom.to - dragFrom.from);
         dragFrom.moved = dragFrom.moved || Math.abs(event.offsetX - dragFrom.x) > 3;
         this.view(dragFrom.from + shift, dragFrom.to + shift);
         return;

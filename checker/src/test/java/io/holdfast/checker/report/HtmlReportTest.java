@@ -93,6 +93,7 @@ class HtmlReportTest {
     return Browser.ifInstalled(
         dynamicTest("the contradiction is readable at once", this::contradictionIsReadable),
         dynamicTest("keyboard, wheel and search move the timeline", this::timelineIsUsable),
+        dynamicTest("every bar of a sparse run has its label", this::sparseRunIsLabelled),
         dynamicTest("no size of window makes the page scroll sideways", this::everySizeFits));
   }
 
@@ -142,6 +143,29 @@ class HtmlReportTest {
     browser.page().mouse().move(x, y);
     browser.page().mouse().wheel(0, -240);
     browser.await("timeline.to - timeline.from < " + wheelBefore);
+    assertThat(browser.complaints()).isEmpty();
+  }
+
+  private void sparseRunIsLabelled() throws Exception {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (int i = 0; i < 60; i++) {
+      builder.invoke(i / 5, "write", "", i, 1_000_000_000L * i);
+      builder.ok(i / 5, null, 1_000_000_000L * i + i % 3 * 10_000);
+    }
+    Browser browser = browse();
+    browser.visit(write(builder.build(), valid("", 0)).toUri(), 1280, 900);
+    String unlabelled =
+        """
+        timeline.drawn.filter((bar) => bar.end - bar.x
+          < timeline.canvas.getContext('2d').measureText(timeline.label(bar.o)).width).length""";
+    String emptyLanes =
+        "timeline.lanes.size - new Set(timeline.drawn.map((bar) => bar.o.process)).size";
+    assertThat(browser.evaluate("timeline.drawn.length > 10 && timeline.lanes.size < 12"))
+        .isEqualTo("true");
+    assertThat(browser.evaluate(unlabelled)).isEqualTo("0");
+    assertThat(browser.evaluate(emptyLanes)).isEqualTo("0");
+    browser.evaluate("document.getElementById('true-time').click()");
+    assertThat(browser.evaluate(unlabelled)).isNotEqualTo("0");
     assertThat(browser.complaints()).isEmpty();
   }
 
