@@ -165,6 +165,16 @@ public final class HoldfastServer implements AutoCloseable {
     secrets.reload();
   }
 
+  /**
+   * For tests of clients: refuses new sessions, acquires, values and watches as in a shortage of
+   * disk or memory, until this is called again or a real shortage begins or ends.
+   *
+   * @param shortage what clients are told is short; empty to serve again
+   */
+  public void refuseGrowth(Optional<String> shortage) {
+    peer.refuseGrowth(shortage);
+  }
+
   /** Whether the peer's event loop still turns. Blocks for that long at most. */
   public boolean responds(long millisMax) throws InterruptedException {
     return peer.responds(millisMax);

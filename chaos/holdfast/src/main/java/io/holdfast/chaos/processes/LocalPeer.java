@@ -137,11 +137,17 @@ final class LocalPeer {
       return;
     }
     confirmedCut = "";
-    String answer = ask(cut);
-    if (!answer.equals("ok")) {
-      throw new IOException("peer " + plan.id() + " answered a cut with '" + answer + "'");
-    }
+    command(cut);
     confirmedCut = cut;
+  }
+
+  /** Has {@link PeerMain} carry out a command that has no result. */
+  void command(String command) throws IOException, InterruptedException {
+    String answer = ask(command);
+    if (!answer.equals("ok")) {
+      throw new IOException(
+          "peer %s answered '%s' with '%s'".formatted(plan.id(), command, answer));
+    }
   }
 
   long lost() throws IOException, InterruptedException {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -24,8 +25,9 @@ import java.util.stream.Collectors;
  * program gives it a filter, and only the parent can change the filter, through standard input.
  *
  * <p>Each line of standard input is a command, answered by a line of standard output: {@code cut
- * IN;OUT} with peers' numbers separated by commas, {@code lost}. The end of standard input ends the
- * process, so that it cannot outlive the run.
+ * IN;OUT} with peers' numbers separated by commas, {@code lost}, {@code reload}, {@code short WHAT}
+ * with an empty text to end the shortage. The end of standard input ends the process, so that it
+ * cannot outlive the run.
  */
 public final class PeerMain {
   private PeerMain() {}
@@ -44,21 +46,24 @@ public final class PeerMain {
         config.get(ConfigKeys.LOG_LEVEL),
         "peer-" + config.get(ConfigKeys.PEER_ID));
     CountingLinkFilter filter = new CountingLinkFilter();
-    Thread commands = new Thread(() -> serve(filter, answers), "commands");
+    CompletableFuture<HoldfastServer> started = new CompletableFuture<>();
+    Thread commands = new Thread(() -> serve(filter, started, answers), "commands");
     commands.setDaemon(true);
     commands.start();
     HoldfastServer server = HoldfastServer.start(config, filter);
+    started.complete(server);
     Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
     System.err.println("peer failed: " + server.failure().get());
     System.exit(1);
   }
 
-  private static void serve(CountingLinkFilter filter, PrintStream answers) {
+  private static void serve(
+      CountingLinkFilter filter, CompletableFuture<HoldfastServer> server, PrintStream answers) {
     try (BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       String line = in.readLine();
       while (line != null) {
-        answers.println(answer(filter, line));
+        answers.println(answer(filter, server, line));
         answers.flush();
         line = in.readLine();
       }
@@ -68,7 +73,17 @@ public final class PeerMain {
     System.exit(0);
   }
 
-  static String answer(CountingLinkFilter filter, String line) {
+  static String answer(
+      CountingLinkFilter filter, CompletableFuture<HoldfastServer> server, String line) {
+    if (line.equals("reload")) {
+      server.join().reload();
+      return "ok";
+    }
+    if (line.startsWith("short ")) {
+      String what = line.substring("short ".length());
+      server.join().refuseGrowth(what.isEmpty() ? Optional.empty() : Optional.of(what));
+      return "ok";
+    }
     if (line.startsWith("cut ")) {
       String[] sides = line.substring("cut ".length()).split(";", -1);
       filter.cuts().cut(peers(sides[0]), peers(sides[1]));

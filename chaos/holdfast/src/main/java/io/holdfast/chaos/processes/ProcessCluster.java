@@ -247,6 +247,31 @@ public final class ProcessCluster implements HoldfastCluster {
     }
   }
 
+  /** Returns once a running peer has read its principals and certificates again. */
+  public void reload(int peer) throws IOException, InterruptedException {
+    command(peer, "reload");
+  }
+
+  /**
+   * Makes a running peer refuse requests as it does when its disk is nearly full.
+   *
+   * @param shortage one line for the refusals; empty to serve again
+   */
+  public void refuseGrowth(int peer, Optional<String> shortage)
+      throws IOException, InterruptedException {
+    command(peer, "short " + shortage.orElse(""));
+  }
+
+  private void command(int peer, String command) throws IOException, InterruptedException {
+    synchronized (lock(peer)) {
+      LocalPeer life = lives.get(peer);
+      if (life == null) {
+        throw new IOException("peer " + peer + " was never started");
+      }
+      life.command(command);
+    }
+  }
+
   private Object lock(int peer) {
     return locks.computeIfAbsent(peer, any -> new Object());
   }
