@@ -139,6 +139,38 @@ jobs:
         with:
           name: speed
           path: speed
+  conformance:
+    name: wear and random faults for the ${{ matrix.client }} client, from seeds that no earlier run used
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - client: Java
+          - client: Python
+            driver: python3 lock-service/clients/python/tools/driver.py
+          - client: Go
+            driver: go -C lock-service/clients/go run -race ./internal/driver
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - env:
+          DRIVER: ${{ matrix.driver }}
+          GORACE: halt_on_error=1
+        run: >-
+          ./holdfast chaos conformance --strict --seed "${GITHUB_RUN_NUMBER}000" --repeat 40
+          --log driver.log ${DRIVER:+--driver "$DRIVER"}
+      - name: Keep the driver's log
+        if: failure()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: conformance-${{ matrix.client }}
+          path: driver.log
   fuzz:
     name: fuzzing of the peer's inputs and the checker's readers
     runs-on: ubuntu-24.04

@@ -2,6 +2,7 @@ package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.conformance.Conformance;
+import io.holdfast.chaos.conformance.Conformance.Effort;
 import io.holdfast.chaos.conformance.Conformance.Report;
 import io.holdfast.chaos.conformance.Conformance.Result;
 import io.holdfast.chaos.conformance.Conformance.Verdict;
@@ -33,6 +34,9 @@ import picocli.CommandLine.Spec;
       "  holdfast chaos conformance --driver 'python3 driver.py'"
     })
 final class ConformanceCommand implements Callable<Integer> {
+  /** The suite remembers every call of a scenario. */
+  private static final int REPEAT_MAX = 100;
+
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli sets it.
   private CommandSpec spec;
@@ -51,7 +55,21 @@ final class ConformanceCommand implements Callable<Integer> {
       description = "Run only these scenarios. Default: all.")
   private List<String> scenarios = Conformance.scenarios();
 
-  @Option(names = "--strict", description = "Fail if a driver lacks a feature.")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "The first seed of the scenario 'random'. Default: ${DEFAULT-VALUE}.")
+  private long seed = Effort.QUICK.firstSeed();
+
+  @Option(
+      names = "--repeat",
+      paramLabel = "N",
+      description = "Run N times as many seeds and rounds of wear. Default: ${DEFAULT-VALUE}.")
+  private int repeat = Effort.QUICK.repeat();
+
+  @Option(
+      names = "--strict",
+      description = "Fail if a driver lacks a feature of its version of the protocol.")
   private boolean strict;
 
   @Option(
@@ -70,6 +88,11 @@ final class ConformanceCommand implements Callable<Integer> {
                 .formatted(name, String.join(", ", Conformance.scenarios())));
       }
     }
+    if (repeat < 1 || repeat > REPEAT_MAX) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--repeat must be from 1 to %s; it is %s".formatted(REPEAT_MAX, repeat));
+    }
     List<List<String>> commands =
         drivers.isEmpty()
             ? List.of(JavaDriver.command())
@@ -77,7 +100,7 @@ final class ConformanceCommand implements Callable<Integer> {
     try (Conformance suite = Conformance.start()) {
       boolean passed = true;
       for (List<String> command : commands) {
-        passed &= print(suite.check(command, scenarios));
+        passed &= print(suite.check(command, scenarios, new Effort(seed, repeat)));
       }
       if (log != null) {
         suite.saveLog(log);
@@ -102,6 +125,6 @@ final class ConformanceCommand implements Callable<Integer> {
         "%s: %s passed, %s failed, %s skipped%n",
         report.driver(), report.with(Verdict.PASSED).size(), failed, skipped);
     out.flush();
-    return failed == 0 && !(strict && skipped > 0);
+    return failed == 0 && !(strict && report.lacksFeature());
   }
 }

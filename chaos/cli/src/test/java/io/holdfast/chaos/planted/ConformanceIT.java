@@ -2,6 +2,7 @@ package io.holdfast.chaos.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.conformance.Conformance;
 import io.holdfast.chaos.conformance.Conformance.Report;
 import io.holdfast.chaos.conformance.Conformance.Result;
@@ -75,6 +76,28 @@ class ConformanceIT {
         .satisfiesExactly(
             seen -> assertThat(seen).contains("measure from the request, not from the response"),
             seen -> assertThat(seen).contains("retry with the same request id"));
+  }
+
+  @Test
+  void newerScenariosAreReportedButDoNotCountAgainstDriverOfVersionOne()
+      throws IOException, InterruptedException {
+    Report old = suite.check(greeting(""), List.of("wear-holds", "random"));
+    Report current = suite.check(greeting(",\"protocol\":2"), List.of("wear-holds"));
+
+    assertThat(old.with(Verdict.SKIPPED))
+        .hasSize(2)
+        .allMatch(result -> result.detail().contains("needs version 2"));
+    assertThat(old.lacksFeature()).isFalse();
+    assertThat(current.with(Verdict.SKIPPED))
+        .extracting(Result::detail)
+        .containsExactly("needs the features [resources]");
+    assertThat(current.lacksFeature()).isTrue();
+  }
+
+  /** A driver that answers only {@code hello}. */
+  private static List<String> greeting(String fields) {
+    String hello = "{\"id\":1,\"ok\":true,\"features\":[\"token\"]" + fields + "}";
+    return DriverProcess.shell("read hello; echo '" + hello + "'; read end");
   }
 
   @Test

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The harness's end of the driver protocol, for one life of one process. Thread-safe. */
 public final class DriverProcess implements AutoCloseable {
+  /** Later versions only add, and a driver names its own in the response. */
   static final int PROTOCOL = 1;
 
   /** Enough for a command that compiles the driver first, on a busy machine. */
@@ -42,6 +43,7 @@ public final class DriverProcess implements AutoCloseable {
   private final Map<Long, CompletableFuture<JsonNode>> inFlight = new HashMap<>();
   private final Set<String> features = new TreeSet<>();
   private String name = "";
+  private int protocol;
   private long lastId;
   private boolean down;
 
@@ -79,6 +81,7 @@ public final class DriverProcess implements AutoCloseable {
     try {
       JsonNode answer = hello.answer().get(HELLO_SECONDS_MAX, TimeUnit.SECONDS);
       driver.name = answer.path("name").asText("an unnamed driver");
+      driver.protocol = answer.path("protocol").asInt(PROTOCOL);
       answer.path("features").forEach(feature -> driver.features.add(feature.asText()));
       return driver;
     } catch (ExecutionException failed) {
@@ -108,6 +111,11 @@ public final class DriverProcess implements AutoCloseable {
   /** What the driver calls itself. */
   public String name() {
     return name;
+  }
+
+  /** The version of the protocol that it was written for. */
+  public int protocol() {
+    return protocol;
   }
 
   /** The features that it named. */

@@ -2,6 +2,7 @@ package io.holdfast.chaos.clients;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.Answers.Call;
 import io.holdfast.chaos.driver.ClientOptions;
@@ -14,6 +15,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +49,11 @@ public final class DriverServer {
     /** As in the answer to {@code hello}. */
     Set<String> features();
 
+    /** As in the answer to {@code hello}. */
+    default int protocol() {
+      return DriverProcess.PROTOCOL;
+    }
+
     /**
      * Creates a client. Must not block.
      *
@@ -68,6 +75,18 @@ public final class DriverServer {
 
     /** The leader of an election, with the value that it has published. */
     record Leader(long token, Optional<String> value) {}
+  }
+
+  /** A driver with the features {@code scoped}, {@code observe} and {@code setToken}. */
+  public interface Extended extends Elections {
+    /** Starts work under the lock. Releasing the hold ends the work, and reports its result. */
+    CompletableFuture<Optional<Hold>> acquireScoped(LockRequest request);
+
+    /** Reports the leader, on any thread, until the future is cancelled or fails. */
+    CompletableFuture<Optional<Hold>> observe(String lock, Consumer<Optional<Leader>> report);
+
+    /** Replaces the bearer token. */
+    void setToken(String token);
   }
 
   /** A hold with the feature {@code events}. */
@@ -127,7 +146,7 @@ public final class DriverServer {
       switch (request.path("op").asText()) {
         case "hello" -> hello(id);
         case "open" -> open(id, request);
-        case "acquire" -> await(id, request, client(request).acquire(wanted(request)));
+        case "acquire" -> await(id, request, acquire(request));
         case "campaign" ->
             await(
                 id,
@@ -139,6 +158,12 @@ public final class DriverServer {
         case "leader" -> answer(id, elections(request).leader(lock(request)), DriverServer::leader);
         case "read" -> read(id, client(request), lock(request));
         case "close" -> close(id, request);
+        case "observe" -> observe(id, request);
+        case "setToken" -> {
+          extended(request).setToken(request.path("token").asText());
+          out.send(ok(id));
+        }
+        case "resources" -> resources(id);
         default -> throw unsupported("op " + request.path("op"));
       }
     } catch (RuntimeException failure) {
@@ -159,7 +184,7 @@ public final class DriverServer {
   }
 
   private void hello(long id) {
-    ObjectNode answer = ok(id).put("name", library.name());
+    ObjectNode answer = ok(id).put("name", library.name()).put("protocol", library.protocol());
     library.features().stream().sorted().forEach(answer.putArray("features")::add);
     out.send(answer);
   }
@@ -189,6 +214,39 @@ public final class DriverServer {
       return elections;
     }
     throw unsupported("an election");
+  }
+
+  private Extended extended(JsonNode request) {
+    if (client(request) instanceof Extended extended) {
+      return extended;
+    }
+    throw unsupported("this form of " + request.path("op"));
+  }
+
+  private CompletableFuture<Optional<Hold>> acquire(JsonNode request) {
+    return request.path("scoped").asBoolean()
+        ? extended(request).acquireScoped(wanted(request))
+        : client(request).acquire(wanted(request));
+  }
+
+  private void observe(long id, JsonNode request) {
+    Consumer<Optional<Elections.Leader>> report =
+        leader -> {
+          ObjectNode event = Lines.JSON.createObjectNode().put("event", "leader").put("call", id);
+          leader(event, leader);
+          out.send(event);
+        };
+    await(id, request, extended(request).observe(lock(request), report));
+  }
+
+  private void resources(long id) {
+    ObjectNode answer = ok(id);
+    ObjectNode counts = answer.putObject("counts");
+    counts.put("threads", ManagementFactory.getThreadMXBean().getThreadCount());
+    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+      counts.put("descriptors", unix.getOpenFileDescriptorCount());
+    }
+    out.send(answer);
   }
 
   private static LockRequest wanted(JsonNode request) {

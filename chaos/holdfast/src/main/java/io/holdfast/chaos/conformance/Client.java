@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -56,10 +57,28 @@ final class Client {
         .put("waitMillis", waitMillis);
   }
 
+  /** An exclusive acquire of another lock, not yet sent. */
+  ObjectNode acquiring(String other, long waitMillis) {
+    return acquiring(waitMillis).put("lock", other);
+  }
+
+  Call campaign(String election) {
+    return send(own("campaign").put("lock", election).put("value", "tested"));
+  }
+
+  Call observe(String election) {
+    return send(own("observe").put("lock", election));
+  }
+
   Call send(ObjectNode request) {
-    Call call = new Call(request.path("op").asText(), subject.process().call(request));
+    Call call = ask(request);
     calls.add(call);
     return call;
+  }
+
+  /** As {@link #send}, for a call whose outcome is awaited at once. */
+  private Call ask(ObjectNode request) {
+    return new Call(request, subject.process().call(request));
   }
 
   /** No call so far may have failed. */
@@ -82,7 +101,7 @@ final class Client {
 
   /** Takes another lock, whose lease shows that the session is still the same. */
   Call anchor() throws InterruptedException {
-    return send(acquiring(0).put("lock", name + "/anchor")).granted();
+    return send(acquiring(name + "/anchor", 0)).granted();
   }
 
   void discard() {
@@ -92,11 +111,36 @@ final class Client {
   /** A call, and the lease that it may grant. */
   final class Call {
     private final String op;
+    private final String lock;
     private final DriverProcess.Call call;
 
-    private Call(String op, DriverProcess.Call call) {
-      this.op = op;
+    private Call(ObjectNode request, DriverProcess.Call call) {
+      this.op = request.path("op").asText();
+      this.lock = request.path("lock").asText();
       this.call = call;
+    }
+
+    /** Empty if the request names none. */
+    String lock() {
+      return lock;
+    }
+
+    /** Whether it has ended with a lease. */
+    boolean isGranted() throws InterruptedException {
+      return !isPending() && failure().isEmpty() && result().equals("granted");
+    }
+
+    /** Waits for the end, but no longer than this. */
+    void awaitBriefly(long millis) throws InterruptedException {
+      CountDownLatch ended = new CountDownLatch(1);
+      var unused = call.answer().whenComplete((answer, failure) -> ended.countDown());
+      boolean unusedInTime = ended.await(millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether the latest event of this observation names this leader; 0 is none. */
+    boolean names(long token) {
+      List<String> events = events();
+      return !events.isEmpty() && events.get(events.size() - 1).equals("leader:" + token);
     }
 
     boolean isPending() {
@@ -171,7 +215,7 @@ final class Client {
 
     /** Sends the query without waiting for its answer. */
     Call askRemaining() {
-      return send(request("remaining").put("lease", call.id()));
+      return ask(request("remaining").put("lease", call.id()));
     }
 
     long remainingMillis() throws InterruptedException {
@@ -191,7 +235,7 @@ final class Client {
     /** Waits until the lease is invalid and, with the feature {@code events}, reported as lost. */
     void awaitLoss(String situation, String... reasons) throws InterruptedException {
       Stage.await(() -> remainingMillis() == 0, "the lease stayed valid " + situation);
-      if (subject.process().features().contains("events")) {
+      if (subject.offers("events")) {
         Stage.await(() -> !losses().isEmpty(), "no 'lost' event was reported " + situation);
         Violation.require(
             losses().size() == 1 && List.of(reasons).contains(losses().get(0)),

@@ -31,11 +31,22 @@ public final class Conformance implements AutoCloseable {
           .flatMap(List::stream)
           .toList();
 
+  /**
+   * How long the wear scenarios and the random one run.
+   *
+   * @param firstSeed of the random sequences
+   * @param repeat multiplies the rounds of wear and the number of seeds; at least 1
+   */
+  public record Effort(long firstSeed, int repeat) {
+    /** For every build. */
+    public static final Effort QUICK = new Effort(1, 1);
+  }
+
   /** How a scenario ended. */
   public enum Verdict {
     PASSED,
     FAILED,
-    /** The driver lacks a feature that the scenario needs. */
+    /** The driver lacks a feature that the scenario, or a part of it, needs. */
     SKIPPED
   }
 
@@ -46,8 +57,24 @@ public final class Conformance implements AutoCloseable {
    */
   public record Result(String scenario, Verdict verdict, String detail) {}
 
-  /** The results of one driver, in the order of {@link #scenarios}. */
-  public record Report(String driver, List<Result> results) {
+  /**
+   * The results of one driver, in the order of {@link #scenarios}.
+   *
+   * @param protocol the version that the driver was written for
+   */
+  public record Report(String driver, List<Result> results, int protocol) {
+    /** Of a driver for version 1. */
+    public Report(String driver, List<Result> results) {
+      this(driver, results, 1);
+    }
+
+    /** Whether it lacks a feature of its own version of the protocol. */
+    public boolean lacksFeature() {
+      List<String> expected =
+          all().filter(it -> it.protocol() <= protocol).map(Scenario::name).toList();
+      return with(Verdict.SKIPPED).stream().map(Result::scenario).anyMatch(expected::contains);
+    }
+
     /** The results with this verdict. */
     public List<Result> with(Verdict verdict) {
       return results.stream().filter(result -> result.verdict() == verdict).toList();
@@ -68,9 +95,22 @@ public final class Conformance implements AutoCloseable {
 
   /** The names of all scenarios. */
   public static List<String> scenarios() {
-    return Stream.concat(CONCURRENT.stream(), Stream.of(RetryScenarios.LEADER_KILLED))
-        .map(Scenario::name)
-        .toList();
+    return all().map(Scenario::name).toList();
+  }
+
+  private static Stream<Scenario> all() {
+    return Stream.of(
+            CONCURRENT,
+            List.of(RetryScenarios.LEADER_KILLED),
+            WearScenarios.all(1),
+            List.of(RandomScenario.of(1)))
+        .flatMap(List::stream);
+  }
+
+  /** As {@link #check(List, List, Effort)}, with {@link Effort#QUICK}. */
+  public Report check(List<String> command, List<String> only)
+      throws IOException, InterruptedException {
+    return check(command, only, Effort.QUICK);
   }
 
   /**
@@ -79,7 +119,7 @@ public final class Conformance implements AutoCloseable {
    * @param only some of {@link #scenarios}
    * @throws IOException if the command does not speak the driver protocol
    */
-  public Report check(List<String> command, List<String> only)
+  public Report check(List<String> command, List<String> only, Effort effort)
       throws IOException, InterruptedException {
     checks++;
     peers.awaitReady();
@@ -101,7 +141,15 @@ public final class Conformance implements AutoCloseable {
       if (only.contains(RetryScenarios.LEADER_KILLED.name())) {
         results.add(play(RetryScenarios.LEADER_KILLED, subject));
       }
-      return new Report(subject.process().name(), results);
+      for (Scenario scenario : WearScenarios.all(effort.repeat())) {
+        if (only.contains(scenario.name())) {
+          results.add(play(scenario, subject));
+        }
+      }
+      if (only.contains(RandomScenario.NAME)) {
+        results.add(playSeeds(subject, effort));
+      }
+      return new Report(subject.process().name(), results, subject.process().protocol());
     } catch (ExecutionException defect) {
       throw new IllegalStateException("a scenario is broken", defect.getCause());
     } finally {
@@ -110,9 +158,35 @@ public final class Conformance implements AutoCloseable {
     }
   }
 
-  private Result play(Scenario scenario, Subject subject) throws IOException, InterruptedException {
-    Set<String> missing = new TreeSet<>(scenario.needs());
+  /** Stops at the first seed that fails. */
+  private Result playSeeds(Subject subject, Effort effort)
+      throws IOException, InterruptedException {
+    long seeds = (long) RandomScenario.SEEDS * effort.repeat();
+    for (long played = 0; ; played++) {
+      long seed = effort.firstSeed() + played;
+      Result result = play(RandomScenario.of(seed), subject);
+      if (result.verdict() == Verdict.FAILED) {
+        return new Result(
+            result.scenario(), Verdict.FAILED, "seed " + seed + ": " + result.detail());
+      }
+      if (played + 1 >= seeds) {
+        return result;
+      }
+    }
+  }
+
+  private static Set<String> missing(Set<String> features, Subject subject) {
+    Set<String> missing = new TreeSet<>(features);
     missing.removeAll(subject.process().features());
+    return missing;
+  }
+
+  private Result play(Scenario scenario, Subject subject) throws IOException, InterruptedException {
+    if (subject.process().protocol() < scenario.protocol()) {
+      String why = "needs version %s of the driver protocol".formatted(scenario.protocol());
+      return new Result(scenario.name(), Verdict.SKIPPED, why);
+    }
+    Set<String> missing = missing(scenario.needs(), subject);
     if (!missing.isEmpty()) {
       return new Result(scenario.name(), Verdict.SKIPPED, "needs the features " + missing);
     }
@@ -121,7 +195,13 @@ public final class Conformance implements AutoCloseable {
       Violation violation;
       try (Stage stage = new Stage(peers, subject, lock, SLOWDOWNS.get(play - 1))) {
         scenario.script().play(stage);
-        return new Result(scenario.name(), Verdict.PASSED, "");
+        Set<String> unused = missing(scenario.uses(), subject);
+        return unused.isEmpty()
+            ? new Result(scenario.name(), Verdict.PASSED, "")
+            : new Result(
+                scenario.name(),
+                Verdict.SKIPPED,
+                "passed without the steps that need the features " + unused);
       } catch (Violation seen) {
         violation = seen;
       } catch (HoldfastException | Problem own) {

@@ -29,6 +29,7 @@ final class LeaseScenarios {
           Scenario.of("pause", LeaseScenarios::pause),
           Scenario.of("forced-release", stage -> forcedRelease(stage, false)),
           Scenario.of("forced-release-unheard", stage -> forcedRelease(stage, true)),
+          Scenario.ofVersion2("scoped-work", LeaseScenarios::scopedWork, "scoped"),
           Scenario.of("session-ended", LeaseScenarios::sessionEnded),
           Scenario.of("cluster-identity", LeaseScenarios::clusterIdentity));
 
@@ -171,6 +172,22 @@ final class LeaseScenarios {
     anchor.requireValid("when another lock of its session was taken");
     held.awaitLoss("after a forced release", "revoked");
     held.release().fails("lease-lost", false);
+  }
+
+  /** The second work ends before the client can have heard of the forced release. */
+  private static void scopedWork(Stage stage) throws IOException, InterruptedException {
+    Client client = stage.client();
+    client.send(client.acquiring(0).put("scoped", true)).granted().release().answer();
+    Call work = client.send(client.acquiring(0).put("scoped", true)).granted();
+    Gate answers = client.wire().hold(Direction.TO_CLIENT);
+    stage.witness().forceRelease(stage.lock());
+    Call end = work.release();
+    work.askRemaining().answer();
+    answers.open();
+    if (end.failure().isEmpty()) {
+      throw Violation.unlessSlow("work reported success although its lock had been force-released");
+    }
+    end.fails("lease-lost", false);
   }
 
   private static void sessionEnded(Stage stage) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.chaos.processes.ProcessCluster;
 import io.holdfast.cli.cluster.Folders;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
@@ -13,19 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real peers of one suite: a cluster of three, a single peer of another cluster, and a single
- * peer that demands TLS and a token.
+ * The real peers of one suite: a cluster of three, a single peer of another cluster, a single peer
+ * that demands TLS and a token, and, once it is needed, a {@link StrictPeer}.
  */
 final class Peers implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
@@ -36,6 +35,7 @@ final class Peers implements AutoCloseable {
   private final String token = UUID.randomUUID().toString();
   private final List<ProcessCluster> clusters = new ArrayList<>();
   private @Nullable HoldfastClient witness;
+  private @Nullable StrictPeer strict;
 
   private Peers(Path folder) {
     this.folder = folder;
@@ -65,13 +65,15 @@ final class Peers implements AutoCloseable {
     clusters.get(1).startAll(START_TIMEOUT);
   }
 
-  private void launch(int size, List<String> settings) throws IOException, InterruptedException {
+  private ProcessCluster launch(int size, List<String> settings)
+      throws IOException, InterruptedException {
     Path home = folder.resolve("cluster-" + clusters.size());
     ProcessCluster cluster = ProcessCluster.plan(size, home, settings, Optional.empty());
     clusters.add(cluster);
     for (int peer : cluster.peers()) {
       cluster.start(peer);
     }
+    return cluster;
   }
 
   private List<String> security()
@@ -82,15 +84,9 @@ final class Peers implements AutoCloseable {
     writePem(caFile(), "CERTIFICATE", own.getCertificate("own").getEncoded());
     writePem(
         wrongCaFile(), "CERTIFICATE", selfSigned("wrong").getCertificate("wrong").getEncoded());
-    byte[] hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8));
-    Path principals =
-        Files.writeString(
-            folder.resolve("principals.json"),
-            """
-            {"principals": [{"name": "conformance", "tokenSha256": ["%s"],
-              "permissions": [{"prefix": "", "allow": ["acquire", "read"]}]}]}
-            """
-                .formatted(HexFormat.of().formatHex(hash)));
+    Path principals = folder.resolve("principals.json");
+    Principal.write(
+        principals, List.of(new Principal("conformance", token, List.of("acquire", "read"))));
     return List.of(
         "tls.enabled = true",
         "tls.certificate-file = " + caFile(),
@@ -135,6 +131,17 @@ final class Peers implements AutoCloseable {
     return clusters.get(2).clientAddress(1);
   }
 
+  /** For one scenario at a time. */
+  synchronized StrictPeer strict() throws IOException, InterruptedException {
+    if (strict == null) {
+      Path principals = folder.resolve("strict-principals.json");
+      ProcessCluster cluster = launch(1, StrictPeer.prepare(principals, token));
+      cluster.startAll(START_TIMEOUT);
+      strict = new StrictPeer(cluster, principals, token);
+    }
+    return strict;
+  }
+
   String token() {
     return token;
   }
@@ -154,25 +161,34 @@ final class Peers implements AutoCloseable {
   /** The suite's own client: it competes, reads the service's state and forces releases. */
   synchronized HoldfastClient witness() {
     if (witness == null) {
-      witness =
-          HoldfastClient.builder()
-              .endpoints(cluster().clientAddresses().toArray(String[]::new))
-              .sessionTtl(Stage.LONG_TTL)
-              .requestTimeout(TIMEOUT)
-              .listener(new ClientListener() {})
-              .build();
+      witness = witnessOf(cluster()).build();
     }
     return witness;
   }
 
+  static ClientBuilder witnessOf(ProcessCluster cluster) {
+    return HoldfastClient.builder()
+        .endpoints(cluster.clientAddresses().toArray(String[]::new))
+        .sessionTtl(Stage.LONG_TTL)
+        .requestTimeout(TIMEOUT)
+        .listener(new ClientListener() {});
+  }
+
   static HttpApi http(String address) {
-    return new HttpApi(List.of(URI.create("http://" + address)), TIMEOUT, null, Optional.empty());
+    return http(address, null);
+  }
+
+  static HttpApi http(String address, @Nullable String token) {
+    return new HttpApi(List.of(URI.create("http://" + address)), TIMEOUT, token, Optional.empty());
   }
 
   @Override
   public synchronized void close() throws IOException {
     if (witness != null) {
       witness.close();
+    }
+    if (strict != null) {
+      strict.witness().close();
     }
     // Nothing in them is worth an orderly stop, which takes seconds.
     boolean interrupted = Thread.interrupted();

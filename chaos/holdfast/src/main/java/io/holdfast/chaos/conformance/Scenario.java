@@ -7,9 +7,11 @@ import java.util.Set;
  * The check of one rule.
  *
  * @param name as in docs/writing-a-client.md
+ * @param protocol the version of the driver protocol that it needs
  * @param needs features of the driver protocol
+ * @param uses features without which it leaves some steps out
  */
-record Scenario(String name, Set<String> needs, Script script) {
+record Scenario(String name, int protocol, Set<String> needs, Set<String> uses, Script script) {
   /** Returns if the client kept the rule, and throws {@link Violation} otherwise. */
   @FunctionalInterface
   interface Script {
@@ -17,6 +19,14 @@ record Scenario(String name, Set<String> needs, Script script) {
   }
 
   static Scenario of(String name, Script script, String... needs) {
-    return new Scenario(name, Set.of(needs), script);
+    return new Scenario(name, 1, Set.of(needs), Set.of(), script);
+  }
+
+  static Scenario ofVersion2(String name, Script script, String... needs) {
+    return new Scenario(name, 2, Set.of(needs), Set.of(), script);
+  }
+
+  Scenario using(Set<String> features) {
+    return new Scenario(name, protocol, needs, features, script);
   }
 }

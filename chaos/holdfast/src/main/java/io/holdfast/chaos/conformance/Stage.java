@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What one play of a scenario works with: a lock of its own, clients under test, and a witness. */
@@ -21,7 +22,7 @@ final class Stage implements AutoCloseable {
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(8);
-  private static final long LOOK_MILLIS = 25;
+  static final long LOOK_MILLIS = 10;
 
   private final Peers peers;
   private final String lock;
@@ -34,6 +35,13 @@ final class Stage implements AutoCloseable {
   @FunctionalInterface
   interface Condition {
     boolean holds() throws InterruptedException;
+  }
+
+  /** Looks at the client and the service. */
+  @FunctionalInterface
+  interface Inspection {
+    /** What is not yet as it must be; empty if all is. */
+    Optional<String> complaint() throws InterruptedException;
   }
 
   /**
@@ -56,6 +64,15 @@ final class Stage implements AutoCloseable {
 
   String lock() {
     return lock;
+  }
+
+  Subject subject() {
+    return subject;
+  }
+
+  /** The time, stretched for a machine that has stalled in an earlier play. */
+  Duration slowed(Duration time) {
+    return time.multipliedBy(slowdown);
   }
 
   /** For scenarios that wait for a TTL to pass. */
@@ -85,7 +102,12 @@ final class Stage implements AutoCloseable {
 
   /** A client behind a wire to the cluster, with changes to its {@code open}. */
   Client client(Consumer<ObjectNode> changes) throws IOException, InterruptedException {
-    Wire wire = new Wire(peers.cluster().clientAddresses());
+    return client(peers.cluster().clientAddresses(), changes);
+  }
+
+  Client client(List<String> addresses, Consumer<ObjectNode> changes)
+      throws IOException, InterruptedException {
+    Wire wire = new Wire(addresses);
     Client client = new Client(subject, lock + "/client-" + clients.size(), lock, wire);
     clients.add(client);
     ObjectNode open =
@@ -143,9 +165,15 @@ final class Stage implements AutoCloseable {
   }
 
   static void await(Condition condition, String otherwise) throws InterruptedException {
+    await(() -> condition.holds() ? Optional.empty() : Optional.of(otherwise));
+  }
+
+  static void await(Inspection inspection) throws InterruptedException {
     long end = System.nanoTime() + DEADLINE.toNanos();
-    while (!condition.holds()) {
-      Violation.require(System.nanoTime() - end < 0, otherwise);
+    for (Optional<String> seen = inspection.complaint();
+        seen.isPresent();
+        seen = inspection.complaint()) {
+      Violation.require(System.nanoTime() - end < 0, seen.get());
       Thread.sleep(LOOK_MILLIS);
     }
   }

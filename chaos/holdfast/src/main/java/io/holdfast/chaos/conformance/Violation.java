@@ -27,6 +27,11 @@ final class Violation extends RuntimeException {
     }
   }
 
+  /** The same, with what led to it. */
+  Violation during(String situation) {
+    return new Violation(situation + ": " + getMessage(), mayBeSlowness);
+  }
+
   boolean mayBeSlowness() {
     return mayBeSlowness;
   }

@@ -8,6 +8,7 @@ import io.holdfast.chaos.clients.Relay.Direction;
 import io.holdfast.chaos.holdfast.StreamDialect;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,6 +96,19 @@ final class Wire implements AutoCloseable {
           return true;
         };
     return gate;
+  }
+
+  /** Lets all traffic pass, and notes whether a peer sends this text. */
+  AtomicBoolean listenFor(String expected) {
+    AtomicBoolean heard = new AtomicBoolean();
+    rule =
+        (peer, direction, text) -> {
+          if (direction == Direction.TO_CLIENT && text.contains(expected)) {
+            heard.set(true);
+          }
+          return true;
+        };
+    return heard;
   }
 
   /**

@@ -9,10 +9,13 @@ import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.driver.OutcomeException;
 import io.holdfast.chaos.workload.AnswerListener;
 import io.holdfast.chaos.workload.CurrentSession;
+import io.holdfast.client.AcquireTimeoutException;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientClosedException;
 import io.holdfast.client.DistributedLock;
+import io.holdfast.client.ElectionListener;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
@@ -23,6 +26,7 @@ import io.holdfast.client.RefusedException;
 import io.holdfast.client.Session;
 import io.holdfast.client.SessionLostException;
 import io.holdfast.client.UnavailableException;
+import io.holdfast.client.Watch;
 import io.holdfast.client.internal.net.NioConnector;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.Connector;
@@ -32,15 +36,18 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -65,7 +72,25 @@ public final class JavaDriver implements DriverServer.Library {
 
   @Override
   public Set<String> features() {
-    return Set.of("shared", "semaphore", "election", "read", "events", "tls", "token", "cached");
+    return Set.of(
+        "shared",
+        "semaphore",
+        "election",
+        "read",
+        "events",
+        "tls",
+        "token",
+        "cached",
+        "scoped",
+        "observe",
+        "setToken",
+        "resources",
+        "stream");
+  }
+
+  @Override
+  public int protocol() {
+    return 2;
   }
 
   @Override
@@ -130,10 +155,11 @@ public final class JavaDriver implements DriverServer.Library {
     return new OutcomeException(false, "outcome-unknown", failure.toString());
   }
 
-  private static final class Client implements DriverServer.Elections {
+  private static final class Client implements DriverServer.Extended {
     private final HoldfastClient client;
     private final CurrentSession session;
     private final Answers answers;
+    private final Set<CompletableFuture<?>> observations = ConcurrentHashMap.newKeySet();
 
     Client(HoldfastClient client, Answers answers) {
       this.client = client;
@@ -151,6 +177,54 @@ public final class JavaDriver implements DriverServer.Library {
       return inSession(
           open -> lock(open, request).tryAcquireAsync(request.timeout()),
           lease -> CompletableFuture.completedFuture(lease.map(LeaseHold::new)));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> acquireScoped(LockRequest request) {
+      return inSession(
+          open -> startWork(lock(open, request), request.timeout()),
+          CompletableFuture::completedFuture);
+    }
+
+    /** The work ignores its lease, and succeeds when the hold is released. */
+    private static CompletableFuture<Optional<Hold>> startWork(
+        DistributedLock lock, Duration wait) {
+      CompletableFuture<Optional<Hold>> started = new CompletableFuture<>();
+      CompletableFuture<Void> work = new CompletableFuture<>();
+      CompletableFuture<Void> reported = new CompletableFuture<>();
+      Supplier<CompletableFuture<Void>> finish =
+          () -> {
+            work.complete(null);
+            return reported;
+          };
+      CompletableFuture<Void> call =
+          lock.callAsync(
+              wait,
+              lease -> {
+                if (!started.complete(Optional.of(new LeaseHold(lease, finish)))) {
+                  work.complete(null);
+                }
+                return work;
+              });
+      var unusedEnd =
+          call.whenComplete(
+              (done, failure) -> {
+                if (failure == null) {
+                  reported.complete(null);
+                } else if (failure instanceof AcquireTimeoutException) {
+                  started.complete(Optional.empty());
+                } else {
+                  started.completeExceptionally(failure);
+                  reported.completeExceptionally(failure);
+                }
+              });
+      var unusedCancel =
+          started.exceptionally(
+              failure -> {
+                call.cancel(false);
+                return Optional.empty();
+              });
+      return started;
     }
 
     private static DistributedLock lock(Session session, LockRequest request) {
@@ -219,6 +293,40 @@ public final class JavaDriver implements DriverServer.Library {
     }
 
     @Override
+    public CompletableFuture<Optional<Hold>> observe(
+        String lock, Consumer<Optional<Leader>> report) {
+      CompletableFuture<Optional<Hold>> ended = new CompletableFuture<>();
+      ElectionListener listener =
+          new ElectionListener() {
+            @Override
+            public void leader(Optional<io.holdfast.client.Leader> leader) {
+              report.accept(leader.map(it -> new Leader(it.token(), it.value())));
+            }
+
+            @Override
+            public void refused(HoldfastException why) {
+              ended.completeExceptionally(why);
+            }
+          };
+      Watch watch = client.election(lock).observe(listener);
+      observations.add(ended);
+      var unused =
+          ended.whenComplete(
+              (never, failure) -> {
+                observations.remove(ended);
+                if (ended.isCancelled()) {
+                  watch.close();
+                }
+              });
+      return ended;
+    }
+
+    @Override
+    public void setToken(String token) {
+      client.renewBearerToken(token);
+    }
+
+    @Override
     public CompletableFuture<Reading> read(String lock) {
       return client
           .reads()
@@ -236,11 +344,19 @@ public final class JavaDriver implements DriverServer.Library {
 
     @Override
     public CompletableFuture<Void> close() {
+      // The library does not call a listener when it is closed.
+      OutcomeException closed = new OutcomeException(false, "closed", "the client was closed");
+      observations.forEach(observation -> observation.completeExceptionally(closed));
       return client.closeAsync();
     }
   }
 
-  private record LeaseHold(Lease lease) implements DriverServer.Notifying {
+  private record LeaseHold(Lease lease, Supplier<CompletableFuture<Void>> end)
+      implements DriverServer.Notifying {
+    LeaseHold(Lease lease) {
+      this(lease, lease::releaseAsync);
+    }
+
     @Override
     public String lock() {
       return lease.lock();
@@ -258,7 +374,7 @@ public final class JavaDriver implements DriverServer.Library {
 
     @Override
     public CompletableFuture<Void> release() {
-      return lease.releaseAsync();
+      return end.get();
     }
 
     @Override
