@@ -3,6 +3,7 @@
 
 import asyncio
 import json
+import os
 import ssl
 import sys
 import threading
@@ -15,10 +16,13 @@ import holdfast
 
 Message = dict[str, Any]
 FEATURES = ["shared", "semaphore", "election", "read", "events", "tls", "token"]
+FEATURES += ["scoped", "observe", "setToken", "resources", "stream"]
 
 clients: dict[str, holdfast.Client] = {}
 leases: dict[int, holdfast.Lease] = {}
 calls: dict[int, asyncio.Task[Message]] = {}
+scopes: dict[int, tuple[asyncio.Event, asyncio.Task[None]]] = {}
+"""For each scoped lease, what ends its block, and the task that runs the block."""
 output = threading.Lock()
 
 
@@ -56,14 +60,61 @@ def remaining(lease: holdfast.Lease | None) -> Message:
     return {"remainingMillis": int(lease.remaining() * 1000) if lease else 0}
 
 
+async def start_block(number: int, lock: holdfast.Lock) -> holdfast.Lease:
+    """The block ignores its lease, and ends normally when the harness releases it."""
+    entered: asyncio.Future[holdfast.Lease] = asyncio.get_running_loop().create_future()
+    finished = asyncio.Event()
+
+    async def block() -> None:
+        async with lock as lease:
+            entered.set_result(lease)
+            await finished.wait()
+
+    task = asyncio.create_task(block())
+    either: list[asyncio.Future[Any]] = [entered, task]
+    try:
+        await asyncio.wait(either, return_when=asyncio.FIRST_COMPLETED)
+    except asyncio.CancelledError:
+        task.cancel()
+        raise
+    if task.done():
+        task.result()
+    scopes[number] = finished, task
+    return entered.result()
+
+
+async def release(number: int) -> None:
+    if number not in leases:
+        raise ValueError(f"there is no lease {number}")
+    lease = leases.pop(number)
+    if number in scopes:
+        finished, task = scopes.pop(number)
+        finished.set()
+        await task
+    else:
+        await lease.release_async()
+
+
+def leader_of(leader: holdfast.Leader | None) -> Message:
+    return {"token": leader.token, "value": leader.value} if leader else {"token": 0}
+
+
+def resources() -> Message:
+    # Frames show threads that `threading` did not start, too. This loop's pool never shrinks.
+    pool = sum(thread.name.startswith("asyncio_") for thread in threading.enumerate())
+    return {"threads": len(sys._current_frames()) - pool, "descriptors": len(os.listdir("/dev/fd"))}
+
+
 async def perform(request: Message) -> Message:
     match request["op"]:
         case "hello":
-            return {"name": "holdfast-python", "features": FEATURES}
+            return {"name": "holdfast-python", "protocol": 2, "features": FEATURES}
         case "open":
             clients[request["client"]] = open_client(request)
         case "acquire" | "campaign":
-            lease = leases[request["id"]] = await lock_of(request).acquire_async()
+            number, lock = request["id"], lock_of(request)
+            acquiring = start_block(number, lock) if request.get("scoped") else lock.acquire_async()
+            lease = leases[number] = await acquiring
             return {"result": "granted", "token": lease.token, **remaining(lease)}
         case "cancel":
             if call := calls.get(request["call"]):
@@ -71,12 +122,16 @@ async def perform(request: Message) -> Message:
         case "remaining":
             return remaining(leases.get(request["lease"]))
         case "release":
-            if request["lease"] not in leases:
-                raise ValueError(f"there is no lease {request['lease']}")
-            await leases.pop(request["lease"]).release_async()
+            await release(request["lease"])
         case "leader":
-            leader = await clients[request["client"]].leader_async(request["lock"])
-            return {"token": leader.token, "value": leader.value} if leader else {"token": 0}
+            return leader_of(await clients[request["client"]].leader_async(request["lock"]))
+        case "observe":
+            async for leader in clients[request["client"]].observe_async(request["lock"]):
+                emit(event="leader", call=request["id"], **leader_of(leader))
+        case "setToken":
+            clients[request["client"]].set_token(request["token"])
+        case "resources":
+            return {"counts": resources()}
         case "read":
             info = await clients[request["client"]].read_async(request["lock"])
             first = [{"token": it.token, "owner": it.owner} for it in info.holders[:1]]

@@ -10,6 +10,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"runtime"
 	"sync"
 	"time"
 
@@ -23,6 +24,7 @@ type request struct {
 	Endpoints                                   []string
 	TTLMillis, RequestTimeoutMillis, WaitMillis time.Duration
 	Limit, Permits                              int
+	Scoped                                      bool
 }
 
 type answer map[string]any
@@ -31,6 +33,7 @@ var (
 	clients sync.Map // name to *holdfast.Client
 	leases  sync.Map // id to *holdfast.Lease
 	calls   sync.Map // id to context.CancelFunc
+	scopes  sync.Map // id of a scoped lease to func() error, which ends its work
 	output  sync.Mutex
 )
 
@@ -81,9 +84,13 @@ func perform(ctx context.Context, r request) (answer, error) {
 	switch r.Op {
 	case "hello":
 		features := []string{"shared", "semaphore", "election", "read", "events", "tls", "token"}
-		return answer{"name": "holdfast-go", "features": features}, nil
+		features = append(features, "scoped", "observe", "setToken", "resources", "stream")
+		return answer{"name": "holdfast-go", "protocol": 2, "features": features}, nil
 	case "open":
 		return answer{}, open(r)
+	case "resources":
+		descriptors, err := os.ReadDir("/dev/fd")
+		return answer{"counts": answer{"goroutines": runtime.NumGoroutine(), "descriptors": len(descriptors)}}, err
 	case "cancel":
 		if cancel, ok := calls.Load(r.Call); ok {
 			cancel.(context.CancelFunc)()
@@ -96,10 +103,13 @@ func perform(ctx context.Context, r request) (answer, error) {
 		return answer{"remainingMillis": 0}, nil
 	case "release":
 		if lease, ok := leases.LoadAndDelete(r.Lease); ok {
+			if finish, scoped := scopes.LoadAndDelete(r.Lease); scoped {
+				return answer{}, finish.(func() error)()
+			}
 			return answer{}, lease.(*holdfast.Lease).Release(ctx)
 		}
 		return nil, &holdfast.RefusedError{Code: "invalid-request", Message: "there is no such lease"}
-	case "acquire", "campaign", "leader", "read", "close":
+	case "acquire", "campaign", "leader", "read", "close", "observe", "setToken":
 		if client, ok := clients.Load(r.Client); ok {
 			return use(ctx, client.(*holdfast.Client), r)
 		}
@@ -136,12 +146,20 @@ func use(ctx context.Context, client *holdfast.Client, r request) (answer, error
 	case "close":
 		_ = client.Close() // It is closed even if the service was not reached.
 		return answer{}, nil
+	case "setToken":
+		client.SetToken(r.Token)
+		return answer{}, nil
 	case "leader":
 		leader, err := client.Leader(ctx, r.Lock)
-		if leader.Value == "" {
-			return answer{"token": leader.Token}, err
+		return withLeader(answer{}, leader), err
+	case "observe":
+		err := client.Observe(ctx, r.Lock, func(leader holdfast.Leader) {
+			emit(withLeader(answer{"event": "leader", "call": r.ID}, leader))
+		})
+		if errors.Is(err, context.Canceled) {
+			err = nil
 		}
-		return answer{"token": leader.Token, "value": leader.Value}, err
+		return answer{"result": "cancelled"}, err
 	case "read":
 		info, err := client.Read(ctx, r.Lock)
 		reply := answer{"token": 0, "waiting": info.Waiting}
@@ -163,6 +181,13 @@ func use(ctx context.Context, client *holdfast.Client, r request) (answer, error
 	return answer{"result": "granted", "token": lease.Token(), "remainingMillis": lease.Remaining().Milliseconds()}, nil
 }
 
+func withLeader(message answer, leader holdfast.Leader) answer {
+	if message["token"] = leader.Token; leader.Value != "" {
+		message["value"] = leader.Value
+	}
+	return message
+}
+
 func acquire(ctx context.Context, client *holdfast.Client, r request) (*holdfast.Lease, error) {
 	if r.Op == "campaign" {
 		return client.Campaign(ctx, r.Lock, r.Value)
@@ -180,7 +205,32 @@ func acquire(ctx context.Context, client *holdfast.Client, r request) (*holdfast
 	default:
 		return nil, &holdfast.RefusedError{Code: "unsupported", Message: "mode " + r.Mode}
 	}
+	if r.Scoped {
+		return startWork(ctx, client, r, options)
+	}
 	return client.Acquire(ctx, r.Lock, options...)
+}
+
+// startWork runs work that ignores its context, and returns nil when the harness releases it.
+func startWork(ctx context.Context, client *holdfast.Client, r request, options []holdfast.Option) (*holdfast.Lease, error) {
+	started, finished, ended := make(chan *holdfast.Lease), make(chan struct{}), make(chan error, 1)
+	go func() {
+		ended <- client.Run(ctx, r.Lock, func(_ context.Context, lease *holdfast.Lease) error {
+			started <- lease
+			<-finished
+			return nil
+		}, options...)
+	}()
+	select {
+	case err := <-ended:
+		return nil, err
+	case lease := <-started:
+		scopes.Store(r.ID, func() error {
+			close(finished)
+			return <-ended
+		})
+		return lease, nil
+	}
 }
 
 func report(id int64, lease *holdfast.Lease) {
