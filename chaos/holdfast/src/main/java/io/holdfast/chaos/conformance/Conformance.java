@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -82,7 +83,7 @@ public final class Conformance implements AutoCloseable {
   }
 
   private final Peers peers;
-  private int checks;
+  private final AtomicInteger stages = new AtomicInteger();
 
   private Conformance(Peers peers) {
     this.peers = peers;
@@ -121,7 +122,6 @@ public final class Conformance implements AutoCloseable {
    */
   public Report check(List<String> command, List<String> only, Effort effort)
       throws IOException, InterruptedException {
-    checks++;
     peers.awaitReady();
     Subject subject = Subject.start(command, peers.driverLog());
     ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE_MAX);
@@ -191,7 +191,7 @@ public final class Conformance implements AutoCloseable {
       return new Result(scenario.name(), Verdict.SKIPPED, "needs the features " + missing);
     }
     for (int play = 1; ; play++) {
-      String lock = "%s/%s.%s".formatted(scenario.name(), checks, play);
+      String lock = scenario.name() + "/" + stages.incrementAndGet();
       Violation violation;
       try (Stage stage = new Stage(peers, subject, lock, SLOWDOWNS.get(play - 1))) {
         scenario.script().play(stage);

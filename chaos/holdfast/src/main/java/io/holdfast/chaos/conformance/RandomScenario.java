@@ -86,6 +86,14 @@ final class RandomScenario {
   }
 
   private void play() throws IOException, InterruptedException {
+    try {
+      meetEveryFault();
+    } finally {
+      steps.dismissRivals();
+    }
+  }
+
+  private void meetEveryFault() throws IOException, InterruptedException {
     List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
     while (!faults.isEmpty()) {
       Fault fault = faults.remove(random.nextInt(faults.size()));
@@ -277,6 +285,5 @@ final class RandomScenario {
     for (String lock : ledger.locks()) {
       Stage.await(() -> steps.rival(lock), "a rival does not get '" + lock + "'");
     }
-    steps.dismissRivals();
   }
 }
