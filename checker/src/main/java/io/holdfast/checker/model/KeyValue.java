@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@code cas [from, to]}. A key that was never written, or was deleted, holds the empty text. A
  * compare-and-set that failed observed another text than {@code from}.
  */
-public final class KeyValue implements Model<Text>, Lookahead<Text> {
+public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
   /** Makes the model. */
   public KeyValue() {}
 
@@ -69,6 +69,45 @@ public final class KeyValue implements Model<Text>, Lookahead<Text> {
 
   private static String operand(Operation cas, int place) {
     return text(((List<?>) Objects.requireNonNull(cas.input())).get(place));
+  }
+
+  @Override
+  public Footprint footprint(Operation operation) {
+    return switch (operation.function()) {
+      case "get" -> finding(text(operation.output()), false, List.of());
+      case "cas" ->
+          operation.outcome() == Outcome.FAIL
+              ? finding(operand(operation, 0), true, List.of())
+              : finding(operand(operation, 0), false, writing(operand(operation, 1), false));
+      case "put" -> Footprint.blind(writing(text(operation.input()), false));
+      case "delete" -> Footprint.blind(writing("", false));
+      default -> Footprint.blind(writing(text(operation.input()), true));
+    };
+  }
+
+  private static Footprint finding(String found, boolean excludes, List<Write> writes) {
+    return new Footprint(
+        List.of(WHOLE),
+        write ->
+            write.appends()
+                ? found.contains(text(write.value()))
+                : found.startsWith(text(write.value())),
+        excludes,
+        writes);
+  }
+
+  private static List<Write> writing(String text, boolean appends) {
+    return List.of(new Write(WHOLE, text, appends));
+  }
+
+  @Override
+  public Text forget(Text state, @Nullable Object cell) {
+    return Text.FORGOTTEN;
+  }
+
+  @Override
+  public boolean isForgotten(Text state, @Nullable Object cell) {
+    return state.equals(Text.FORGOTTEN);
   }
 
   @Override

@@ -5,7 +5,10 @@ import static io.holdfast.checker.history.PlainValues.shown;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * register, value]}. A read of {@code null} matches any value, and one of {@link Nil} only {@code
  * null}.
  */
-final class MultiRegister implements Model<Table> {
+final class MultiRegister implements Overwriting<Table> {
   private static final Set<String> FUNCTIONS = Set.of("txn", "read", "write");
   private static final Set<String> ACCESSES = Set.of("read", "r", "write", "w");
   private static final String FORM = "a list of [\"read\" or \"write\", register, value]";
   private static final int SHOWN_MAX = 10;
+  private static final Object FORGOTTEN = new Object();
 
   private final @Nullable Object initial;
 
@@ -55,7 +59,7 @@ final class MultiRegister implements Model<Table> {
       }
       Table.Entry entry = registers.find(register);
       Object held = entry == null ? initial : entry.value();
-      if (value != null && !value.equals(held == null ? Nil.OBSERVED : held)) {
+      if (value != null && !value.equals(asRead(held))) {
         return Step.refused(
             Violation.STALE_READ,
             () ->
@@ -68,6 +72,44 @@ final class MultiRegister implements Model<Table> {
       }
     }
     return Step.to(registers);
+  }
+
+  /** What a read that is checked returns for this value. */
+  private static Object asRead(@Nullable Object value) {
+    return value == null ? Nil.OBSERVED : value;
+  }
+
+  @Override
+  public Footprint footprint(Operation operation) {
+    Map<@Nullable Object, @Nullable Object> found = new LinkedHashMap<>();
+    Map<@Nullable Object, Write> writes = new LinkedHashMap<>();
+    for (Object item : transaction(operation)) {
+      List<?> access = (List<?>) item;
+      Object register = access.get(1);
+      Object value = access.get(2);
+      Write own = writes.get(register);
+      if (isWrite(access)) {
+        writes.put(register, new Write(register, asRead(value), false));
+      } else if (value != null && (own == null || !value.equals(own.value()))) {
+        found.put(register, value);
+      }
+    }
+    return new Footprint(
+        new ArrayList<>(found.keySet()),
+        write -> Objects.equals(write.value(), found.get(write.cell())),
+        false,
+        List.copyOf(writes.values()));
+  }
+
+  @Override
+  public Table forget(Table state, @Nullable Object register) {
+    return state.with(register, FORGOTTEN);
+  }
+
+  @Override
+  public boolean isForgotten(Table state, @Nullable Object register) {
+    Table.Entry entry = state.find(register);
+    return entry != null && FORGOTTEN.equals(entry.value());
   }
 
   /** The completion repeats the transaction with the values that were read. */

@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  * A register with {@code read} and {@code write}, and with {@code cas [from, to]} if it has
  * compare-and-set. A compare-and-set that failed observed another value than {@code from}.
  */
-public final class Register implements Decidable<Register.Value> {
+public final class Register implements Decidable<Register.Value>, Overwriting<Register.Value> {
   /**
    * The state of the register.
    *
    * @param value the value, {@code null} when nothing was ever written
    */
   public record Value(@Nullable Object value) {}
+
+  private static final Value FORGOTTEN = new Value(new Object());
 
   private final String name;
   private final boolean withCas;
@@ -107,6 +109,32 @@ public final class Register implements Decidable<Register.Value> {
                 found.conflict().length == 0
                     ? new Order<>(found.order())
                     : new Conflict<>(this, found.conflict(), found.order()));
+  }
+
+  @Override
+  public Footprint footprint(Operation operation) {
+    if (operation.function().equals("write")) {
+      return Footprint.blind(List.of(new Write(WHOLE, operation.input(), false)));
+    }
+    List<?> pair = operation.function().equals("cas") ? (List<?>) operation.input() : null;
+    Object found = pair == null ? operation.output() : pair.get(0);
+    return new Footprint(
+        List.of(WHOLE),
+        write -> Objects.equals(write.value(), found),
+        operation.outcome() == Outcome.FAIL,
+        pair == null || isReadOnly(operation)
+            ? List.of()
+            : List.of(new Write(WHOLE, pair.get(1), false)));
+  }
+
+  @Override
+  public Value forget(Value state, @Nullable Object cell) {
+    return FORGOTTEN;
+  }
+
+  @Override
+  public boolean isForgotten(Value state, @Nullable Object cell) {
+    return state.equals(FORGOTTEN);
   }
 
   @Override

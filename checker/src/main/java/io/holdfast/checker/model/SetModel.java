@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A set: {@code add v} and {@code remove v}, which may return whether they changed it; {@code
  * contains v} returning true or false; {@code read} returning all elements as a list, each once.
  */
-public final class SetModel implements Divisible<Elements>, Lookahead<Elements> {
+public final class SetModel
+    implements Divisible<Elements>, Lookahead<Elements>, Overwriting<Elements> {
   /** Of larger sets only the size is told. */
   private static final int SHOWN_MAX = 10;
 
@@ -103,6 +104,39 @@ public final class SetModel implements Divisible<Elements>, Lookahead<Elements> 
       return Step.to(state);
     }
     return Step.to(adds ? state.with(element) : state.without(element));
+  }
+
+  /** Each element is a cell that holds whether it is present. */
+  @Override
+  public Footprint footprint(Operation operation) {
+    if (operation.function().equals("read")) {
+      return footprintOfRead((List<?>) Objects.requireNonNull(operation.output()));
+    }
+    Object element = Objects.requireNonNull(operation.input());
+    boolean adds = operation.function().equals("add");
+    List<Write> writes =
+        isReadOnly(operation) ? List.of() : List.of(new Write(element, adds, false));
+    if (!(operation.output() instanceof Boolean said)) {
+      return Footprint.blind(writes);
+    }
+    Boolean wasPresent = adds != said;
+    return new Footprint(
+        List.of(element), write -> wasPresent.equals(write.value()), false, writes);
+  }
+
+  /** Keeps only hash codes, because a history may have many reads of a large set. */
+  private static Footprint footprintOfRead(List<?> said) {
+    int[] hashes = said.stream().mapToInt(read -> element(read).hashCode()).sorted().toArray();
+    return new Footprint(
+        List.of(WHOLE),
+        write -> {
+          boolean mayBeThere = Arrays.binarySearch(hashes, Objects.hashCode(write.cell())) >= 0;
+          return Boolean.TRUE.equals(write.value())
+              ? mayBeThere
+              : !(mayBeThere && said.contains(write.cell()));
+        },
+        false,
+        List.of());
   }
 
   @Override

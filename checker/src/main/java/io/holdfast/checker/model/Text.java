@@ -11,6 +11,9 @@ public final class Text {
   /** The empty text. */
   public static final Text EMPTY = new Text(null, "", 0, 0);
 
+  /** Stands for all texts that nobody reads: it begins no text, and appending leaves it so. */
+  static final Text FORGOTTEN = new Text(null, "", -1, -1);
+
   private final @Nullable Text beginning;
   private final String end;
   private final int length;
@@ -30,7 +33,7 @@ public final class Text {
 
   /** This text with another one appended. */
   public Text append(String more) {
-    if (more.isEmpty()) {
+    if (more.isEmpty() || length < 0) {
       return this;
     }
     int combined = hash * power31(more.length()) + more.hashCode();
@@ -62,7 +65,7 @@ public final class Text {
 
   /** Whether that text begins with this one. */
   public boolean isBeginningOf(String text) {
-    if (text.length() < length) {
+    if (length < 0 || text.length() < length) {
       return false;
     }
     int to = length;
@@ -102,8 +105,8 @@ public final class Text {
 
   @Override
   public String toString() {
-    char[] characters = new char[length];
-    int to = length;
+    char[] characters = new char[Math.max(0, length)];
+    int to = characters.length;
     for (Text part = this; part != null; part = part.beginning) {
       to -= part.end.length();
       part.end.getChars(0, part.end.length(), characters, to);

@@ -7,6 +7,7 @@ import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Hindsight;
 import io.holdfast.checker.model.Lookahead;
 import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Overwriting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -59,6 +60,9 @@ final class Operations<S> {
   /** Whether the operation may lead back; empty when the model cannot look ahead. */
   final boolean[] leadsBack;
 
+  /** The cells of the operations; {@code null} unless the model has cells. */
+  final @Nullable Footprints<S> footprints;
+
   /** Number of each signature met; shared by all that were made from the same operations. */
   private final Map<Object, Integer> kindsSeen;
 
@@ -99,6 +103,10 @@ final class Operations<S> {
     }
     kinds = kindsSeen.size();
     byReturn = orderByReturn();
+    footprints =
+        hindsight == null && model instanceof Overwriting<S> cells
+            ? new Footprints<>(cells, this)
+            : null;
   }
 
   private static <S> List<Operation> relevant(Model<S> model, History history, int[] ids) {

@@ -5,6 +5,7 @@ import io.holdfast.checker.model.Hindsight;
 import io.holdfast.checker.model.Lookahead;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A depth-first search for an order of the operations of one partition (Wing and Gong, "Testing and
@@ -16,7 +17,9 @@ import java.util.Objects;
  * operations are not tried. They are placed as soon as they fit: they change nothing, so every
  * order that has them later is also an order with them here. If several optional operations are
  * alike, only the earliest open one is tried. An optional operation that changes nothing is never
- * tried.
+ * tried, and neither is an operation that would undo the optional one just before it.
+ *
+ * <p>If the model has cells that are overwritten, {@link Covering} skips most orders of the writes.
  *
  * <p>A search can run in small pieces, so that many partitions share the time. Not thread-safe.
  *
@@ -45,17 +48,24 @@ final class Search<S> {
   private final int[] previous;
   private final boolean[] placed;
 
-  /** Whether the operation was placed without an effect. */
-  private final boolean[] leftOut;
+  /** Both are present if the model has cells. */
+  private final @Nullable Overwrites<S> overwrites;
 
+  private final @Nullable Covering<S> covering;
+
+  /**
+   * Two sets of slots, of {@link #maskWords} each. The first has the operations that are no longer
+   * owed: placed or covered. The second has those among them that are spent: placed, although they
+   * might have been useful later.
+   */
   private final long[] mask;
+
+  private final int maskWords;
   private final long[] optionalPlaced;
   private int optionalCount;
 
   /** Operations placed so far, in order: the order being built. */
-  private final int[] trail;
-
-  private int trailLength;
+  private final Trail trail;
 
   /** Place in {@link Problem#byReturn} of the first required operation not placed. */
   private int first;
@@ -65,8 +75,8 @@ final class Search<S> {
   /** How many of {@link Problem#byLastChance} are placed, at least; all before the next one. */
   private int chances;
 
-  /** Optional operations placed that might have been placed later as well. */
-  private final long[] optionalSpent;
+  /** The spent slots, then the optional operations placed that might have been placed later. */
+  private final long[] spent;
 
   private int depth = -1;
   private int[] frameTrail = new int[32];
@@ -74,10 +84,10 @@ final class Search<S> {
   private int[] frameState = new int[32];
   private int[] frameCursor = new int[32];
   private int[] frameChances = new int[32];
+  private int[] frameCovered = new int[32];
   private long[] frameMask;
 
-  private final int[] best;
-  private int bestLength;
+  private final Trail best;
   private int bestFirst = -1;
   private int bestWorth;
 
@@ -92,20 +102,22 @@ final class Search<S> {
     this.transitions = transitions;
     this.budget = budget;
     int size = problem.source.length;
-    int maskWords = Math.max(1, (problem.slots + 63) >>> 6);
-    reserve(120L * size + 256L * maskWords + 1024);
+    maskWords = Math.max(1, (problem.slots + 63) >>> 6);
+    reserve(140L * size + 512L * maskWords + 1024);
+    Footprints<S> footprints = problem.operations.footprints;
+    overwrites = footprints == null ? null : new Overwrites<>(problem, footprints, transitions);
     requiredEnd = size;
     optionalEnd = size + 1;
     next = new int[size + 2];
     previous = new int[size + 2];
     placed = new boolean[size];
-    leftOut = new boolean[size];
-    mask = new long[maskWords];
-    frameMask = new long[32 * maskWords];
+    covering = overwrites == null ? null : new Covering<>(problem, overwrites, next);
+    mask = new long[overwrites == null ? maskWords : 2 * maskWords];
+    frameMask = new long[32 * mask.length];
     optionalPlaced = new long[(size - problem.required + 63) >>> 6];
-    optionalSpent = new long[optionalPlaced.length];
-    trail = new int[size];
-    best = new int[size];
+    spent = new long[mask.length - maskWords + optionalPlaced.length];
+    trail = new Trail(size);
+    best = new Trail(size);
     link(requiredEnd, 0, problem.required);
     link(optionalEnd, problem.required, size);
     visited = new Visited(maskWords, budget);
@@ -114,9 +126,11 @@ final class Search<S> {
   private void link(int end, int from, int to) {
     int last = end;
     for (int i = from; i < to; i++) {
-      next[last] = i;
-      previous[i] = last;
-      last = i;
+      if (i < problem.required || !isUseless(i)) {
+        next[last] = i;
+        previous[i] = last;
+        last = i;
+      }
     }
     next[last] = end;
     previous[end] = last;
@@ -130,6 +144,7 @@ final class Search<S> {
       if (first == problem.required) {
         return Progress.FOUND;
       }
+      coverInvisible();
       isNew();
       push();
     }
@@ -152,6 +167,7 @@ final class Search<S> {
       if (first == problem.required) {
         return Progress.FOUND;
       }
+      coverInvisible();
       if (!isTooLate() && !(looksAhead(candidate) && isHopeless()) && isNew()) {
         push();
       } else {
@@ -198,42 +214,109 @@ final class Search<S> {
    * fit no more makes no difference.
    */
   private boolean isNew() {
-    if (problem.operations.hindsight == null || optionalCount == 0) {
-      return visited.add(first, state, mask, 0, optionalPlaced);
-    }
-    long progress = progress();
-    for (int word = 0; word < optionalPlaced.length; word++) {
-      long bits = optionalPlaced[word];
-      optionalSpent[word] = bits;
-      while (bits != 0) {
-        long bit = Long.lowestOneBit(bits);
-        int operation = problem.required + (word << 6) + Long.numberOfTrailingZeros(bit);
-        if (isOver(operation, progress)) {
-          optionalSpent[word] ^= bit;
+    int slotWords = mask.length - maskWords;
+    System.arraycopy(mask, maskWords, spent, 0, slotWords);
+    System.arraycopy(optionalPlaced, 0, spent, slotWords, optionalPlaced.length);
+    if (problem.operations.hindsight != null && optionalCount > 0) {
+      long progress = progress();
+      for (int word = 0; word < optionalPlaced.length; word++) {
+        for (long bits = optionalPlaced[word]; bits != 0; bits &= bits - 1) {
+          int operation = problem.required + (word << 6) + Long.numberOfTrailingZeros(bits);
+          if (isOver(operation, progress)) {
+            spent[slotWords + word] ^= Long.lowestOneBit(bits);
+          }
         }
-        bits ^= bit;
       }
     }
-    return visited.add(first, state, mask, 0, optionalSpent);
+    return visited.add(first, state, mask, 0, spent);
   }
 
   /** Places the candidate, unless it does not fit or need not be placed. */
   private boolean take(int candidate) {
     if (candidate == requiredEnd) {
       int returning = problem.byReturn[first];
-      leftOut[returning] = true;
-      place(returning);
+      place(returning, covering == null ? Trail.NO_EFFECT : covering.moment(returning));
+      state = overwrites == null ? state : overwrites.leaveOut(state, returning);
       return true;
     }
-    int target = transitions.apply(state, problem.operations, problem.source[candidate]);
-    boolean isIdle =
-        problem.doubtful[candidate] && (target == state || isPointless(candidate, target));
-    if (target == Transitions.REFUSED || isIdle) {
+    if (covering != null && !covering.isNeeded(candidate, problem.byReturn[first], bound())) {
       return false;
     }
-    place(candidate);
+    int target = apply(state, candidate);
+    if (target == Transitions.REFUSED
+        || (problem.doubtful[candidate] && isPointless(candidate, target))
+        || undoesLastStep(candidate, target)
+        || (covering != null && covering.hasEarlierTwin(candidate, state, target, bound()))) {
+      return false;
+    }
+    if (!coverHiddenBy(candidate) && target == state && !isOwed(candidate)) {
+      return false;
+    }
+    place(candidate, trail.next());
     state = target;
     return true;
+  }
+
+  private int apply(int from, int operation) {
+    return overwrites == null
+        ? transitions.apply(from, problem.operations, problem.source[operation])
+        : overwrites.apply(from, operation);
+  }
+
+  /** Whether the operation must still take effect. */
+  private boolean isOwed(int operation) {
+    return covering == null ? !problem.doubtful[operation] : covering.isOwed(operation);
+  }
+
+  private boolean isUseless(int operation) {
+    return overwrites != null && overwrites.isUseless(operation);
+  }
+
+  /** Whether the candidate, taken instead of the last step, achieves as much as both together. */
+  private boolean undoesLastStep(int candidate, int target) {
+    if (depth == 0
+        || frameFirst[depth - 1] != first
+        || frameTrail[depth - 1] != trail.length() - 1
+        || !isDispensable(trail.last(), candidate)) {
+      return false;
+    }
+    for (int at = frameCovered[depth - 1]; covering != null && at < covering.count(); at++) {
+      if (covering.covered(at) != candidate && !isDispensable(covering.covered(at), candidate)) {
+        return false;
+      }
+    }
+    return apply(frameState[depth - 1], candidate) == target;
+  }
+
+  private boolean isDispensable(int operation, int following) {
+    return problem.doubtful[operation]
+        || (overwrites != null && overwrites.hides(following, operation));
+  }
+
+  /** Covers the open operations that this one would hide; whether there were any. */
+  private boolean coverHiddenBy(int update) {
+    if (covering == null) {
+      return false;
+    }
+    int before = covering.count();
+    covering.coverHiddenBy(update, bound(), trail.justBeforeNext());
+    markCovered(covering, before);
+    return covering.count() > before;
+  }
+
+  private void coverInvisible() {
+    if (covering != null) {
+      int before = covering.count();
+      covering.coverInvisible(state, bound(), trail.now());
+      markCovered(covering, before);
+    }
+  }
+
+  private void markCovered(Covering<S> all, int from) {
+    for (int at = from; at < all.count(); at++) {
+      int slot = problem.slot[all.covered(at)];
+      mask[slot >>> 6] |= 1L << slot;
+    }
   }
 
   long steps() {
@@ -242,12 +325,12 @@ final class Search<S> {
 
   /** The order built so far: after {@link Progress#FOUND}, the witness. Ids of the history. */
   int[] order() {
-    return ids(Arrays.stream(trail, 0, trailLength).filter(i -> !leftOut[i]).toArray());
+    return ids(trail.order());
   }
 
   /** The longest order found before a dead end. */
   int[] bestOrder() {
-    return ids(Arrays.copyOf(best, bestLength));
+    return ids(best.order());
   }
 
   private int id(int operation) {
@@ -290,7 +373,7 @@ final class Search<S> {
       if (problem.readOnly[operation]
           && transitions.apply(state, problem.operations, problem.source[operation]) == state) {
         steps++;
-        place(operation);
+        place(operation, trail.next());
       }
       operation = following;
     }
@@ -303,9 +386,7 @@ final class Search<S> {
   private boolean looksAhead(int candidate) {
     Lookahead<S> lookahead = problem.operations.lookahead;
     return lookahead != null
-        && (problem.operations.onlyReadsTell
-            || candidate == requiredEnd
-            || problem.doubtful[candidate]);
+        && (lookahead.onlyReadsTell() || candidate == requiredEnd || problem.doubtful[candidate]);
   }
 
   /** Whether the next observation to return is out of reach, as far as the model can tell. */
@@ -321,8 +402,8 @@ final class Search<S> {
     }
     int observer = problem.byReturn[at];
     return !transitions.isWithinReach(lookahead, state, problem.told(observer))
-        && !anyLeadsBackBefore(requiredEnd, problem.returnedAt[observer])
-        && !anyLeadsBackBefore(optionalEnd, problem.returnedAt[observer]);
+        && !anyLeadsBackBefore(requiredEnd, observer)
+        && !anyLeadsBackBefore(optionalEnd, observer);
   }
 
   /**
@@ -350,10 +431,11 @@ final class Search<S> {
     return true;
   }
 
-  private boolean anyLeadsBackBefore(int end, int position) {
+  private boolean anyLeadsBackBefore(int end, int observer) {
     int operation = next[end];
-    while (operation != end && problem.invokedAt[operation] < position) {
-      if (problem.leadsBack(operation)) {
+    while (operation != end && problem.invokedAt[operation] < problem.returnedAt[observer]) {
+      if (problem.leadsBack(operation)
+          && (overwrites == null || overwrites.names(observer, operation))) {
         return true;
       }
       operation = next[operation];
@@ -371,7 +453,7 @@ final class Search<S> {
         frameCursor[depth] = candidate;
         return candidate;
       }
-      if (problem.doubtful[problem.byReturn[first]]) {
+      if (mayLeaveOut()) {
         frameCursor[depth] = requiredEnd;
         return requiredEnd;
       }
@@ -391,21 +473,46 @@ final class Search<S> {
     return -1;
   }
 
-  private void place(int operation) {
+  /** An operation that was not owed before the last step has been left out there already. */
+  private boolean mayLeaveOut() {
+    int returning = problem.byReturn[first];
+    if (isOwed(returning)) {
+      return false;
+    }
+    if (covering == null || depth == 0 || frameFirst[depth - 1] != first) {
+      return true;
+    }
+    for (int at = frameCovered[depth - 1]; at < covering.count(); at++) {
+      if (covering.covered(at) == returning) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void place(int operation, int moment) {
     next[previous[operation]] = next[operation];
     previous[next[operation]] = previous[operation];
     placed[operation] = true;
-    trail[trailLength++] = operation;
+    trail.add(operation, moment);
     if (operation >= problem.required) {
       int bit = operation - problem.required;
       optionalPlaced[bit >>> 6] |= 1L << bit;
       optionalCount++;
       return;
     }
-    mask[problem.slot[operation] >>> 6] |= 1L << problem.slot[operation];
+    int slot = problem.slot[operation];
+    if (overwrites == null || !problem.doubtful[operation]) {
+      mask[slot >>> 6] |= 1L << slot;
+    }
+    if (overwrites != null && !overwrites.isUseless(operation) && !problem.readOnly[operation]) {
+      mask[maskWords + (slot >>> 6)] |= 1L << slot;
+    }
     while (first < problem.required && placed[problem.byReturn[first]]) {
       int returned = problem.slot[problem.byReturn[first]];
-      mask[returned >>> 6] &= ~(1L << returned);
+      for (int word = returned >>> 6; word < mask.length; word += maskWords) {
+        mask[word] &= ~(1L << returned);
+      }
       first++;
     }
   }
@@ -415,7 +522,8 @@ final class Search<S> {
     if (depth == frameTrail.length) {
       growFrames();
     }
-    frameTrail[depth] = trailLength;
+    frameTrail[depth] = trail.length();
+    frameCovered[depth] = covering == null ? 0 : covering.count();
     frameFirst[depth] = first;
     frameState[depth] = state;
     frameCursor[depth] = START;
@@ -426,10 +534,12 @@ final class Search<S> {
   /** Takes back everything placed after the current frame was pushed. */
   private void restore() {
     int length = frameTrail[depth];
-    while (trailLength > length) {
-      int operation = trail[--trailLength];
+    if (covering != null) {
+      covering.restore(frameCovered[depth]);
+    }
+    while (trail.length() > length) {
+      int operation = trail.removeLast();
       placed[operation] = false;
-      leftOut[operation] = false;
       next[previous[operation]] = operation;
       previous[next[operation]] = operation;
       if (operation >= problem.required) {
@@ -450,24 +560,24 @@ final class Search<S> {
    * the fewest operations with an unknown outcome.
    */
   private void noteDeadEnd() {
-    int worth = trailLength - 2 * optionalCount;
+    int worth = trail.length() - 2 * optionalCount;
     if (first > bestFirst || (first == bestFirst && worth > bestWorth)) {
       bestWorth = worth;
-      System.arraycopy(trail, bestShared, best, bestShared, trailLength - bestShared);
-      bestShared = trailLength;
-      bestLength = trailLength;
+      best.copy(trail, bestShared);
+      bestShared = trail.length();
       bestFirst = first;
     }
   }
 
   private void growFrames() {
     int length = 2 * frameTrail.length;
-    reserve(20L * frameTrail.length + 8L * frameMask.length);
+    reserve(24L * frameTrail.length + 8L * frameMask.length);
     frameTrail = Arrays.copyOf(frameTrail, length);
     frameFirst = Arrays.copyOf(frameFirst, length);
     frameState = Arrays.copyOf(frameState, length);
     frameCursor = Arrays.copyOf(frameCursor, length);
     frameChances = Arrays.copyOf(frameChances, length);
+    frameCovered = Arrays.copyOf(frameCovered, length);
     frameMask = Arrays.copyOf(frameMask, 2 * frameMask.length);
   }
 

@@ -4,6 +4,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Hindsight;
 import io.holdfast.checker.model.Lookahead;
 import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.model.Step;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The model as a table: states are small numbers, and the model is asked once for each pair of a
@@ -98,6 +100,16 @@ final class Transitions<S> {
       least = Math.min(least, hindsight.progress(member));
     }
     return least;
+  }
+
+  /** Number of the state without the value of this cell. */
+  int forget(Overwriting<S> cells, int state, @Nullable Object cell) {
+    return number(cells.forget(single(state), cell));
+  }
+
+  /** The state with this number, in a deterministic model. */
+  S single(int state) {
+    return single(states.get(state));
   }
 
   /** How many states were met. */

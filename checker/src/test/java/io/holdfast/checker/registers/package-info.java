@@ -1,0 +1,4 @@
+@NullMarked
+package io.holdfast.checker.registers;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.holdfast.checker.search;
+
+import org.jspecify.annotations.NullMarked;
