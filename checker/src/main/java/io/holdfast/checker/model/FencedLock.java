@@ -66,7 +66,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
 
     @Override
     public int placeOf(long token, long process, int from) {
-      boolean mayHave = last <= token && token <= most;
+      boolean mayHave = token != NONE && matches(token);
       return from == 0 && held() && mayHave && (process == NONE || process == holder) ? 0 : -1;
     }
 
