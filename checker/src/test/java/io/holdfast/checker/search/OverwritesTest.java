@@ -2,8 +2,6 @@ package io.holdfast.checker.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.definition.EveryOrder;
@@ -15,6 +13,7 @@ import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
+import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
@@ -30,6 +29,7 @@ import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,7 +81,7 @@ class OverwritesTest {
         "another operation is the first to contradict",
         seed,
         history);
-    int bits = random.nextInt() & random.nextInt();
+    int bits = random.nextInt() & random.nextInt(1 << 16);
     IntPredicate doubtful = id -> (bits >> id & 1) == 1;
     IntPredicate certain = i -> !doubtful.test(operations.all[i].id());
     demand(
@@ -277,8 +277,8 @@ class OverwritesTest {
       assertThat(why.accused()).isEqualTo(history.size() - 1);
       assertThat(why.minimalProven()).as("minimal: %s", Arrays.toString(why.minimal())).isTrue();
       if (model instanceof Overwriting) {
- assertThat(why.minimal()).hasSize(2);
-}
+        assertThat(why.minimal()).hasSize(2);
+      }
     }
   }
 }
