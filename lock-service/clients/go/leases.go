@@ -34,6 +34,11 @@ func (c *Client) AcquireAll(ctx context.Context, names []string, options ...Opti
 // That happens under the session's mutex and calls parent.Done, so parent must be no leaseContext.
 func newLeases(parent context.Context, leases ...*Lease) *Leases {
 	ctx, cancel := context.WithCancelCause(parent)
+	cancelWithAny(leases, cancel)
+	return &Leases{leases, ctx}
+}
+
+func cancelWithAny(leases []*Lease, cancel context.CancelCauseFunc) {
 	s := leases[0].hold.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -44,7 +49,6 @@ func newLeases(parent context.Context, leases ...*Lease) *Leases {
 			cancel(h.lost)
 		}
 	}
-	return &Leases{leases, ctx}
 }
 
 // Lease returns the lease of one lock, which has its fencing token, or nil for any other name.
