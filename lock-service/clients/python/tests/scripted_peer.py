@@ -4,19 +4,30 @@ import json
 import queue
 import socket
 import threading
+import time
 from contextlib import suppress
 
 TIMEOUT = 30
 SESSION = 7
 
 
+def eventually(condition):
+    deadline = time.monotonic() + TIMEOUT
+    while not condition():
+        assert time.monotonic() < deadline, "the condition did not come true"
+        time.sleep(0.01)
+
+
 class ScriptedPeer:
     """Answers the requests of a session's upkeep, except those in `manual`, and queues the rest."""
 
     def __init__(self):
+        self.name = "p1"
+        self.leader = None
         self.cluster = "one"
         self.manual = set()
         self.holds = None
+        self.members = []
         self.token = None
         self.seen = []
         self._requests = queue.Queue()
@@ -74,8 +85,13 @@ class ScriptedPeer:
     def _handle(self, request):
         self._ttl_millis = request.get("ttlMillis", self._ttl_millis)
         upkeep = {
-            "hello": {"peer": "p1", "cluster": self.cluster, "limits": {"requestsInFlightMax": 99}},
-            "cluster": {"peers": []},
+            "hello": {
+                "peer": self.name,
+                "leader": self.leader,
+                "cluster": self.cluster,
+                "limits": {"requestsInFlightMax": 99},
+            },
+            "cluster": {"peers": self.members},
             "openSession": {"session": SESSION, "ttlMillis": self._ttl_millis},
             "attach": {} if self.holds is None else {"holds": self.holds},
             "keepAlive": {},

@@ -7,6 +7,7 @@ import socket
 import threading
 import time
 import unittest
+import warnings
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
@@ -21,6 +22,7 @@ logging.getLogger("holdfast").setLevel(logging.ERROR)
 
 class ScriptedTest(unittest.TestCase):
     def setUp(self):
+        warnings.filterwarnings("ignore", "the lease of .* was dropped")
         self.peer = ScriptedPeer()
         self.threads = ThreadPoolExecutor()
         self.addCleanup(self.threads.shutdown)
@@ -274,13 +276,12 @@ class ProtocolTest(ScriptedTest):
         async def watch():
             self.assertIs(await lease.wait_ended_async(timeout=0.01), False)
             self.assertIs(await lease.wait_ended_async(0), False)
+            self.assertEqual(lease._holds[0].ended._listeners, {})  # Polling uses no memory.
             self.peer.event("sessionEnded")
             self.assertIs(await lease.wait_ended_async(TIMEOUT), True)
             self.assertIs(await lease.wait_ended_async(), True)
 
-        with mock.patch("asyncio.wrap_future", wraps=asyncio.wrap_future) as wrap:
-            asyncio.run(watch())
-        wrap.assert_called_once()  # Each call would hold memory until the lease ends.
+        asyncio.run(watch())
 
     def test_closing_ends_leases_and_waits(self):
         lease, acquiring = self.lease("b"), self.start()

@@ -17,7 +17,7 @@ TIMEOUT = 30
 
 
 @unittest.skipUnless(ENDPOINTS, "HOLDFAST_ENDPOINTS (start a cluster with ./holdfast dev)")
-class ServiceTest(unittest.TestCase):
+class WithService(unittest.TestCase):
     def setUp(self):
         self.name = f"test/{uuid.uuid4()}/é"
         self.client = holdfast.Client(ENDPOINTS, ttl=TIMEOUT, timeout=TIMEOUT)
@@ -29,6 +29,8 @@ class ServiceTest(unittest.TestCase):
             self.assertLess(time.monotonic(), deadline)
             time.sleep(0.01)
 
+
+class ServiceTest(WithService):
     def test_threads_and_tasks_that_share_a_lock_exclude_each_other(self):
         lock, steps = self.client.lock(self.name), []
 

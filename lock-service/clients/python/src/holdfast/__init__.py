@@ -16,7 +16,9 @@ from ._errors import (
     RefusedError,
     UnavailableError,
 )
-from ._lease import Lease, Lock
+from ._leader import LeaderLoop
+from ._lease import Lease, LeaseGroup
+from ._lock import Lock, LockGroup
 from ._reads import Holder, Leader, LockInfo
 
 __all__ = [
@@ -26,9 +28,12 @@ __all__ = [
     "Holder",
     "HoldfastError",
     "Leader",
+    "LeaderLoop",
     "Lease",
+    "LeaseGroup",
     "LeaseLostError",
     "Lock",
+    "LockGroup",
     "LockInfo",
     "LossReason",
     "OutcomeUnknownError",

@@ -3,28 +3,41 @@
 import math
 import time
 from contextlib import suppress
+from dataclasses import dataclass
 
 from ._connection import Message
 from ._errors import AcquireTimeoutError, HoldfastError
 from ._holds import Hold, Pending, grants_in
 from ._link import CREDENTIAL_ERRORS, Call, Moment, SessionEndedError, failure
-from ._loop import first, log
+from ._loop import first
 from ._session import Session
+from ._threads import log
 
 WAIT_SECONDS_MAX = 24 * 60 * 60
 NO_TOKEN = 2**63 - 1
 
 
+@dataclass(frozen=True)
+class Terms:
+    """What to acquire. Times are in seconds, and may be infinite."""
+
+    fields: Message
+    """Those of an `acquire`, with `lock`, or of an `acquireAll`, with `locks`."""
+    wait: float
+    max_hold: float
+    value: str | None = None
+
+
 class Acquisition:
-    def __init__(self, session: Session, terms: Message, wait_end: float | None) -> None:
+    def __init__(self, session: Session, terms: Terms, wait_end: float | None) -> None:
         """`wait_end` is a reading of the monotonic clock, or None to try once."""
         self._session = session
         self._terms = terms
-        self._lock: str = terms["lock"]
+        self._locks: list[str] = terms.fields.get("locks") or [terms.fields["lock"]]
         self._wait_end = wait_end
         self._number = session.open_number()
         loop = session.link.loop
-        self._pending = Pending([self._lock], loop.create_future(), loop.create_future())
+        self._pending = Pending(self._locks, loop.create_future(), loop.create_future())
         self._sent = Moment.now()
         self._call = Call(self._request)
         self._queued = False
@@ -37,9 +50,13 @@ class Acquisition:
         else:
             left = self._wait_end - time.monotonic()
             millis = -1 if left > WAIT_SECONDS_MAX else max(1, math.ceil(left * 1000))
-        return self._session.request("acquire", self._number, waitMillis=millis, **self._terms)
+        fields = self._terms.fields | {"waitMillis": millis}
+        if self._terms.max_hold < math.inf:
+            fields["holdMillis"] = math.ceil(self._terms.max_hold * 1000)
+        op = "acquireAll" if "locks" in fields else "acquire"
+        return self._session.request(op, self._number, **fields)
 
-    async def run(self, deadline: float) -> Hold | None:
+    async def run(self, deadline: float) -> list[Hold] | None:
         """Returns None if the acquire must be repeated, because its grant or session has ended."""
         session = self._session
         session.holds.pending[self._number] = self._pending
@@ -58,14 +75,21 @@ class Acquisition:
             else:
                 session.close_number(self._number)
 
-    def _take(self, reply: Message) -> Hold | None:
-        holds = self._session.holds
-        [grant] = grants_in(reply)
-        if not reply.get("held", not reply.get("repeated")) or grant in self._pending.lost:
-            holds.give_back(grant)
-            return None
-        hold = holds.leases[grant] = Hold(self._session, grant)
-        return hold
+    def _take(self, reply: Message) -> list[Hold] | None:
+        session, grants = self._session, grants_in(reply)
+        # The service allows one TTL more than the maximum hold time. Half of it covers a grant
+        # that is reported late (docs/http-api.md, "Maximum hold time").
+        before = [self._pending.not_granted, *session.moments_before(reply.get("index", 0))]
+        seconds = self._terms.max_hold - max(0, max(before).age() - session.ttl / 2)
+        held = reply.get("held", not reply.get("repeated"))
+        if held and seconds > 0 and self._pending.lost.isdisjoint(grants):
+            return [session.holds.add(grant, seconds) for grant in grants]
+        for grant in grants:
+            session.holds.give_back(grant)
+        return None
+
+    def _names(self) -> str:
+        return ", ".join(map(repr, self._locks))
 
     async def _ask(self, deadline: float) -> Message | None:
         reply = await self._wait(deadline)
@@ -78,7 +102,7 @@ class Acquisition:
             return None  # The id of a request that waits or holds is never forgotten.
         if "error" in reply:
             raise failure(reply, False)
-        raise AcquireTimeoutError("busy", f"{self._lock!r} was not granted in time")
+        raise AcquireTimeoutError("busy", f"{self._names()} was not granted in time")
 
     async def _wait(self, deadline: float) -> Message:
         """The last answer or event. It is `queued` if the time to wait ended first."""
@@ -105,7 +129,7 @@ class Acquisition:
         if not self._queued:
             # An attempt may still be on its way. A request that changes nothing uses up its id.
             use_up = Call(
-                lambda: session.request("release", number, lock=self._lock, token=NO_TOKEN)
+                lambda: session.request("release", number, lock=self._locks[0], token=NO_TOKEN)
             )
             use_up.uncertain = True
             reply, _ = await session.call(use_up, deadline)
@@ -132,7 +156,7 @@ class Acquisition:
                         self._session.holds.give_back(grant)
                     break
                 except HoldfastError as error:
-                    report("the wait for %r is not withdrawn yet: %s", self._lock, error)
+                    report("the wait for %s is not withdrawn yet: %s", self._names(), error)
                     report = log.debug
                     await self._session.pause()
         self._session.close_number(self._number)

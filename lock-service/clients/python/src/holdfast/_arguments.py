@@ -9,6 +9,8 @@ OWNER_BYTES_MAX = 1024
 TOKEN_BYTES_MAX = 8 << 10
 VALUE_BYTES_MAX = 64 << 10
 PERMITS_MAX = 2**31 - 1
+LOCKS_MAX = 256
+HOLD_SECONDS_MAX = 365 * 24 * 60 * 60
 PORT_DEFAULT = 7070
 
 
@@ -39,6 +41,14 @@ def token(value: object) -> str | None:
 
 def name(value: object) -> str:
     return text("name", value, NAME_BYTES_MAX)
+
+
+def names(values: Iterable[object]) -> list[str]:
+    checked = [name(value) for value in values]
+    count("the number of names", len(checked), LOCKS_MAX)
+    if repeated := [it for it in checked if checked.count(it) > 1]:
+        raise ValueError(f"names must differ; {repeated[0]!r} is repeated")
+    return checked
 
 
 def seconds(field: str, value: object, least: float, most: float = math.inf) -> float:

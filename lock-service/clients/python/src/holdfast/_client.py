@@ -1,45 +1,35 @@
 """The entry point."""
 
-import asyncio
 import math
 import os
 import ssl
-import threading
+import sys
+import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
-from contextlib import suppress
 from typing import Any, TypeVar
 
 from . import _arguments, _reads
+from ._acquire import Terms
 from ._connection import Message
 from ._engine import Engine
 from ._errors import ClientClosedError
-from ._lease import Lock
+from ._leader import LeaderLoop
 from ._link import Link, Settings
+from ._lock import Lock, LockGroup
 from ._loop import Job
 from ._reads import Leader, LockInfo
+from ._threads import Callback, Process, closed, wait_async
 
 T = TypeVar("T")
 TTL_SECONDS_MIN = 0.2
 SECONDS_MAX = 24 * 60 * 60
-
-_starting = threading.RLock()
-_inherited: list[Engine] = []
-"""The engines of parent processes. They are never used, and must not be finalized."""
-
-
-def _after_fork() -> None:
-    global _starting
-    _starting = threading.RLock()
-
-
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_after_fork)
 
 
 class Client:
     """A client of one cluster. One for a process is enough: it is safe for all threads and tasks.
 
     It connects when it is first needed. In a forked child it opens a session of its own.
+    It is closed at exit, and when nothing refers to it and it holds no lock.
 
     Args:
         endpoints: `host:port` of one or more peers, as a list or separated by commas.
@@ -48,8 +38,11 @@ class Client:
         owner: how operators see this client; by default the process id and the host.
         tls: True to trust the system's CAs, or a context with your CA and client certificate.
         token: a bearer token.
-        on_session_lost: called on a new thread when the session, and so every lease, is lost.
+        on_session_lost: called when the session, and so every lease, is lost.
     """
+
+    _current: Engine | None = None
+    _closed = False
 
     def __init__(
         self,
@@ -73,10 +66,8 @@ class Client:
             owner=_owner(owner),
             tls=ssl.create_default_context() if tls is True else tls or None,
             token=_arguments.token(token),
-            on_session_lost=on_session_lost,
+            on_session_lost=None if on_session_lost is None else Callback(on_session_lost),
         )
-        self._current: Engine | None = None
-        self._closed = False
 
     def lock(
         self,
@@ -85,13 +76,27 @@ class Client:
         wait: float | None = None,
         shared: bool = False,
         owner: str | None = None,
+        max_hold: float | None = None,
     ) -> Lock:
         """An exclusive lock, or one that `shared` holders have together.
 
         An acquire waits for `wait` seconds, then raises AcquireTimeoutError: 0 tries once, None
-        has no bound. `owner` is a label for people.
+        has no bound. `owner` is a label for people. After `max_hold` seconds the lease is lost and
+        the lock is released, even if the work or the process hangs.
         """
-        return self._lock(name, wait, owner, {"mode": "shared" if shared else "exclusive"})
+        fields = {"lock": _arguments.name(name), "mode": "shared" if shared else "exclusive"}
+        return Lock(self._engine, _terms(fields, wait, owner, max_hold))
+
+    def locks(
+        self,
+        *names: str,
+        wait: float | None = None,
+        owner: str | None = None,
+        max_hold: float | None = None,
+    ) -> LockGroup:
+        """Several exclusive locks, all or nothing. None is held during the wait."""
+        fields = {"locks": _arguments.names(names)}
+        return LockGroup(self._engine, _terms(fields, wait, owner, max_hold))
 
     def semaphore(
         self,
@@ -101,19 +106,31 @@ class Client:
         permits: int = 1,
         wait: float | None = None,
         owner: str | None = None,
+        max_hold: float | None = None,
     ) -> Lock:
         """`permits` of a semaphore's `limit`, which its first acquire sets. Otherwise as `lock`."""
         _arguments.count(
             "permits", permits, _arguments.count("limit", limit, _arguments.PERMITS_MAX)
         )
-        return self._lock(
-            name, wait, owner, {"mode": "semaphore", "limit": limit, "permits": permits}
-        )
+        fields = {
+            "lock": _arguments.name(name),
+            "mode": "semaphore",
+            "limit": limit,
+            "permits": permits,
+        }
+        return Lock(self._engine, _terms(fields, wait, owner, max_hold))
 
-    def campaign(self, name: str, value: str, *, wait: float | None = None) -> Lock:
+    def campaign(
+        self, name: str, value: str, *, wait: float | None = None, max_hold: float | None = None
+    ) -> Lock:
         """The leadership of an election: an exclusive lock whose holder publishes `value`."""
         _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
-        return self._lock(name, wait, None, {}, value)
+        fields = {"lock": _arguments.name(name)}
+        return Lock(self._engine, _terms(fields, wait, None, max_hold, value))
+
+    def leader_loop(self, name: str, value: str) -> LeaderLoop:
+        """A loop that runs work whenever this client wins the election."""
+        return LeaderLoop(self.campaign(name, value))
 
     def leader(self, name: str) -> Leader | None:
         """The leader of an election, by a linearizable read."""
@@ -148,22 +165,36 @@ class Client:
     def set_token(self, token: str | None) -> None:
         """Replaces the bearer token. The client reconnects, and keeps its leases and waits."""
         self._settings.token = _arguments.token(token)
-        engine = self._current
-        if engine and engine.pid == os.getpid():
-            with suppress(ClientClosedError):
-                engine.loop.post(engine.link.token_changed)
+        if engine := self._current:
+            engine.loop.post(engine.link.token_changed)
 
     def close(self) -> None:
         """Ends all leases and pending calls, the session and the client's thread."""
-        with _starting:
-            self._closed = True
-            engine = self._current
-        if engine and engine.pid == os.getpid():
-            engine.loop.shut_down(engine.close)
+        if engine := self._shut_down():
+            engine.loop.join()
 
     async def close_async(self) -> None:
         """As `close`."""
-        await asyncio.to_thread(self.close)
+        if engine := self._shut_down():
+            await wait_async(engine.loop.stopped)
+            engine.loop.join()
+
+    def _shut_down(self) -> Engine | None:
+        """Returns the engine whose end the caller may wait for."""
+        if sys.is_finalizing():
+            return None
+        with Process.guard:
+            self._closed = True
+            engine = self._current
+        if engine is None or engine.loop.pid != os.getpid():
+            return None
+        engine.loop.shut_down()
+        return engine
+
+    def __del__(self) -> None:
+        if self._current and self._current.loop.is_usable():
+            self._current.loop.shut_down()
+            warnings.warn("a client was dropped without close()", ResourceWarning, stacklevel=1)
 
     def __enter__(self) -> "Client":
         return self
@@ -178,27 +209,15 @@ class Client:
         await self.close_async()
 
     def _engine(self) -> Engine:
-        with _starting:
+        """Starts a new one at first, in a forked child, and after the thread has died."""
+        if Process.exiting or sys.is_finalizing():
+            raise closed("the interpreter is exiting")
+        with Process.guard:
             if self._closed:
                 raise ClientClosedError("the client is closed")
-            if self._current and self._current.pid != os.getpid():
-                _inherited.append(self._current)
-                self._current = None
-            if self._current is None:
+            if self._current is None or not self._current.loop.is_usable():
                 self._current = Engine(self._settings)
             return self._current
-
-    def _lock(
-        self,
-        name: str,
-        wait: float | None,
-        owner: str | None,
-        mode: Message,
-        value: str | None = None,
-    ) -> Lock:
-        terms = {"lock": _arguments.name(name), "owner": _owner(owner), **mode}
-        seconds = math.inf if wait is None else _arguments.seconds("wait", wait, 0)
-        return Lock(self._engine, terms, seconds, value)
 
     def _reading(self, read: Callable[[Link, str], Coroutine[Any, Any, T]], name: str) -> Job[T]:
         _arguments.name(name)
@@ -207,6 +226,19 @@ class Client:
 
     def _change(self, name: str, known: Leader | None) -> Job[Leader | None]:
         return self._reading(lambda link, name: _reads.next_leader(link, name, known), name)
+
+
+def _terms(
+    fields: Message,
+    wait: float | None,
+    owner: str | None,
+    max_hold: float | None,
+    value: str | None = None,
+) -> Terms:
+    if max_hold is not None:
+        _arguments.seconds("max_hold", max_hold, 0.001, _arguments.HOLD_SECONDS_MAX)
+    seconds = math.inf if wait is None else _arguments.seconds("wait", wait, 0)
+    return Terms(fields | {"owner": _owner(owner)}, seconds, max_hold or math.inf, value)
 
 
 def _owner(owner: str | None) -> str | None:

@@ -39,6 +39,10 @@ class Connection(asyncio.Protocol):
         self.welcome: Message = {}
         self.upgraded: asyncio.Future[None] = self._loop.create_future()
         self.closed: asyncio.Future[str] = self._loop.create_future()
+        self.leader: Message | None = None
+        self.leader_changed: asyncio.Future[None] = self._loop.create_future()
+        self.expecting = asyncio.Event()
+        """Set while the peer owes a response, and after the end."""
         self.received_at = 0.0
         self.refusing_since: float | None = None
         self.watches: dict[str, Watch] = {}
@@ -52,6 +56,7 @@ class Connection(asyncio.Protocol):
 
     def welcomed(self, welcome: Message) -> None:
         self.welcome = welcome
+        self.leader = self.leader or welcome.get("leader")
         self._in_flight_max = max(1, welcome["limits"]["requestsInFlightMax"] - RESERVED_IN_FLIGHT)
 
     def send(self, request: Message, urgent: bool = False) -> "asyncio.Future[Message | None]":
@@ -97,6 +102,7 @@ class Connection(asyncio.Protocol):
         if self.closed.done():
             return
         self.closed.set_result(why)
+        self.expecting.set()
         if self._transport:
             self._transport.abort()
         for answer in [*self._in_flight.values(), *(answer for _, answer in self._backlog)]:
@@ -109,6 +115,9 @@ class Connection(asyncio.Protocol):
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
+        if self.closed.done():
+            self._transport.abort()
+            return
         self._transport.write(
             f"GET /v1/stream HTTP/1.1\r\nHost: {self.address}\r\n"
             "Connection: Upgrade\r\nUpgrade: holdfast/1\r\n\r\n".encode()
@@ -124,13 +133,14 @@ class Connection(asyncio.Protocol):
         try:
             if self.upgraded.done() or self._read_upgrade():
                 self._read_frames()
-        except (ValueError, LookupError, TypeError) as error:
+        except (ValueError, LookupError, TypeError, AttributeError) as error:
             self.close(f"protocol error: {error}")
 
     def _write(self, request: Message, answer: "asyncio.Future[Message | None]") -> None:
         assert self._transport
         self._last_id += 1
         self._in_flight[self._last_id] = answer
+        self.expecting.set()
         body = _encode({"id": self._last_id, **request}).encode()
         self._transport.write(len(body).to_bytes(4, "big") + body)
 
@@ -160,11 +170,17 @@ class Connection(asyncio.Protocol):
                 self._dispatch(message)
 
     def _dispatch(self, message: Message) -> None:
+        if message.get("event") == "leader":
+            self.leader = message.get("leader")
+            self.leader_changed.set_result(None)
+            self.leader_changed = self._loop.create_future()
         if "event" in message:
             self._on_event(self, message)
         elif message["id"] == 0:
             self.close(message["message"])
         elif answer := self._in_flight.pop(message["id"], None):
+            if not self._in_flight:
+                self.expecting.clear()
             if not answer.done():
                 answer.set_result(message)
             while self._backlog and len(self._in_flight) < self._in_flight_max:

@@ -2,13 +2,14 @@
 
 import asyncio
 import copy
-import os
 import socket
 import time
 import uuid
+from collections.abc import Coroutine
 from contextlib import suppress
+from typing import Any
 
-from ._acquire import Acquisition
+from ._acquire import Acquisition, Terms
 from ._connection import Connection, Message
 from ._errors import HoldfastError, LeaseLostError, OutcomeUnknownError, UnavailableError
 from ._holds import Hold
@@ -19,24 +20,25 @@ from ._session import Session
 
 class Engine:
     def __init__(self, settings: Settings) -> None:
-        self.pid = os.getpid()
         self.loop = Loop()
         self.link = Link(self.loop, settings)
         self.link.on_event = self._event
         self._settings = settings
         self._session: Session | None = None
         self._opening: asyncio.Task[HoldfastError | None] | None = None
+        self._on_session_lost = settings.on_session_lost and settings.on_session_lost.adopted()
+        self.loop.start(self._end)
 
-    async def acquire(self, terms: Message, wait: float, value: str | None) -> Hold:
-        start, timeout = time.monotonic(), self._settings.timeout
+    async def acquire(self, terms: Terms) -> list[Hold]:
+        start, timeout, wait = time.monotonic(), self._settings.timeout, terms.wait
         # The service gets time to answer after the wait; a try gives it time to elect a leader.
         deadline = start + max(wait + timeout / 10, timeout / 3)
-        hold = None
+        holds = None
         granted_before = False
-        while hold is None:
+        while holds is None:
             try:
                 session = await self._live_session(deadline)
-                hold = await Acquisition(session, terms, start + wait if wait else None).run(
+                holds = await Acquisition(session, terms, start + wait if wait else None).run(
                     deadline
                 )
             except UnavailableError:
@@ -44,9 +46,9 @@ class Engine:
                     raise self.link.timed_out(True) from None
                 raise
             granted_before = True  # perhaps: in a session that has ended since
-        if value is not None:
-            await self._proclaim(hold, value)
-        return hold
+        if terms.value is not None:
+            await self._proclaim(holds[0], terms.value)
+        return holds
 
     async def _proclaim(self, hold: Hold, value: str) -> None:
         try:
@@ -78,7 +80,7 @@ class Engine:
             "op": "openSession",
             "nonce": str(uuid.uuid4()),
             "ttlMillis": round(self._settings.ttl * 1000),
-            "owner": self._settings.owner or f"python {self.pid}@{socket.gethostname()}",
+            "owner": self._settings.owner or f"python {self.loop.pid}@{socket.gethostname()}",
         }
         call = Call(lambda: request)
         try:
@@ -92,7 +94,11 @@ class Engine:
         if reply["ok"]:
             # A retry finds the session of the first attempt, so its life counts from that attempt.
             self._session = Session(
-                self.link, reply, connection.welcome["cluster"], call.first_sent
+                self.link,
+                reply,
+                connection.welcome["cluster"],
+                call.first_sent,
+                self._on_session_lost,
             )
         elif reply["error"] != "session-expired":
             return failure(reply, False)
@@ -102,19 +108,26 @@ class Engine:
         if self._session:
             self._session.event(connection, event)
 
-    async def close(self) -> None:
-        """Ends the leases here, then the session at the service if it answers soon."""
+    def _end(self) -> Coroutine[Any, Any, None]:
+        """Ends the leases at once, because a loop that has failed may not run again."""
         session = self._session if self._session and self._session.is_alive() else None
         if session:
             session.end("closed")
-        await self.loop.cancel_tasks()
-        if session:
-            farewell = _Farewell(session)
-            with suppress(HoldfastError, SessionEndedError):
-                call = Call(lambda: {"op": "closeSession", "session": session.id})
-                await self.link.call(call, time.monotonic() + self._settings.timeout / 3, farewell)
-        await self.loop.cancel_tasks()
-        self.link.close()
+        return self._close(session)
+
+    async def _close(self, session: Session | None) -> None:
+        """Ends the session at the service if it answers soon."""
+        try:
+            await self.loop.cancel_tasks()
+            if session:
+                deadline = time.monotonic() + self._settings.timeout / 3
+                with suppress(HoldfastError, SessionEndedError):
+                    call = Call(lambda: {"op": "closeSession", "session": session.id})
+                    await self.link.call(call, deadline, _Farewell(session))
+        finally:
+            await self.loop.cancel_tasks()
+            self.link.close()
+            await asyncio.sleep(0)  # The transport closes its socket in a callback.
 
 
 class _Farewell:

@@ -2,13 +2,14 @@
 
 from typing import Literal
 
-LossReason = Literal["expired", "session-ended", "revoked", "closed", "forked"]
+LossReason = Literal["expired", "session-ended", "revoked", "hold-expired", "closed", "forked"]
 
 _EXPLANATIONS: dict[LossReason, str] = {
     "expired": "no keep-alive was acknowledged in time",
     "session-ended": "the service ended the session, or a different cluster responded",
     "revoked": "an administrator force-released the lock",
-    "closed": "the client was closed",
+    "hold-expired": "its maximum hold time has elapsed",
+    "closed": "the client was closed, or its thread has died",
     "forked": "it belongs to the parent process",
 }
 
@@ -41,7 +42,7 @@ class OutcomeUnknownError(HoldfastError):
 
 
 class ClientClosedError(HoldfastError):
-    """The client was closed before or during the call."""
+    """The client was closed before or during the call, or its thread died during the call."""
 
 
 class LeaseLostError(HoldfastError):

@@ -5,7 +5,6 @@ released. A release is repeated until the service reports that the hold or the s
 """
 
 import asyncio
-import concurrent.futures
 import math
 import time
 from collections.abc import Callable, Iterable
@@ -17,10 +16,15 @@ from typing import TYPE_CHECKING, NamedTuple
 from ._connection import Message
 from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError
 from ._link import Call, Moment, SessionEndedError, failure
-from ._loop import first, log, notify
+from ._loop import first
+from ._threads import Outcome, log
 
 if TYPE_CHECKING:
     from ._session import Session
+
+
+CLOCK_SECONDS_MAX = 1.0
+"""Timers stop in a suspended machine, so the clock is read at least this often."""
 
 
 class Grant(NamedTuple):
@@ -36,24 +40,43 @@ def grants_in(message: Message) -> list[Grant]:
 
 @dataclass(eq=False)
 class Hold:
-    """The state of a lease."""
+    """The state of a lease. Other threads may call `remaining` and `loss`."""
 
     session: "Session"
     grant: Grant
+    seconds_max: float
+    began: Moment = field(default_factory=Moment.now)
     released: bool = False
     at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
-    ended: "concurrent.futures.Future[LossReason | None]" = field(
-        default_factory=concurrent.futures.Future
-    )
+    ended: Outcome[LossReason | None] = field(default_factory=Outcome)
     """The reason of the loss, or None after a release."""
+    client: object = None
+    """Keeps the client from being collected, and so closed, while the lock is held."""
 
-    def __post_init__(self) -> None:
-        self.ended.set_running_or_notify_cancel()  # so that no waiter can cancel it
+    def remaining(self) -> float:
+        if self.released or self.ended.done():
+            return 0.0
+        return min(self.session.remaining(), self.allowed())
+
+    def allowed(self) -> float:
+        """Seconds until the end of the maximum hold time. Once 0, always 0."""
+        if (left := self.seconds_max - self.began.age()) > 0:
+            return left
+        self.seconds_max = -math.inf
+        return 0.0
+
+    def loss(self) -> LossReason | None:
+        """By the clock, even if no timer has noticed yet."""
+        if self.ended.done():
+            return self.ended.value()
+        if not self.session.remaining():
+            return self.session.loss
+        return None if self.allowed() else "hold-expired"
 
     def on_at_risk(self, callback: Callable[[], object]) -> None:
         self.at_risk_callbacks.append(callback)
         if self.session.at_risk and not self.ended.done():
-            notify(callback)
+            callback()
 
 
 @dataclass
@@ -83,9 +106,23 @@ class Holds:
         self._releases: dict[Grant, asyncio.Task[HoldfastError | None]] = {}
         self._lost_during_release: dict[Grant, LossReason] = {}
 
+    def add(self, grant: Grant, seconds_max: float) -> Hold:
+        hold = self.leases[grant] = Hold(self._session, grant, seconds_max)
+        if seconds_max < math.inf:
+            self._watch_clock(grant)
+        return hold
+
+    def _watch_clock(self, grant: Grant) -> None:
+        if hold := self.leases.get(grant):
+            if left := hold.allowed():
+                pause = min(left, CLOCK_SECONDS_MAX)
+                self._session.link.loop.call_later(pause, self._watch_clock, grant)
+            else:
+                self.give_back(grant, "hold-expired")
+
     def end_all(self, reason: LossReason) -> None:
         while self.leases:
-            self.leases.popitem()[1].ended.set_result(reason)
+            self.leases.popitem()[1].ended.set(reason)
 
     def lose(self, grant: Grant, reason: LossReason = "revoked") -> None:
         """A hold has ended, or may have. Keep-alives list a loss until it is released."""
@@ -145,25 +182,33 @@ class Holds:
     def give_back(self, grant: Grant, reason: LossReason | None = None) -> None:
         """Ends the lease, if there is one, and releases the hold in the background."""
         if hold := self.leases.pop(grant, None):
-            hold.ended.set_result(reason)
+            hold.ended.set(reason)
         if grant not in self._releases and not self._session.ended.done():
             self._releases[grant] = self._session.link.loop.spawn(self._release(grant))
 
-    async def release(self, hold: Hold) -> None:
-        """Gives a lease back and waits for the confirmation."""
+    async def release(self, holds: list[Hold]) -> None:
+        """Gives leases back and waits for the confirmations. Reports a loss before all else."""
         link = self._session.link
-        if not self._session.is_alive() or hold.ended.done():
-            if reason := hold.ended.result():
+        deadline = time.monotonic() + link.settings.timeout
+        self._session.is_alive()
+        releases = {}
+        for hold in holds:
+            if hold.grant in self.leases:
+                self.give_back(hold.grant, hold.loss())
+                if not hold.loss():
+                    releases[hold.grant] = self._releases[hold.grant]
+        for releasing in releases.values():
+            await first(releasing, until=deadline)
+        for hold in holds:
+            unconfirmed = (
+                self._lost_during_release.get(hold.grant) if hold.grant in releases else None
+            )
+            if reason := hold.loss() or unconfirmed:
                 raise LeaseLostError(hold.grant.lock, reason)
-            return
-        self.give_back(hold.grant)
-        releasing = self._releases[hold.grant]
-        await first(releasing, until=time.monotonic() + link.settings.timeout)
-        if not releasing.done():
-            if reason := self._lost_during_release.get(hold.grant):
-                raise LeaseLostError(hold.grant.lock, reason)
-            raise link.timed_out(True)
-        if error := releasing.result():
+        errors = [it.result() if it.done() else link.timed_out(True) for it in releases.values()]
+        if error := max(
+            filter(None, errors), key=lambda it: isinstance(it, LeaseLostError), default=None
+        ):
             raise error
 
     async def _release(self, grant: Grant) -> HoldfastError | None:
@@ -202,6 +247,8 @@ class Holds:
             await session.pause()
 
     async def publish(self, hold: Hold, value: str) -> None:
+        if reason := hold.loss():
+            raise LeaseLostError(hold.grant.lock, reason)
         session = self._session
         deadline = time.monotonic() + session.link.settings.timeout
         with session.numbered_call("publish", **hold.grant._asdict(), value=value) as call:
@@ -211,6 +258,6 @@ class Holds:
                 raise LeaseLostError(hold.grant.lock, session.loss) from None
         if reply.get("error") == "not-holder" and not hold.released:
             self.lose(hold.grant)
-            raise LeaseLostError(hold.grant.lock, hold.ended.result() or "revoked")
+            raise LeaseLostError(hold.grant.lock, hold.loss() or "revoked")
         if not reply["ok"]:
             raise failure(reply, call.uncertain)

@@ -1,43 +1,32 @@
-"""What the application holds and waits for."""
+"""What the application holds."""
 
-import asyncio
-import concurrent.futures
 import math
 import os
-import threading
-import time
+import warnings
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import partial
+from typing import TypeVar
 
 from . import _arguments
-from ._connection import Message
-from ._engine import Engine
 from ._errors import ClientClosedError, LeaseLostError, LossReason, OutcomeUnknownError
 from ._holds import Hold
-from ._loop import Job, first, log, notify
+from ._loop import Job
+from ._threads import Callback, Outcome, Process, log, wait, wait_async
+
+Self = TypeVar("Self", bound="Holding")
 
 
-class Lease:
-    """One hold of a lock. Safe for all threads. In a forked child it is lost."""
+class Holding:
+    """What a lease and a group of leases have in common.
 
-    def __init__(self, engine: Engine, hold: Hold) -> None:
-        self._engine = engine
-        self._hold = hold
-        self._ended: dict[asyncio.AbstractEventLoop, asyncio.Future[LossReason | None]] = {}
+    As a context manager it releases at the end of the block, like the `Lock` that it came from.
+    """
 
-    def __repr__(self) -> str:
-        return f"<Lease of {self.lock!r}, token {self.token}, {self.remaining():.3f} s remaining>"
-
-    @property
-    def lock(self) -> str:
-        """The name of the lock."""
-        return self._hold.grant.lock
-
-    @property
-    def token(self) -> int:
-        """The fencing token: larger than that of every earlier grant of the lock."""
-        return self._hold.grant.token
+    def __init__(self, holds: list[Hold]) -> None:
+        self._holds = holds
+        self._session = holds[0].session
+        self._loop = self._session.link.loop
 
     def is_valid(self) -> bool:
         """Whether the lock is certainly held now, by the clock. Once false, always false."""
@@ -45,54 +34,45 @@ class Lease:
 
     def remaining(self) -> float:
         """Seconds for which the lease is certain without a further keep-alive; 0 after its end."""
-        if self._is_inherited() or self._hold.released or self._hold.ended.done():
-            return 0.0
-        return self._hold.session.remaining()
+        return 0.0 if self._is_inherited() else min(hold.remaining() for hold in self._holds)
 
     def on_at_risk(self, callback: Callable[[], object]) -> None:
-        """Calls back, on a new thread, whenever two thirds of the TTL pass without a renewal."""
+        """Calls back whenever two thirds of the TTL pass without a renewal.
+
+        A function runs on a new thread, a coroutine function on the caller's event loop.
+        """
         _arguments.callback("callback", callback)
         if self.is_valid():
-            with suppress(ClientClosedError):
-                self._engine.loop.post(partial(self._hold.on_at_risk, callback))
+            self._loop.post(partial(self._holds[0].on_at_risk, Callback(callback)))
 
     def on_lost(self, callback: Callable[[LossReason], object]) -> None:
-        """Calls back once, on a new thread, when the lease is lost; at once if it already is."""
+        """Calls back once, like `on_at_risk`, when the lease is lost; at once if it already is."""
         _arguments.callback("callback", callback)
+        notify = Callback(callback)
+        loss: Outcome[LossReason] = Outcome()
+        loss.subscribe(lambda: notify(loss.value()))
 
-        def ended(reason: "concurrent.futures.Future[LossReason | None]") -> None:
-            if reason.result():
-                notify(callback, reason.result())
+        def ended(hold: Hold) -> None:
+            if reason := hold.ended.value():
+                loss.set(reason)
 
         if self._is_inherited():
-            notify(callback, "forked")
+            loss.set("forked")
         else:
-            self._hold.ended.add_done_callback(ended)
+            for hold in self._holds:
+                hold.ended.subscribe(partial(ended, hold))
 
     def wait_ended(self, timeout: float | None = None) -> bool:
         """Waits until the lease is lost or released. False if it is still valid at the timeout."""
         if not self._is_inherited():
-            with suppress(concurrent.futures.TimeoutError):
-                self._hold.ended.result(timeout)
+            wait(*self._ends(), timeout=math.inf if timeout is None else timeout)
         return not self.is_valid()
 
     async def wait_ended_async(self, timeout: float | None = None) -> bool:
         """As `wait_ended`."""
         if not self._is_inherited():
-            loop = asyncio.get_running_loop()
-            if loop not in self._ended:  # A wrapper stays in memory until the lease ends: reuse it.
-                self._ended[loop] = asyncio.wrap_future(self._hold.ended)
-            until = math.inf if timeout is None else time.monotonic() + timeout
-            await first(self._ended[loop], until=until)
+            await wait_async(*self._ends(), timeout=math.inf if timeout is None else timeout)
         return not self.is_valid()
-
-    def publish(self, value: str) -> None:
-        """Sets the value that readers of an exclusive lock see, until the hold ends."""
-        self._publishing(value).run()
-
-    async def publish_async(self, value: str) -> None:
-        """As `publish`."""
-        await self._publishing(value).run_async()
 
     def release(self) -> None:
         """Gives the lock back and waits for the confirmation. A second call does nothing.
@@ -108,103 +88,120 @@ class Lease:
         with self._releasing() as job:
             await job.run_async()
 
+    def __enter__(self: Self) -> Self:
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        with end_of_block(failed=kind is not None):
+            self.release()
+
+    async def __aenter__(self: Self) -> Self:
+        return self
+
+    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        with end_of_block(failed=kind is not None):
+            await self.release_async()
+
+    def _ends(self) -> list[Outcome[LossReason | None]]:
+        return [hold.ended for hold in self._holds]
+
     def _is_inherited(self) -> bool:
-        return os.getpid() != self._engine.pid
+        return os.getpid() != self._loop.pid
 
     def _refuse_if_inherited(self) -> None:
         if self._is_inherited():
-            raise LeaseLostError(self.lock, "forked")
+            raise LeaseLostError(self._holds[0].grant.lock, "forked")
 
-    def _publishing(self, value: str) -> Job[None]:
-        _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
+    def _refuse_if_lost(self) -> None:
         self._refuse_if_inherited()
-        return Job(self._engine.loop, partial(self._hold.session.holds.publish, self._hold, value))
+        for hold in self._holds:
+            if reason := hold.loss():
+                raise LeaseLostError(hold.grant.lock, reason)
+
+    def _resign(self) -> None:
+        """Ends the lease for its user. The lock stays taken until `release`."""
+        for ended in self._ends():
+            ended.set(None)
 
     @contextmanager
     def _releasing(self) -> Iterator[Job[None]]:
         self._refuse_if_inherited()
-        hold = self._hold
-        repeated, hold.released = hold.released, True
+        holds = self._holds
+        repeated = all(hold.released for hold in holds)
+        for hold in holds:
+            hold.released = True
         try:
-            yield Job(self._engine.loop, partial(hold.session.holds.release, hold), lasting=True)
-        except ClientClosedError:
-            if reason := hold.ended.result():
-                raise LeaseLostError(self.lock, reason) from None
+            yield Job(self._loop, partial(self._session.holds.release, holds), lasting=True)
+        except ClientClosedError as error:
+            for hold in holds:
+                if reason := hold.ended.value() if hold.ended.done() else "closed":
+                    raise LeaseLostError(hold.grant.lock, reason) from None
             if not repeated:
-                raise OutcomeUnknownError("the client was closed during the release") from None
+                raise OutcomeUnknownError(f"{error} during the release") from None
+        except OutcomeUnknownError:
+            self._refuse_if_lost()
+            raise
 
 
-class Lock:
-    """How to acquire a lock: with `with`, `async with` or `acquire`. Not reentrant.
+class Lease(Holding):
+    """One hold of a lock. Safe for all threads. In a forked child it is lost."""
 
-    Threads and tasks may share one; each acquire competes for itself. The end of a block releases
-    the lease, and raises LeaseLostError if it was lost and the block itself raised nothing.
+    def __repr__(self) -> str:
+        return f"<Lease of {self.lock!r}, token {self.token}, {self.remaining():.3f} s remaining>"
+
+    def __del__(self) -> None:
+        # The work may go on without the object, so a release would be unsafe.
+        if self._loop.is_usable() and self.is_valid():
+            message = f"the lease of {self.lock!r} was dropped without a release, and stays held"
+            log.warning("%s", message)
+            warnings.warn(message, ResourceWarning, stacklevel=1, source=self)
+
+    @property
+    def lock(self) -> str:
+        """The name of the lock."""
+        return self._holds[0].grant.lock
+
+    @property
+    def token(self) -> int:
+        """The fencing token: larger than that of every earlier grant of the lock."""
+        return self._holds[0].grant.token
+
+    def publish(self, value: str) -> None:
+        """Sets the value that readers of an exclusive lock see, until the hold ends."""
+        self._publishing(value).run()
+
+    async def publish_async(self, value: str) -> None:
+        """As `publish`."""
+        await self._publishing(value).run_async()
+
+    def _publishing(self, value: str) -> Job[None]:
+        _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
+        self._refuse_if_inherited()
+        return Job(self._loop, partial(self._session.holds.publish, self._holds[0], value))
+
+
+class LeaseGroup(Holding):
+    """The leases of locks that were granted together. `group[name]` is the lease of one.
+
+    It is valid while all of them are. After a loss, the others stay held until `release`.
     """
 
-    def __init__(
-        self, engine: Callable[[], Engine], terms: Message, wait: float, value: str | None
-    ) -> None:
-        self._engine = engine
-        self._terms = terms
-        self._wait = wait
-        self._value = value
-        self._entered: dict[Lease, object] = {}
+    def __init__(self, holds: list[Hold]) -> None:
+        super().__init__(holds)
+        self._leases = {hold.grant.lock: Lease([hold]) for hold in holds}
 
-    def acquire(self) -> Lease:
-        """Waits for a lease that the caller must release. An interrupt withdraws the wait."""
-        engine = self._engine()
-        return Lease(engine, self._acquiring(engine).run())
+    def __repr__(self) -> str:
+        return f"<LeaseGroup of {list(self._leases)}, {self.remaining():.3f} s remaining>"
 
-    async def acquire_async(self) -> Lease:
-        """As `acquire`. A cancellation withdraws the wait."""
-        engine = self._engine()
-        return Lease(engine, await self._acquiring(engine).run_async())
+    def __getitem__(self, name: str) -> Lease:
+        return self._leases[name]
 
-    def __enter__(self) -> Lease:
-        return self._enter(self.acquire())
-
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        with _end_of_block(failed=kind is not None):
-            self._exit().release()
-
-    async def __aenter__(self) -> Lease:
-        return self._enter(await self.acquire_async())
-
-    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        with _end_of_block(failed=kind is not None):
-            await self._exit().release_async()
-
-    def _acquiring(self, engine: Engine) -> Job[Hold]:
-        work = partial(engine.acquire, self._terms, self._wait, self._value)
-        return Job(engine.loop, work, undo=lambda hold: hold.session.holds.give_back(hold.grant))
-
-    def _enter(self, lease: Lease) -> Lease:
-        self._entered[lease] = _caller()
-        return lease
-
-    def _exit(self) -> Lease:
-        """The caller's latest lease. Frameworks may leave a block in another thread or task."""
-        entered, caller = self._entered.copy(), _caller()
-        own = [lease for lease in entered if entered[lease] == caller]
-        if not own and len(entered) != 1:
-            raise RuntimeError(
-                "cannot tell which lease to release: a block that ends in another thread or task"
-                " than it began in needs a Lock object of its own"
-            )
-        lease = (own or list(entered))[-1]
-        del self._entered[lease]
-        return lease
-
-
-def _caller() -> object:
-    try:
-        return asyncio.current_task() or threading.get_ident()
-    except RuntimeError:
-        return threading.get_ident()
+    def __iter__(self) -> Iterator[Lease]:
+        return iter(self._leases.values())
 
 
 @contextmanager
-def _end_of_block(failed: bool) -> Iterator[None]:
+def end_of_block(failed: bool) -> Iterator[None]:
     try:
         yield
     except OutcomeUnknownError as error:
@@ -212,4 +209,5 @@ def _end_of_block(failed: bool) -> Iterator[None]:
     except LeaseLostError as error:
         if not failed:
             raise
-        log.warning("%s", error)
+        if not Process.exiting:
+            log.warning("%s", error)

@@ -8,10 +8,12 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import NamedTuple, Protocol
 
-from ._arguments import host_and_port
 from ._connection import Connection, Message
+from ._dial import Resolver, Target, dial
 from ._errors import HoldfastError, OutcomeUnknownError, RefusedError, UnavailableError
-from ._loop import Loop, first, log
+from ._loop import Loop, first
+from ._probe import probe
+from ._threads import Callback, log
 
 DOUBLINGS_MAX = 4
 RETRY_SECONDS_FIRST = 0.02
@@ -29,7 +31,7 @@ class Settings:
     owner: str | None
     tls: ssl.SSLContext | None
     token: str | None = field(repr=False)
-    on_session_lost: Callable[[], object] | None
+    on_session_lost: Callback | None
 
 
 class Moment(NamedTuple):
@@ -79,12 +81,14 @@ class Link:
         self.never: asyncio.Future[None] = loop.create_future()
         self._connection: Connection | None = None
         self._cluster: str | None = None
-        self._members: list[str] = []
+        self._members: dict[str, str] = {}
+        """The client address of each peer."""
+        self._resolver = Resolver(loop)
         self._untried: list[str] = []
         self._rounds = 0
         self._troubles: dict[str, str] = {}
         self._connecting: asyncio.Task[Message | None] | None = None
-        self._following: asyncio.Task[None] | None = None
+        self._following: dict[str, asyncio.Task[None]] = {}
         # For a connection or a leader: short, so that a bad peer costs little of a session's life.
         self._step = max(0.2, min(settings.ttl / 8, settings.timeout / 4, 2.0))
 
@@ -209,7 +213,7 @@ class Link:
         if self._is_connected():
             return None
         address = self._untried.pop(0)
-        connection = await self._open(address)
+        connection = await self.open(address)
         if not isinstance(connection, Connection):
             return connection
         cluster = connection.welcome["cluster"]
@@ -218,7 +222,7 @@ class Link:
         elif cluster == self._cluster:
             self._use(connection)
         elif address in self.settings.endpoints:
-            self._cluster, self._members, self._untried = cluster, [], []
+            self._cluster, self._members, self._untried = cluster, {}, []
             self._use(connection)
         else:
             # A learned address may have been given to a stranger.
@@ -234,18 +238,35 @@ class Link:
         self._rounds += 1
         configured = self.settings.endpoints
         failed = self._connection and self._connection.address
+        addresses = {*configured, *self._members.values()}
+        self._resolver.prepare(addresses)
         self._untried = sorted(
-            {*configured, *self._members},
+            addresses,
             key=lambda address: (address not in configured, address == failed, random.random()),
         )
 
-    async def _open(self, address: str) -> Connection | Message | None:
+    def addresses_beside(self, connection: Connection) -> list[str]:
+        """Those of the other peers. A configured one may be an alias of the connected peer."""
+        members = [it for peer, it in self._members.items() if peer != connection.welcome["peer"]]
+        random.shuffle(members)
+        addresses = dict.fromkeys([*members, *self.settings.endpoints])
+        return [it for it in addresses if it != connection.address]
+
+    async def open(self, address: str, timeout: float = 0) -> Connection | Message | None:
         """A greeted connection, the peer's refusal of the credentials, or None."""
+        timeout = timeout or self._step * 2 ** min(max(self._rounds - 1, 0), DOUBLINGS_MAX)
+        try:
+            targets = await self._resolver.resolve(address, timeout)
+        except (OSError, ValueError) as error:
+            self._troubles[address] = f"{type(error).__name__}: {error}"
+            return None
         connection = Connection(address, self.settings.token, self._event)
-        timeout = self._step * 2 ** min(max(self._rounds - 1, 0), DOUBLINGS_MAX)
-        greeting = self.loop.spawn(self._greet(connection))
+        greeting = self.loop.spawn(self._greet(connection, targets))
         try:
             await first(greeting, until=time.monotonic() + timeout)
+        except asyncio.CancelledError:
+            connection.close("the connection is not needed")
+            raise
         finally:
             if greeting.cancel() or greeting.cancelled():
                 connection.close("the connection timed out; check the port and the TLS settings")
@@ -257,13 +278,9 @@ class Link:
         self._troubles[address] = connection.closed.result()
         return greeting.result() if greeting.done() else None
 
-    async def _greet(self, connection: Connection) -> Message | None:
+    async def _greet(self, connection: Connection, targets: list[Target]) -> Message | None:
         try:
-            await self.loop.create_connection(
-                lambda: connection,
-                *host_and_port(connection.address),
-                ssl=self.settings.tls,
-            )
+            await dial(connection, targets, self.settings.tls)
         except (OSError, ValueError) as error:
             connection.close(f"{type(error).__name__}: {error}")
         await first(connection.upgraded, connection.closed)
@@ -292,25 +309,32 @@ class Link:
                 self._troubles[connection.address] = why.result()
 
         connection.closed.add_done_callback(closed)
-        self._leader_is(connection, connection.welcome.get("leader"))
+        self.loop.spawn(probe(self, connection))
+        self._leader_named(connection)
 
-    def _leader_is(self, connection: Connection, leader: Message | None) -> None:
+    def _leader_named(self, connection: Connection) -> None:
         def learn(answer: "asyncio.Future[Message | None]") -> None:
             peers = (answer.result() or {}).get("peers", [])
-            addresses = [peer["clientAddress"] for peer in peers if "clientAddress" in peer]
+            addresses = {it["peer"]: it["clientAddress"] for it in peers if "clientAddress" in it}
             self._members = addresses or self._members
 
         connection.send({"op": "cluster"}, urgent=True).add_done_callback(learn)
-        idle = self._following is None or self._following.done()
-        if idle and leader and leader["peer"] != connection.welcome["peer"]:
-            self._following = self.loop.spawn(self._follow(leader["clientAddress"]))
+        if connection.leader and connection.leader["peer"] != connection.welcome["peer"]:
+            self.follow(connection.leader["clientAddress"])
 
-    async def _follow(self, address: str) -> None:
+    def follow(self, address: str) -> None:
         """Moves to the leader, which saves a hop. The connection in use serves meanwhile."""
-        connection = await self._open(address)
+        if address not in self._following:
+            for outdated in self._following.values():
+                outdated.cancel()
+            self._following[address] = self.loop.spawn(self._move_to(address))
+            self._following[address].add_done_callback(lambda _: self._following.pop(address))
+
+    async def _move_to(self, address: str) -> None:
+        connection = await self.open(address)
         if isinstance(connection, Connection):
             welcome = connection.welcome
-            leads = welcome.get("leader", {}).get("peer") == welcome["peer"]
+            leads = (connection.leader or {}).get("peer") == welcome["peer"]
             if leads and welcome["cluster"] == self._cluster:
                 self._use(connection)
             else:
@@ -323,7 +347,7 @@ class Link:
         elif connection is not self._connection:
             return
         elif kind == "leader":
-            self._leader_is(connection, event.get("leader"))
+            self._leader_named(connection)
         elif kind in ("lock", "watchReset"):
             for name, watch in connection.watches.items():
                 if event.get("lock", name) == name:

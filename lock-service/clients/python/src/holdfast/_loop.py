@@ -1,26 +1,39 @@
 """The event loop that owns a client's state, and the hand-off between it and the callers.
 
 The loop has a thread of its own, so a caller that blocks, or blocks its own event loop, delays no
-keep-alive. No code of the application runs on it.
+keep-alive. No callback of the application runs on it.
 """
 
 import asyncio
-import concurrent.futures
-import logging
+import atexit
 import math
-import random
+import os
 import selectors
-import socket
+import sys
 import threading
 import time
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from typing import Any, Generic, TypeVar
 
-from ._errors import ClientClosedError
+from ._errors import OutcomeUnknownError
+from ._threads import (
+    Outcome,
+    Process,
+    closed,
+    log,
+    native,
+    running_loop,
+    start_thread,
+    wait,
+    wait_async,
+)
 
 T = TypeVar("T")
-log = logging.getLogger("holdfast")
+Ending = Callable[[], Coroutine[Any, Any, None]]
+
+_running: set["Loop"] = set()
+"""It includes the loops of parent processes, which are never used and must not be finalized."""
 
 
 async def first(*futures: "asyncio.Future[Any]", until: float = math.inf) -> None:
@@ -30,31 +43,59 @@ async def first(*futures: "asyncio.Future[Any]", until: float = math.inf) -> Non
         await asyncio.wait(futures, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
 
 
-def notify(callback: Callable[..., object], *arguments: object) -> None:
-    """Runs a callback on a new thread, so that one that blocks delays no other."""
-    try:
-        threading.Thread(
-            target=callback, args=arguments, name="holdfast-callback", daemon=True
-        ).start()
-    except RuntimeError:
-        log.exception("cannot start a thread for %r", callback)
+def _selector() -> selectors.BaseSelector:
+    # A forked child would share an epoll instance with its parent; poll has no such state.
+    if not hasattr(selectors, "PollSelector"):
+        return selectors.SelectSelector()
+
+    class NativeSelector(selectors.PollSelector):
+        _selector_cls = staticmethod(native("select", "poll"))
+
+    return NativeSelector()
 
 
 class Loop(asyncio.SelectorEventLoop):
-    """An event loop that runs on a daemon thread until `shut_down`."""
+    """An event loop that runs on a daemon thread from `start` until `shut_down` or a failure."""
 
     def __init__(self) -> None:
-        # A forked child would share an epoll instance with its parent; poll has no such state.
-        super().__init__(getattr(selectors, "PollSelector", selectors.SelectSelector)())
+        super().__init__(_selector())
+        self.pid = os.getpid()
+        self.stopped: Outcome[None] = Outcome()
+        self.end_cause = "the client was closed"
         self._own_tasks: set[asyncio.Task[Any]] = set()
-        self._gate = threading.RLock()
         self._accepting = True
-        self._own_thread = threading.Thread(target=self._run, name="holdfast", daemon=True)
-        self._own_thread.start()
+        self._own_thread: threading.Thread | None = None
 
-    def _run(self) -> None:
-        self.run_forever()
-        self.close()
+    def start(self, ending: Ending) -> None:
+        """However the loop stops, it calls `ending` and then tries to run the result."""
+        _ExitHook.install()
+        self._own_thread = start_thread("holdfast", lambda: self._run(ending))
+        _running.add(self)
+
+    def _run(self, ending: Ending) -> None:
+        failure = None
+        try:
+            self.run_forever()
+        except BaseException as error:
+            failure = error
+        with Process.guard:
+            died, self._accepting = self._accepting, False
+        try:
+            if died:
+                self.end_cause = f"the client's thread has died ({failure!r})"
+            self.run_until_complete(ending())
+        except BaseException as error:
+            failure = failure or error
+        finally:
+            _running.discard(self)
+            with suppress(Exception):
+                self.close()
+            self.stopped.set(None)
+        if died or failure:
+            log.error("the client's thread has died, and its leases are lost", exc_info=failure)
+
+    def is_usable(self) -> bool:
+        return self._accepting and self.pid == os.getpid() and not sys.is_finalizing()
 
     def spawn(self, work: Coroutine[Any, Any, T]) -> "asyncio.Task[T]":
         """Starts a task that lives until it ends or the client is closed."""
@@ -63,20 +104,27 @@ class Loop(asyncio.SelectorEventLoop):
         task.add_done_callback(self._own_tasks.discard)
         return task
 
-    def post(self, action: Callable[[], object]) -> None:
-        """Runs an action on the loop. Any thread."""
-        with self._gate:
-            if not self._accepting:
-                raise ClientClosedError("the client is closed")
-            self.call_soon_threadsafe(action)
+    def post(self, action: Callable[[], object]) -> bool:
+        """Runs an action on the loop, unless it has stopped. Any thread."""
+        if self.is_usable():  # At exit, a stopped thread may hold the guard.
+            with Process.guard:
+                if self._accepting:
+                    self.call_soon_threadsafe(action)
+                    return True
+        return False
 
-    def shut_down(self, last: Callable[[], Coroutine[Any, Any, None]]) -> None:
-        """Accepts no more work, runs `last`, and waits for the thread to end. Any thread."""
-        with self._gate:
-            if self._accepting:
+    def shut_down(self) -> None:
+        """Accepts no more work, and stops after the work that was posted. Any thread."""
+        if self.is_usable():
+            with Process.guard:
+                self.post(self.stop)
                 self._accepting = False
-                asyncio.run_coroutine_threadsafe(self._finish(last), self)
-        self._own_thread.join()
+
+    def join(self) -> None:
+        if self.pid == os.getpid() and running_loop() is not self:
+            wait(self.stopped)
+            if self._own_thread and not sys.is_finalizing():
+                self._own_thread.join()
 
     async def cancel_tasks(self) -> None:
         while self._own_tasks:
@@ -84,28 +132,33 @@ class Loop(asyncio.SelectorEventLoop):
                 task.cancel()
             await asyncio.wait(self._own_tasks)
 
-    async def _finish(self, last: Callable[[], Coroutine[Any, Any, None]]) -> None:
-        try:
-            await last()
-        finally:
-            await self.cancel_tasks()
-            self.call_soon(self.stop)
 
-    async def getaddrinfo(self, *arguments: Any, **options: Any) -> Any:
-        # The default executor refuses work once the main thread has ended, while others go on.
-        found: concurrent.futures.Future[Any] = concurrent.futures.Future()
-        found.set_running_or_notify_cancel()
+class _ExitHook:
+    """Closes all clients at exit, after the application's exit handlers, which may need them.
 
-        def resolve() -> None:
-            try:
-                addresses = socket.getaddrinfo(*arguments, **options)
-                random.shuffle(addresses)  # so that a dead first one does not hide the others
-                found.set_result(addresses)
-            except (OSError, ValueError) as error:
-                found.set_exception(error)
+    `atexit` drops its handlers when all of them have run, and before threads are stopped.
+    """
 
-        notify(resolve)
-        return await asyncio.wrap_future(found)
+    _installed_in = 0
+    _called = False
+
+    @classmethod
+    def install(cls) -> None:
+        if cls._installed_in != os.getpid():
+            cls._installed_in = os.getpid()
+            atexit.register(cls())
+
+    def __call__(self) -> None:
+        self._called = True
+
+    def __del__(self) -> None:
+        if self._called:
+            Process.exiting = native("_thread", "get_ident")()
+            loops = _running.copy()
+            for loop in loops:
+                loop.shut_down()
+            for loop in loops:
+                loop.join()
 
 
 class Job(Generic[T]):
@@ -127,21 +180,25 @@ class Job(Generic[T]):
         self._undo = undo
         self._lasting = lasting
         self._task: asyncio.Task[T] | None = None
-        self._outcome: concurrent.futures.Future[T] = concurrent.futures.Future()
-        self._outcome.set_running_or_notify_cancel()
+        self._finished: Outcome[None] = Outcome()
 
-    def run(self) -> T:
+    def run(self, *interrupts: Outcome[Any]) -> T:
+        """Raises ClientClosedError if the loop stops or one of `interrupts` is set."""
         try:
-            self._loop.post(self._start)
-            return self._outcome.result()
+            if self._loop.post(self._start):
+                if isinstance(running_loop(), Loop):  # The garbage collector runs in any thread.
+                    raise OutcomeUnknownError("a destructor cannot wait on a client's thread")
+                wait(self._finished, self._loop.stopped, *interrupts)
+            return self._result()
         except BaseException:
             self._leave()
             raise
 
-    async def run_async(self) -> T:
+    async def run_async(self, *interrupts: Outcome[Any]) -> T:
         try:
-            self._loop.post(self._start)
-            return await asyncio.wrap_future(self._outcome)
+            if self._loop.post(self._start):
+                await wait_async(self._finished, self._loop.stopped, *interrupts)
+            return self._result()
         except BaseException:
             self._leave()
             raise
@@ -151,17 +208,18 @@ class Job(Generic[T]):
         self._task.add_done_callback(self._report)
 
     def _report(self, task: "asyncio.Task[T]") -> None:
-        if task.cancelled():
-            self._outcome.set_exception(ClientClosedError("the client was closed during the call"))
-        elif error := task.exception():
-            self._outcome.set_exception(error)
-        else:
-            self._outcome.set_result(task.result())
+        # Asking for the exception keeps asyncio from logging one that nobody waits for.
+        if task.cancelled() or isinstance(task.exception(), Exception | None):
+            self._finished.set(None)
+
+    def _result(self) -> T:
+        if self._task and self._finished.done() and not self._task.cancelled():
+            return self._task.result()
+        raise closed(self._loop.end_cause)
 
     def _leave(self) -> None:
         if not self._lasting:
-            with suppress(ClientClosedError):
-                self._loop.post(self._abandon)
+            self._loop.post(self._abandon)
 
     def _abandon(self) -> None:
         task = self._task

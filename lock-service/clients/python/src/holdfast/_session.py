@@ -7,15 +7,17 @@ counts from a later moment, so the client knows of a loss first, even without a 
 import asyncio
 import math
 import time
-from collections.abc import Iterator
+from collections import deque
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
 
 from ._connection import Connection, Message
 from ._errors import LossReason, RefusedError
-from ._holds import Grant, Holds, grants_in
+from ._holds import CLOCK_SECONDS_MAX, Grant, Holds, grants_in
 from ._link import Call, Link, Moment, SessionEndedError
-from ._loop import first, log, notify
+from ._loop import first
+from ._threads import log
 
 # Fractions of the TTL.
 RENEW_AFTER = 1 / 3
@@ -24,11 +26,20 @@ LOST_AFTER = 19 / 20
 ANSWER_WITHIN = 1 / 6
 RETRY_AFTER = 1 / 24
 
+INDEXES_KEPT = 8
+
 
 class Session:
     """Owned by the client's loop. Other threads may call `remaining`."""
 
-    def __init__(self, link: Link, opened: Message, cluster: str, sent: Moment) -> None:
+    def __init__(
+        self,
+        link: Link,
+        opened: Message,
+        cluster: str,
+        sent: Moment,
+        on_lost: Callable[[], object] | None,
+    ) -> None:
         self.link = link
         self.id: int = opened["session"]
         self.cluster = cluster
@@ -37,6 +48,8 @@ class Session:
         self.at_risk = False
         self.holds = Holds(self)
         self.loss: LossReason = "expired"
+        self._on_lost = on_lost
+        self._indexes: deque[tuple[int, Moment]] = deque(maxlen=INDEXES_KEPT)
         self._over = False
         self._renewed = sent
         self._attached: Connection | None = None
@@ -62,29 +75,35 @@ class Session:
     def end(self, reason: LossReason) -> None:
         if self.ended.done():
             return
-        self._over = True
         self.loss = reason
+        self._over = True
         self.ended.set_result(None)
         self.holds.end_all(reason)
         if reason != "closed":
             log.warning("session %d is lost: %s", self.id, reason)
-            if self.link.settings.on_session_lost:
-                notify(self.link.settings.on_session_lost)
+            if self._on_lost:
+                self._on_lost()
+
+    def moments_before(self, index: int) -> list[Moment]:
+        """Recent moments at which the leader had not yet applied this log index."""
+        return [sent for applied, sent in self._indexes if applied < index]
 
     def _warn(self) -> None:
         if not self.at_risk:
             self.at_risk = True
             for hold in self.holds.leases.values():
                 for callback in hold.at_risk_callbacks:
-                    notify(callback)
+                    callback()
 
     async def _watch_clock(self) -> None:
         while self.is_alive():
             safe = self.ttl * AT_RISK_AFTER - self._renewed.age()
             if safe <= 0:
                 self._warn()
-            # Timers stop in a suspended machine, and a session at risk may recover: look often.
-            pause = min(safe if safe > 0 else self.remaining(), self.ttl * ANSWER_WITHIN, 1.0)
+            # A session at risk may recover: look often.
+            pause = min(
+                safe if safe > 0 else self.remaining(), self.ttl * ANSWER_WITHIN, CLOCK_SECONDS_MAX
+            )
             await first(self.ended, until=time.monotonic() + pause)
 
     async def _keep_alive(self) -> None:
@@ -131,6 +150,8 @@ class Session:
             return
         self._renewed = max(self._renewed, sent)
         self.at_risk &= self._renewed.age() >= self.ttl * AT_RISK_AFTER
+        if reply.get("index"):
+            self._indexes.append((reply["index"], sent))
         for lost in reply.get("lost", ()):
             self._lost(lost)
         if reply.get("lostOmitted", 0) > self._lost_omitted:
@@ -188,7 +209,10 @@ class Session:
                 pending.outcome.set_result(event)
 
     def _lost(self, report: Message) -> None:
-        self.holds.lose(Grant(report["lock"], report["token"]))
+        expired = report.get("reason") == "holdExpired"
+        self.holds.lose(
+            Grant(report["lock"], report["token"]), "hold-expired" if expired else "revoked"
+        )
 
     def open_number(self) -> int:
         """A new request id. The service keeps its answer until `close_number`."""

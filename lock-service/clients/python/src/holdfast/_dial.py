@@ -1,0 +1,110 @@
+"""Looks names up and opens sockets. A slow name server costs no connection attempt its time."""
+
+import asyncio
+import ipaddress
+import random
+import socket
+import ssl
+import time
+from contextlib import suppress
+from functools import partial
+from typing import Any
+
+from ._arguments import host_and_port
+from ._connection import Connection
+from ._loop import Loop, first
+from ._threads import native, start_thread
+
+REFRESH_SECONDS_MAX = 0.1
+"""How long an attempt waits for a lookup if the name's last addresses are known."""
+
+Target = tuple[int, Any]
+"""An address family and a socket address."""
+
+
+class Resolver:
+    def __init__(self, loop: Loop) -> None:
+        self._loop = loop
+        self._known: dict[str, list[Target]] = {}
+        self._lookups: dict[str, asyncio.Future[Exception | None]] = {}
+
+    def prepare(self, addresses: set[str]) -> None:
+        """Begins the lookups of new addresses together, and forgets all other addresses."""
+        self._known = {it: self._known[it] for it in addresses & self._known.keys()}
+        for address in addresses - self._known.keys():
+            self._look_up(address)
+
+    async def resolve(self, address: str, timeout: float) -> list[Target]:
+        """Raises OSError or ValueError. A lookup that ends too late serves the next attempt."""
+        lookup = self._look_up(address)
+        seconds = REFRESH_SECONDS_MAX if address in self._known else timeout
+        await first(lookup, until=time.monotonic() + seconds)
+        if targets := self._known.get(address):
+            return random.sample(targets, len(targets))  # so that a dead one hides no other
+        raise (lookup.done() and lookup.result()) or TimeoutError("the name lookup timed out")
+
+    def _look_up(self, address: str) -> "asyncio.Future[Exception | None]":
+        if address in self._lookups:
+            return self._lookups[address]
+        lookup = self._lookups[address] = self._loop.create_future()
+        host, port = host_and_port(address)
+
+        def ask() -> None:
+            try:
+                found = native("socket", "getaddrinfo")(host, port, type=socket.SOCK_STREAM)
+                result: list[Target] | Exception = [(it[0], it[4]) for it in found]
+            except Exception as error:
+                result = error
+            with suppress(RuntimeError):  # The loop is closed.
+                self._loop.call_soon_threadsafe(partial(self._finish, address, result))
+
+        if family := _family_of_literal(host):
+            self._finish(address, [(family, (host, port))])
+        else:
+            try:  # The default executor refuses work once the main thread has ended.
+                start_thread("holdfast-lookup", ask)
+            except RuntimeError as error:
+                self._finish(address, OSError(socket.EAI_AGAIN, str(error)))
+        return lookup
+
+    def _finish(self, address: str, result: list[Target] | Exception) -> None:
+        if isinstance(result, list):
+            self._known[address] = result
+        elif getattr(result, "errno", None) != socket.EAI_AGAIN:
+            self._known.pop(address, None)
+        self._lookups.pop(address).set_result(None if isinstance(result, list) else result)
+
+
+def _family_of_literal(host: str) -> int | None:
+    with suppress(ValueError):
+        if "%" not in host:
+            return socket.AF_INET if ipaddress.ip_address(host).version == 4 else socket.AF_INET6
+    return None
+
+
+async def dial(connection: Connection, targets: list[Target], tls: ssl.SSLContext | None) -> None:
+    """Connects to the first target that accepts, or raises the error of the last."""
+    for target in targets[:-1]:
+        with suppress(OSError):
+            opened = await _open_socket(target)
+            break
+    else:
+        opened = await _open_socket(targets[-1])
+    name = host_and_port(connection.address)[0] if tls else None
+    await asyncio.get_running_loop().create_connection(
+        lambda: connection, sock=opened, ssl=tls, server_hostname=name
+    )
+
+
+async def _open_socket(target: Target) -> socket.socket:
+    family, address = target
+    opened: socket.socket = native("socket", "socket")(
+        family, socket.SOCK_STREAM, socket.IPPROTO_TCP
+    )
+    try:
+        opened.setblocking(False)
+        await asyncio.get_running_loop().sock_connect(opened, address)
+    except BaseException:
+        opened.close()
+        raise
+    return opened

@@ -1,0 +1,40 @@
+from gevent import monkey
+
+monkey.patch_all()
+
+import os  # noqa: E402
+
+import gevent  # noqa: E402
+from gevent.event import AsyncResult  # noqa: E402
+from guarded import NAME, client, work  # noqa: E402
+
+import holdfast  # noqa: E402
+
+ENDPOINTS = os.environ["HOLDFAST_ENDPOINTS"].replace("127.0.0.1", "localhost")
+
+gevent.joinall([gevent.spawn(work) for _ in range(50)], raise_error=True)
+
+with client.lock(NAME + "/busy"):
+    waiting = gevent.spawn(client.lock(NAME + "/busy").acquire)
+    while not client.read(NAME + "/busy").waiting:
+        pass
+    waiting.kill()
+    while client.read(NAME + "/busy").waiting:
+        pass
+
+with holdfast.Client(ENDPOINTS, ttl=6, timeout=60) as second:
+    lease = second.lock(NAME + "/computing").acquire()
+    for _ in range(2):  # Without a yield to gevent, until the lease has been renewed twice.
+        least = lease.remaining()
+        while 0 < (left := lease.remaining()) <= least:
+            least = left
+    assert lease.is_valid()
+    lost = AsyncResult()
+    lease.on_lost(lambda reason: lost.set(gevent.get_hub()))
+assert lost.get(timeout=60) is gevent.get_hub()
+
+descriptors = len(os.listdir("/dev/fd"))
+for _ in range(10):
+    with holdfast.Client(ENDPOINTS, timeout=60) as another:
+        another.read(NAME)
+assert len(os.listdir("/dev/fd")) == descriptors

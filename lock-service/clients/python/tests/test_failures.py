@@ -1,0 +1,224 @@
+"""Slow lookups, silent leaders, late grants, and the end of the client's own thread."""
+
+import asyncio
+import gc
+import socket
+import threading
+import time
+import warnings
+from unittest import mock
+
+from scripted_peer import TIMEOUT, ScriptedPeer, eventually
+from test_protocol import TTL, ScriptedTest
+
+import holdfast
+
+
+class LookupTest(ScriptedTest):
+    def setUp(self):
+        super().setUp()
+        self.answering = threading.Event()
+        self.addCleanup(self.answering.set)
+        resolve = socket.getaddrinfo
+
+        def look_up(host, *arguments, **options):
+            self.answering.wait()
+            return resolve("127.0.0.1", *arguments, **options)
+
+        patch = mock.patch("socket.getaddrinfo", side_effect=look_up)
+        self.look_up = patch.start()
+        self.addCleanup(patch.stop)
+        self.peer.address = self.peer.address.replace("127.0.0.1", "peer.test")
+
+    def test_a_lookup_that_does_not_end_is_named_and_not_repeated(self):
+        self.connect(ttl=1, timeout=2)
+        with self.assertRaisesRegex(holdfast.UnavailableError, "peer.test.*name lookup timed out"):
+            self.client.read("a")
+        self.assertEqual(self.look_up.call_count, 1)
+
+    def test_the_last_addresses_serve_while_a_lookup_hangs(self):
+        self.connect()
+        self.answering.set()
+        self.lease()
+        self.answering.clear()
+        self.peer.disconnect()
+        eventually(lambda: len(self.seen("attach")) == 2)
+
+
+class SilentLeaderTest(ScriptedTest):
+    def test_the_client_moves_when_another_peer_names_the_next_leader(self):
+        other = ScriptedPeer()
+        self.addCleanup(other.close)
+        other.name, other.leader = "p2", {"peer": "p1", "clientAddress": self.peer.address}
+        self.peer.members = [{"peer": "p2", "clientAddress": other.address}]
+        lease = self.lease()
+        self.peer.manual = {"cluster", "keepAlive"}
+        releasing = self.threads.submit(lease.release)
+        eventually(lambda: other.seen)
+        self.assertEqual({it["op"] for it in other.seen}, {"hello"})
+        other.leader = {"peer": "p2", "clientAddress": other.address}
+        other.event("leader", leader=other.leader)
+        other.answer(
+            other.expect("release")
+        )  # No timeout of the client is shorter than the test's.
+        releasing.result(TIMEOUT)
+
+
+class MaximumHoldTest(ScriptedTest):
+    def later(self, seconds):
+        return mock.patch("time.time", return_value=time.time() + seconds)
+
+    def test_the_clock_ends_the_lease_and_the_client_releases_it(self):
+        acquiring = self.start(max_hold=100)
+        self.assertEqual(self.grant(1)["holdMillis"], 100_000)
+        lease = acquiring.result(TIMEOUT)
+        self.assertTrue(0 < lease.remaining() <= 100)
+        with self.later(100):
+            self.assertFalse(lease.is_valid())
+        self.expect_release(1)
+        self.assert_lost(lease, "hold-expired")
+
+    def test_a_block_that_overruns_fails_before_any_timer_notices(self):
+        acquiring = self.start(max_hold=100)
+        self.grant(1)
+        lease = acquiring.result(TIMEOUT)
+        with self.later(100), self.assertRaisesRegex(holdfast.LeaseLostError, "maximum"), lease:
+            pass
+
+    def grant_late(self, index, keep_alive_index):
+        acquiring = self.start(max_hold=10)
+        request = self.peer.expect("acquire")
+        self.lease("b")
+        self.peer.manual = {"keepAlive"}
+        with self.later(TTL * 0.8):
+            self.peer.disconnect()
+            requests = {it["op"]: it for it in (self.peer.expect(), self.peer.expect())}
+            self.assertEqual(requests["acquire"]["requestId"], request["requestId"])
+            self.peer.answer(requests["keepAlive"], index=keep_alive_index)
+            self.peer.answer(requests["acquire"], token=5, index=index, repeated=True, held=True)
+            if index > keep_alive_index:
+                return acquiring.result(TIMEOUT).remaining()
+            return {self.peer.expect()["op"], self.peer.expect()["op"]}
+
+    def test_a_grant_that_may_be_too_old_is_released_and_requested_again(self):
+        self.assertEqual(self.grant_late(index=8, keep_alive_index=8), {"release", "acquire"})
+
+    def test_a_keep_alive_shows_that_a_grant_is_recent(self):
+        self.assertGreater(self.grant_late(index=9, keep_alive_index=8), 0)
+
+
+class GroupTest(ScriptedTest):
+    def grant_all(self, **fields):
+        grants = [{"lock": "a", "token": 1}, {"lock": "b", "token": 2}]
+        self.peer.answer(self.peer.expect("acquireAll"), grants=grants, **fields)
+
+    def test_the_loss_of_one_lock_fails_the_group_and_its_release_frees_the_rest(self):
+        acquiring = self.threads.submit(self.client.locks("a", "b").acquire)
+        self.grant_all()
+        group = acquiring.result(TIMEOUT)
+        self.peer.event("revoked", lock="b", token=2)
+        self.expect_release(2)
+        self.assertTrue(group.wait_ended(TIMEOUT) and group["a"].is_valid())
+        releasing = self.threads.submit(group.release)
+        self.expect_release(1)
+        self.assertEqual(releasing.exception(TIMEOUT).lock, "b")
+
+    def test_a_grant_that_has_partly_ended_is_released_whole(self):
+        self.threads.submit(self.client.locks("a", "b").acquire)
+        self.grant_all(repeated=True, held=False)
+        tokens = {self.peer.expect().get("token") for _ in range(3)}
+        self.assertEqual(tokens, {1, 2, None})
+
+
+class CallbackTest(ScriptedTest):
+    def test_coroutines_run_on_the_loop_that_registered_them(self):
+        async def run():
+            loops = asyncio.Queue()
+
+            async def note(*_):
+                loops.put_nowait(asyncio.get_running_loop())
+
+            async with holdfast.Client(self.peer.address, ttl=TTL, on_session_lost=note) as client:
+                self.client = client
+                lease = await asyncio.to_thread(self.lease)
+                lease.on_at_risk(note)
+                lease.on_lost(lambda reason: note(reason))
+                await asyncio.to_thread(self.lease, "b")
+                with mock.patch("time.time", return_value=time.time() + 2 * TTL):
+                    for _ in range(3):
+                        loop = await asyncio.wait_for(loops.get(), TIMEOUT)
+                        self.assertIs(loop, asyncio.get_running_loop())
+
+        asyncio.run(run())
+
+    def test_a_coroutine_that_was_registered_without_a_loop_runs_too(self):
+        lease, called = self.lease(), threading.Event()
+
+        async def note(reason):
+            called.set()
+
+        lease.on_lost(note)
+        self.peer.event("sessionEnded")
+        self.assertTrue(called.wait(TIMEOUT))
+
+
+class LifetimeTest(ScriptedTest):
+    def assert_survives(self, kill):
+        lease, acquiring = self.lease("b"), self.start()
+        self.peer.expect("acquire")
+        loop = self.client._current.loop
+        with self.assertLogs("holdfast", "ERROR") as logs:
+            loop.post(lambda: kill(loop))
+            self.assertRegex(str(acquiring.exception(TIMEOUT)), "thread has died")
+            eventually(lambda: logs.records)
+        self.assertTrue(lease.wait_ended())
+        self.assert_lost(lease, "closed")
+        self.assertTrue(self.lease("c").is_valid())
+
+    def test_calls_fail_when_the_thread_dies_and_the_next_gets_a_new_one(self):
+        def leave(loop):
+            raise SystemExit
+
+        self.assert_survives(leave)
+
+    def test_calls_fail_when_the_loop_can_never_run_again(self):
+        def destroy(loop):
+            loop._selector.select = mock.Mock(side_effect=OSError)
+            loop.set_exception_handler(lambda *_: None)  # Its tasks are destroyed while pending.
+
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")
+            self.assert_survives(destroy)
+
+    def test_a_destructor_on_the_clients_thread_releases_without_waiting(self):
+        def rows():
+            with self.client.lock("a"):
+                yield
+
+        generator = rows()
+        entering = self.threads.submit(next, generator)
+        self.grant(1)
+        entering.result(TIMEOUT)
+        self.client._current.loop.post(generator.close)
+        self.expect_release(1)
+
+    def test_a_dropped_client_is_closed(self):
+        self.client = holdfast.Client(self.peer.address, ttl=TTL)
+        releasing = self.threads.submit(self.lease().release)
+        self.expect_release(1)
+        releasing.result(TIMEOUT)
+        with self.assertWarnsRegex(ResourceWarning, "client was dropped"):
+            del self.client
+            eventually(lambda: gc.collect() >= 0 and self.seen("closeSession"))
+
+    def test_a_dropped_lease_is_reported_and_keeps_its_lock_and_client(self):
+        self.client = holdfast.Client(self.peer.address, ttl=TTL)
+        with self.assertLogs("holdfast") as logs:
+            self.lease()
+            loop = self.client._current.loop
+            self.addCleanup(loop.join)
+            self.addCleanup(loop.shut_down)
+            del self.client
+            eventually(lambda: gc.collect() >= 0 and "'a' was dropped" in str(logs.output))
+        self.assertTrue(loop.is_usable())
+        self.assertEqual(self.seen("release"), [])
