@@ -117,6 +117,8 @@ class Outcome(Generic[T]):
 
 def wait(*outcomes: Outcome[Any], timeout: float = math.inf) -> None:
     """Blocks the thread or greenlet until one outcome is set, the timeout, a fork or the exit."""
+    if sys.is_finalizing():
+        return
     end, pid = time.monotonic() + timeout, os.getpid()
     wake, sleep = _sleeper()
     with ExitStack() as subscriptions:
@@ -124,7 +126,7 @@ def wait(*outcomes: Outcome[Any], timeout: float = math.inf) -> None:
             subscriptions.enter_context(outcome.subscribed(wake))
         while not any(outcome.done() for outcome in outcomes):
             left = end - time.monotonic()
-            if left <= 0 or os.getpid() != pid or sys.is_finalizing():
+            if left <= 0 or os.getpid() != pid:
                 return
             with suppress(Empty):
                 sleep(timeout=min(left, WAIT_SLICE_SECONDS))
