@@ -9,11 +9,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Damages one file of a stopped peer: a zeroed or stale sector, a cut, or the loss of the file. */
 final class FileDamage {
-  /** Only the end of the log can look like a write that a crash tore. */
-  private static final int NEWEST_SECTORS = 3;
+  /** The records, and the two copies ahead of them, end in up to three places. */
+  private static final int NEWEST_RUNS = 3;
+
+  private static final int NEWEST_SECTORS = 2;
 
   private FileDamage() {}
 
@@ -24,8 +27,7 @@ final class FileDamage {
    */
   static Optional<String> inflict(SimulatedDisk volume, RandomGenerator random) {
     List<String> names = volume.list().stream().filter(name -> name.endsWith(".db")).toList();
-    Optional<String> newest =
-        names.stream().filter(name -> name.startsWith("seg-")).max(Comparator.naturalOrder());
+    Optional<String> newest = newestSegment(volume);
     if (newest.isEmpty()) {
       return Optional.empty();
     }
@@ -35,9 +37,10 @@ final class FileDamage {
     if (written.length == 0) {
       return Optional.empty();
     }
-    int reach =
-        aimed && random.nextBoolean() ? Math.min(NEWEST_SECTORS, written.length) : written.length;
-    int sector = written[written.length - 1 - random.nextInt(reach)];
+    int sector =
+        aimed && random.nextBoolean()
+            ? sectorAtEnd(written, random)
+            : written[random.nextInt(written.length)];
     String what =
         switch (random.nextInt(7)) {
           case 0, 1 -> zero(volume, name, sector);
@@ -46,6 +49,30 @@ final class FileDamage {
           default -> delete(volume, name);
         };
     return Optional.of(name + " " + what);
+  }
+
+  /** Zeroes a sector at the end of the log; only there can damage look like a torn write. */
+  static Optional<String> zeroAtEnd(SimulatedDisk volume, RandomGenerator random) {
+    return newestSegment(volume)
+        .map(
+            name ->
+                name + " " + zero(volume, name, sectorAtEnd(volume.writtenSectors(name), random)));
+  }
+
+  static Optional<String> newestSegment(SimulatedDisk volume) {
+    return volume.list().stream()
+        .filter(name -> name.matches("seg-.*db"))
+        .max(Comparator.naturalOrder());
+  }
+
+  /** One of the last sectors in one of the last runs of written sectors. */
+  static int sectorAtEnd(int[] written, RandomGenerator random) {
+    int[] ends =
+        IntStream.range(0, written.length)
+            .filter(at -> at == written.length - 1 || written[at + 1] > written[at] + 1)
+            .toArray();
+    int end = ends[ends.length - 1 - random.nextInt(Math.min(NEWEST_RUNS, ends.length))];
+    return written[Math.max(0, end - random.nextInt(NEWEST_SECTORS))];
   }
 
   private static String zero(SimulatedDisk volume, String name, int sector) {

@@ -19,7 +19,6 @@ import io.holdfast.server.storage.testing.SimulatedDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -187,7 +186,12 @@ final class VolumeDisk implements DiskBackend {
   @Override
   public void commit(List<LogStorage.Batch> group) {
     Optional<String> before = fillsSegment ? newestSegment() : Optional.empty();
+    int fsyncs = volume.count(SimulatedDisk.Operation.FORCE);
     core().commit(fillers.pad(group, image));
+    if (volume.count(SimulatedDisk.Operation.FORCE) == fsyncs + 1
+        && limits.equals(StorageLimits.DEFAULT)) {
+      world.coverage().mark("disk: commit with one fsync in a production segment");
+    }
     if (before.isPresent()
         && !before.equals(newestSegment())
         && volume.bytes(before.get()).length > limits.segmentBytes() * 3 / 4) {
@@ -198,9 +202,7 @@ final class VolumeDisk implements DiskBackend {
   }
 
   private Optional<String> newestSegment() {
-    return volume.list().stream()
-        .filter(it -> it.matches("seg-.*db"))
-        .max(Comparator.naturalOrder());
+    return FileDamage.newestSegment(volume);
   }
 
   private void follow(List<LogStorage.Batch> group) {
@@ -250,8 +252,8 @@ final class VolumeDisk implements DiskBackend {
     undecided = new ArrayList<>(group);
     SimulatedDisk[] left = new SimulatedDisk[1];
     if (core != null && !group.isEmpty()) {
-      // Most commits write and force a record, then the log's end. Only a cut between the first two
-      // steps tears a record.
+      // Most commits write a record with its copy, force them, and write the log's end. Only a cut
+      // between the first two steps tears a record.
       int[] until = {choices.nextBoolean() ? choices.nextInt(WRITES_BEFORE_CUT_MAX) : 1};
       volume.observe(
           operation -> {
@@ -271,6 +273,11 @@ final class VolumeDisk implements DiskBackend {
     }
     volume = left[0] == null ? leftOf(choices) : left[0];
     core = null;
+    // A torn commit must not hide damage to the one before it.
+    for (int i = 0; i < DAMAGED_COPIES && left[0] != null && !isDamaged(); i++) {
+      SimulatedDisk copy = volume.afterKill();
+      FileDamage.zeroAtEnd(copy, choices).ifPresent(what -> startOnDamaged(copy, what));
+    }
   }
 
   private SimulatedDisk leftOf(Random choices) {
@@ -385,7 +392,12 @@ final class VolumeDisk implements DiskBackend {
     if (bytes.length == 0) {
       return false;
     }
-    volume.flipBit(name, bitToFlip(bytes, atEnd, random));
+    int end =
+        atEnd
+            ? (FileDamage.sectorAtEnd(volume.writtenSectors(name), random) + 1)
+                * SimulatedDisk.SECTOR_BYTES
+            : bytes.length;
+    volume.flipBit(name, bitToFlip(Arrays.copyOf(bytes, end), atEnd, random));
     flipped = true;
     return true;
   }
