@@ -228,8 +228,20 @@ class Timeline {
     }
   }
 
+  /** The operations that overlap the view. */
   inView() {
     return this.operations.filter((o) => this.axis.start(o) < this.to && (o.returned === null || this.axis.end(o) >= this.from));
+  }
+
+  /** Leaves out earlier unanswered operations that play no part here: each would keep a lane for ever. */
+  worthDrawing(overlapping) {
+    const earlier = (o) => o.returned === null && this.axis.start(o) < this.from;
+    const places = overlapping.filter((o) => !earlier(o) && this.places.has(o.id)).map((o) => this.places.get(o.id));
+    const least = places.reduce((a, b) => Math.min(a, b), Infinity);
+    const most = places.reduce((a, b) => Math.max(a, b), 0);
+    const takesEffect = (o) => this.places.get(o.id) >= least - 1 && this.places.get(o.id) <= most;
+    return overlapping.filter((o) =>
+      !earlier(o) || takesEffect(o) || o === this.picked || this.contradicting.has(o.id) || this.matches.has(o.id));
   }
 
   stackLanes(visible) {
@@ -317,7 +329,12 @@ class Timeline {
   }
 
   draw() {
-    const visible = this.inView();
+    const overlapping = this.inView();
+    const visible = this.worthDrawing(overlapping);
+    const hidden = overlapping.length - visible.length;
+    document.getElementById("in-view").textContent =
+      visible.length + " of " + this.operations.length + " operations in view" +
+      (hidden ? "; " + hidden + " earlier of unknown outcome may still take effect (search for \"unknown\")" : "");
     this.stackLanes(visible);
     const context = prepareCanvas(this.canvas, this.height);
     const width = this.canvas.clientWidth;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's example of a user's model, compiled and loaded as the manual says. */
 class OwnModelTest {
+  private static final String SOURCE = "example/src/test/java/example/VersionedRegister.java";
   private static final String MODEL = "example.VersionedRegister";
 
   @TempDir private static Path classes;
@@ -23,12 +26,7 @@ class OwnModelTest {
   @BeforeAll
   static void compile() {
     String[] arguments = {
-      "-proc:none",
-      "-cp",
-      System.getProperty("java.class.path"),
-      "-d",
-      classes.toString(),
-      "example/src/test/java/example/VersionedRegister.java"
+      "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString(), SOURCE
     };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
   }
@@ -38,6 +36,14 @@ class OwnModelTest {
     assertThat(check(MODEL, "../docs/histories/versions.csv", "")).isEqualTo(1);
     assertThat(output.toString(UTF_8))
         .contains("the version must be 2", "model versioned-register");
+  }
+
+  @Test
+  void theManualQuotesTheExample() throws IOException {
+    String source = Files.readString(Path.of(SOURCE));
+    assertThat(Path.of("../docs/checker.md"))
+        .content(UTF_8)
+        .contains(source.substring(source.indexOf("/**")));
   }
 
   @Test

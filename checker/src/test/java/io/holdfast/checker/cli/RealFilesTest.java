@@ -150,6 +150,17 @@ class RealFilesTest {
   }
 
   @Test
+  void theReadmeShowsRealOutput() throws IOException {
+    String file = "docs/histories/double-grant.csv";
+    String readme = Files.readString(Path.of("../README.md"));
+    int from = readme.indexOf("invalid  " + file);
+    String shown = readme.substring(from, readme.indexOf("```", from)).replaceAll("\\s+", " ");
+    assertThat(run(stream(""), "../" + file)).isEqualTo(1);
+    assertThat(out.toString(UTF_8).replace("../", "").replaceAll("\\s+", " "))
+        .containsSubsequence(shown.split("\\.\\.\\.", -1));
+  }
+
+  @Test
   void tagsCountAsNesting() {
     assertThat(run(stream("{:value " + "#t ".repeat(20_000) + "1}"), "-")).isEqualTo(2);
     assertThat(err.toString(UTF_8)).contains("nested too deep");
