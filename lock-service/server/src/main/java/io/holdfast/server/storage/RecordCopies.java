@@ -111,17 +111,27 @@ final class RecordCopies {
    * @param written the file's bytes from the offset at which the record belongs
    */
   static byte @Nullable [] find(byte[] written, long offset, long fileNumber, long record) {
-    int first = (int) (roundUp(offset + 1, SECTOR_BYTES) - offset);
-    for (int at = first; at < written.length; at += SECTOR_BYTES) {
-      byte[] header = Arrays.copyOfRange(written, at, at + Frame.HEADER_BYTES);
-      int size = Frame.sizeByHeader(header, fileNumber, record);
-      if (size > 0 && size <= RECORD_BYTES_MAX) {
-        byte[] copy = Arrays.copyOfRange(written, at, at + size);
-        if (Frame.open(copy, fileNumber, record) != null) {
-          return copy;
-        }
+    int at = (int) (roundUp(offset + 1, SECTOR_BYTES) - offset);
+    while (at < written.length) {
+      byte[] copy = copyAt(written, at, fileNumber, record);
+      if (copy != null) {
+        return copy;
       }
+      // Clients choose what earlier copies contain, so nothing inside one may pass for a copy.
+      byte[] earlier = copyAt(written, at, fileNumber, record - 1);
+      earlier = earlier != null ? earlier : copyAt(written, at, fileNumber, record - 2);
+      at += earlier == null ? SECTOR_BYTES : (int) roundUp(earlier.length, SECTOR_BYTES);
     }
     return null;
+  }
+
+  private static byte @Nullable [] copyAt(byte[] written, int at, long fileNumber, long record) {
+    byte[] header = Arrays.copyOfRange(written, at, at + Frame.HEADER_BYTES);
+    int size = Frame.sizeByHeader(header, fileNumber, record);
+    if (size <= 0 || size > RECORD_BYTES_MAX) {
+      return null;
+    }
+    byte[] copy = Arrays.copyOfRange(written, at, at + size);
+    return Frame.open(copy, fileNumber, record) == null ? null : copy;
   }
 }

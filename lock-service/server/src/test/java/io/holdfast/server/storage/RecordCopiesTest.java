@@ -16,6 +16,7 @@ import io.holdfast.server.storage.Workload.State;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import io.holdfast.server.storage.testing.SimulatedDisk.Operation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,6 +55,24 @@ class RecordCopiesTest {
     }
     assertThat(disk.count(Operation.FORCE) - forces).isBetween(2_000, 2_040);
     assertThat(stateIn(afterPowerCut())).isEqualTo(state);
+  }
+
+  @Test
+  void aPayloadThatImitatesTheNextRecordIsNoCopy() {
+    byte[] imitation = Frame.seal(Frame.allocate(1).put((byte) 1), 1, 10, 9);
+    byte[] mask = Frame.seal(Frame.allocate(1_000).put(new byte[1_000]), 1, 9, 8);
+    ByteBuffer carrier = Frame.allocate(1_000).put(new byte[1_000]);
+    for (int i = 0; i < imitation.length; i++) {
+      carrier.put(SECTOR_BYTES + i, (byte) (imitation[i] ^ mask[SECTOR_BYTES + i]));
+    }
+    byte[] written = new byte[4 * SECTOR_BYTES];
+    ByteBuffer.wrap(written).put(SECTOR_BYTES, Frame.seal(carrier, 1, 9, 8));
+    assertThat(written).containsSequence(imitation);
+
+    assertThat(RecordCopies.find(written, 0, 1, 10)).isNull();
+
+    ByteBuffer.wrap(written).put(3 * SECTOR_BYTES, imitation);
+    assertThat(RecordCopies.find(written, 0, 1, 10)).isEqualTo(imitation);
   }
 
   @Test
