@@ -83,6 +83,28 @@ class ConvergenceTest(ScriptedTest):
         self.peer.answer(self.peer.expect("acquire"), result="queued")
         self.expect_release(4)
 
+    def test_a_wait_that_is_reported_as_cancelled_may_have_been_granted(self):
+        acquiring = self.start()
+        request = self.peer.expect("acquire")
+        self.peer.answer(request, result="queued")
+        self.peer.event("waitEnded", requestId=request["requestId"], reason="cancelled")
+        self.grant(4, repeated=True, held=True)
+        self.assertEqual(acquiring.result(TIMEOUT).token, 4)
+
+    def test_a_grant_that_was_in_flight_during_omitted_losses_is_checked(self):
+        lease = self.lease()
+        acquiring = self.start("b")
+        self.peer.expect("acquire")
+        self.peer.manual = {"keepAlive"}
+        self.peer.disconnect()
+        self.peer.answer(self.peer.expect("keepAlive"), lostOmitted=1)
+        request, check = self.peer.expect("acquire"), self.peer.expect("check")
+        self.peer.answer(check, current=False)
+        self.expect_release(lease.token)
+        self.peer.answer(request, result="granted", token=2)
+        self.peer.answer(self.peer.expect("check"), current=False)
+        self.assert_lost(acquiring.result(TIMEOUT), "revoked")
+
     def test_a_refused_withdrawal_is_repeated(self):
         acquiring = self.start(wait=0.05)
         self.peer.answer(self.peer.expect("acquire"), result="queued")

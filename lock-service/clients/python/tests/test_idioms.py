@@ -72,6 +72,21 @@ class BlockTest(WithService):
                     self.assertEqual([it.is_valid() for it in (stacked, inner)], [False, True])
                 self.assertEqual([it.is_valid() for it in (outer, inner)], [True, False])
 
+    def test_a_stack_that_was_handed_on_releases_no_other_block(self):
+        readers = self.client.lock(self.name, shared=True)
+
+        def begin():
+            with ExitStack() as stack:
+                return stack.enter_context(readers), stack.pop_all()
+
+        (_, first), (lease, second) = begin(), begin()
+        with readers as own:
+            first.close()
+            self.assertEqual([own.is_valid(), lease.is_valid()], [True, True])
+            second.close()
+            self.assertTrue(own.is_valid())
+        self.assertEqual(self.client.read(self.name).holders, ())
+
     def test_a_stack_may_end_in_another_task(self):
         readers = self.client.lock(self.name, shared=True)
 

@@ -60,9 +60,13 @@ class Acquisition:
         """Returns None if the acquire must be repeated, because its grant or session has ended."""
         session = self._session
         session.holds.pending[self._number] = self._pending
+        omitted = session.lost_omitted
         try:
             reply = await self._ask(deadline)
-            return self._take(reply) if reply and session.is_alive() else None
+            holds = self._take(reply) if reply and session.is_alive() else None
+            if holds and session.lost_omitted != omitted:
+                session.audit()  # The comparison that followed those losses missed this grant.
+            return holds
         except SessionEndedError:
             return None
         finally:

@@ -39,8 +39,19 @@ class Place:
         for frame, position in self.positions.items():
             near = [it for it in places if it.positions.get(frame, position) != position]
             if near:
-                return next((it for it in near if it.caller is self.caller), near[0])
+                return self._certain_among(near)
         return None
+
+    def _certain_among(self, latest_first: list["Place"]) -> "Place | None":
+        """Only the blocks of one frame or one wrapper are known to end in reverse order."""
+        for place in latest_first:
+            if place.caller is self.caller:
+                return place
+        latest = latest_first[0]
+        if latest.wrapper is not None:
+            return latest if latest.wrapper is self.wrapper else None
+        encloses = latest.caller in self.positions
+        return latest if len(latest_first) == 1 and not encloses else None
 
 
 class Blocks(Generic[T]):

@@ -53,7 +53,7 @@ class Session:
         self._over = False
         self._renewed = sent
         self._attached: Connection | None = None
-        self._lost_omitted = 0
+        self.lost_omitted = 0
         self._last_number = 0
         self._open_numbers: dict[int, None] = {}
         link.loop.spawn(self._keep_alive())
@@ -154,8 +154,8 @@ class Session:
             self._indexes.append((reply["index"], sent))
         for lost in reply.get("lost", ()):
             self._lost(lost)
-        if reply.get("lostOmitted", 0) > self._lost_omitted:
-            self._lost_omitted = reply["lostOmitted"]
+        if reply.get("lostOmitted", 0) > self.lost_omitted:
+            self.lost_omitted = reply["lostOmitted"]
             self.audit()
 
     def enter(self, connection: Connection) -> None:
@@ -184,7 +184,7 @@ class Session:
             else:
                 for pending in waiting:
                     pending.doubt()
-                if self._lost_omitted:  # Otherwise keep-alives list every loss.
+                if self.lost_omitted:  # Otherwise keep-alives list every loss.
                     self.link.loop.spawn(self.holds.check_each(believed))
 
         self._attached = connection
@@ -205,6 +205,8 @@ class Session:
             pending = self.holds.pending.get(event["requestId"])
             if pending is None:
                 self.holds.found(grants_in(event))
+            elif event.get("reason") == "cancelled":
+                pending.doubt()  # Its result may be a grant that the peer no longer stores.
             elif not pending.outcome.done():
                 pending.outcome.set_result(event)
 
