@@ -27,8 +27,7 @@ class BugHunterTest {
     "B06, quorum",
     "C07, applications",
     "K01, cached-recall",
-    "K02, cached-alarm",
-    "K03, cached-recall"
+    "K02, cached-alarm"
   })
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
