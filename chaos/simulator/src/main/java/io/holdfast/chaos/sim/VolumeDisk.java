@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class VolumeDisk implements DiskBackend {
   private static final int WRITES_BEFORE_CUT_MAX = 8;
   private static final int DAMAGED_COPIES = 4;
+  private static final int TORN_COPIES = 16;
 
   /** Two of three disks have these, so that segments end often. The others have a server's. */
   private static final StorageLimits SMALL_SEGMENTS =
@@ -251,6 +252,7 @@ final class VolumeDisk implements DiskBackend {
     Random choices = new Random(random.nextLong());
     undecided = new ArrayList<>(group);
     SimulatedDisk[] left = new SimulatedDisk[1];
+    List<SimulatedDisk> torn = new ArrayList<>();
     if (core != null && !group.isEmpty()) {
       // Most commits write a record with its copy, force them, and write the log's end. Only a cut
       // between the first two steps tears a record.
@@ -259,6 +261,10 @@ final class VolumeDisk implements DiskBackend {
           operation -> {
             if (until[0]-- == 0) {
               left[0] = leftOf(choices);
+              boolean tears = operation == SimulatedDisk.Operation.FORCE && !isDamaged();
+              while (tears && torn.size() < TORN_COPIES) {
+                torn.add(volume.afterPowerCut(choices));
+              }
             }
             if (until[0] < 0) {
               throw new IOException("power cut");
@@ -273,9 +279,8 @@ final class VolumeDisk implements DiskBackend {
     }
     volume = left[0] == null ? leftOf(choices) : left[0];
     core = null;
-    // A torn commit must not hide damage to the one before it.
-    for (int i = 0; i < DAMAGED_COPIES && left[0] != null && !isDamaged(); i++) {
-      SimulatedDisk copy = volume.afterKill();
+    // However a commit is torn, it must not hide damage to the one before it.
+    for (SimulatedDisk copy : torn) {
       FileDamage.zeroAtEnd(copy, choices).ifPresent(what -> startOnDamaged(copy, what));
     }
   }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -189,10 +190,10 @@ class RecordCopiesTest {
     SimulatedDisk earlier = disk.afterKill();
     commit(bytes);
     int from = Math.max(MAPDB_PAGE_BYTES / SECTOR_BYTES, before[before.length - 1] - 256);
-    while (Arrays.equals(earlier.sector(SEGMENT, from), disk.sector(SEGMENT, from))) {
-      from++;
-    }
-    return from;
+    return IntStream.range(from, (int) (disk.size(SEGMENT) / SECTOR_BYTES))
+        .filter(at -> !Arrays.equals(earlier.sector(SEGMENT, at), disk.sector(SEGMENT, at)))
+        .findFirst()
+        .orElseThrow();
   }
 
   private List<SimulatedDisk> cutsInCommit(int bytes) {
