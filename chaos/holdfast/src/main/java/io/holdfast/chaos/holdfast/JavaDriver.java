@@ -39,6 +39,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -159,7 +160,7 @@ public final class JavaDriver implements DriverServer.Library {
     private final HoldfastClient client;
     private final CurrentSession session;
     private final Answers answers;
-    private final Set<CompletableFuture<?>> observations = ConcurrentHashMap.newKeySet();
+    private final Map<Watch, CompletableFuture<?>> observations = new ConcurrentHashMap<>();
 
     Client(HoldfastClient client, Answers answers) {
       this.client = client;
@@ -241,10 +242,23 @@ public final class JavaDriver implements DriverServer.Library {
     public CompletableFuture<Optional<Hold>> campaign(String lock, String value) {
       return inSession(
           open -> open.election(lock).campaignAsync(),
-          (Leadership won) ->
-              won.lease()
-                  .publishAsync(value)
-                  .thenApply(done -> Optional.of(new LeaseHold(won.lease()))));
+          (Leadership won) -> proclaim(won.lease(), value));
+    }
+
+    /** The harness never learns of a lease whose value was not published, so it ends here. */
+    private static CompletableFuture<Optional<Hold>> proclaim(Lease lease, String value) {
+      Optional<Hold> hold = Optional.of(new LeaseHold(lease));
+      return lease
+          .publishAsync(value)
+          .handle(
+              (done, failure) -> {
+                if (failure != null) {
+                  var unused = lease.releaseAsync();
+                  throw new OutcomeException(
+                      false, "outcome-unknown", "elected, but resigned: " + failure);
+                }
+                return hold;
+              });
     }
 
     /**
@@ -309,11 +323,11 @@ public final class JavaDriver implements DriverServer.Library {
             }
           };
       Watch watch = client.election(lock).observe(listener);
-      observations.add(ended);
+      observations.put(watch, ended);
       var unused =
           ended.whenComplete(
               (never, failure) -> {
-                observations.remove(ended);
+                observations.remove(watch);
                 if (ended.isCancelled()) {
                   watch.close();
                 }
@@ -346,7 +360,7 @@ public final class JavaDriver implements DriverServer.Library {
     public CompletableFuture<Void> close() {
       // The library does not call a listener when it is closed.
       OutcomeException closed = new OutcomeException(false, "closed", "the client was closed");
-      observations.forEach(observation -> observation.completeExceptionally(closed));
+      observations.values().forEach(observation -> observation.completeExceptionally(closed));
       return client.closeAsync();
     }
   }
