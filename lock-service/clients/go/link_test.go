@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net"
 	"net/http/httptest"
+	"runtime"
 	"testing"
 	"time"
 )
@@ -113,10 +114,15 @@ func TestASilentLeaderIsLeftWhenAnotherPeerNamesTheNext(t *testing.T) {
 	next.set(func() { next.name, next.leader, next.manual = "p2", newLeader, []string{"hello"} })
 	s.set(func() { s.members = []fields{oldLeader, newLeader} })
 	lease := s.lease("a", 1)
+	for timeout := time.Now().Add(testTimeout); len(s.client.link.addressesExcept(s.address)) == 0; runtime.Gosched() {
+		equal(t, time.Now().Before(timeout), true) // The members are learned in the background.
+	}
 	s.takeOver("cluster")
 	acquiring := s.start(background, "b")
-	unanswered := s.expect("acquire")
-	s.expect("cluster")
+	unanswered := await(t, s.requests)
+	for unanswered.Op == "cluster" {
+		unanswered = await(t, s.requests)
+	}
 
 	probe := next.expect("hello")
 	next.takeOver()
