@@ -28,6 +28,7 @@ class DeploymentTest(unittest.TestCase):
         self.directory = Path(directory.name)
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.addCleanup(self.listener.close)
+        self.port = self.listener.getsockname()[1]
 
     def start(self, *arguments):
         path = [Path(__file__).resolve().parent, Path(holdfast.__file__).resolve().parents[1]]
@@ -43,6 +44,7 @@ class DeploymentTest(unittest.TestCase):
                 start_new_session=True,
             )
         self.addCleanup(self.kill)
+        self.listener.close()  # so that requests fail at once if the server does not start
 
     def kill(self):
         with suppress(ProcessLookupError):
@@ -58,7 +60,7 @@ class DeploymentTest(unittest.TestCase):
         return (self.directory / "log").read_text()
 
     def get(self, path):
-        url = f"http://127.0.0.1:{self.listener.getsockname()[1]}{path}"
+        url = f"http://127.0.0.1:{self.port}{path}"
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with direct.open(url, timeout=TIMEOUT) as response:
             return response.read().decode()
