@@ -3,6 +3,7 @@ package io.holdfast.checker;
 import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.model.FencedLock;
+import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.search.PartitionSearch;
 import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.verdict.Conclusion;
@@ -19,31 +20,41 @@ final class Procedures {
 
   /** The general search alone. */
   static <S> List<Procedure> searchOnly(Partition<S> partition) {
-    return List.of(new BySearch<>(partition));
+    return List.of(new BySearch<>(partition, true));
   }
 
   /**
-   * A single pass if one decides the partition. Otherwise the search and the sweep: each decides
-   * histories that the other cannot.
+   * A single pass if one decides the partition. Otherwise the search and a second procedure: each
+   * decides histories that the other cannot.
    *
    * @param hasForm whether the operations have the form that a lock's forced order needs
    */
   static <S> List<Procedure> withShortcuts(Partition<S> partition, boolean hasForm) {
     return OnePass.decide(partition, hasForm)
         .map(List::<Procedure>of)
-        .orElseGet(() -> List.of(new BySearch<>(partition), new BySweep<>(partition)));
+        .orElseGet(() -> List.of(new BySearch<>(partition, true), second(partition)));
   }
 
-  private static final class BySearch<S> implements Procedure {
+  private static <S> Procedure second(Partition<S> partition) {
+    return partition.model() instanceof Overwriting
+        ? new ByPlainSearch<>(partition)
+        : new BySweep<>(partition);
+  }
+
+  private static class BySearch<S> implements Procedure {
     /** Steps of the sweep for each step of the search. */
-    private static final long WEIGHT = 4;
+    static final long WEIGHT = 4;
 
     private final PartitionSearch<S> search;
 
-    BySearch(Partition<S> partition) {
+    BySearch(Partition<S> partition, boolean usesCells) {
       search =
           new PartitionSearch<>(
-              partition.model(), partition.history(), partition.ids(), partition.budget());
+              partition.model(),
+              partition.history(),
+              partition.ids(),
+              partition.budget(),
+              usesCells);
     }
 
     @Override
@@ -79,6 +90,35 @@ final class Procedures {
     @Override
     public void releaseMemory() {
       search.abandon();
+    }
+  }
+
+  /**
+   * Tries all writes in the order of their invocations. If they took effect in about that order, it
+   * hardly turns back, whereas a search that postpones writes can go astray. It is exponential in
+   * unobserved writes, so it begins late and gives up early.
+   */
+  private static final class ByPlainSearch<S> extends BySearch<S> {
+    private static final long STEPS_MAX = 1_000_000;
+    private static final long DELAY_STEPS_PER_OPERATION = 32;
+
+    private final long delaySteps;
+
+    ByPlainSearch(Partition<S> partition) {
+      super(partition, false);
+      delaySteps = DELAY_STEPS_PER_OPERATION * partition.ids().length;
+    }
+
+    @Override
+    public Optional<Conclusion> run(long stepsMax) {
+      return steps() > STEPS_MAX + delaySteps
+          ? Optional.of(Conclusion.UNKNOWN)
+          : super.run(stepsMax);
+    }
+
+    @Override
+    public long cost() {
+      return WEIGHT * (steps() + delaySteps);
     }
   }
 

@@ -59,34 +59,19 @@ final class Footprints<S> {
 
     private int[] operations = EMPTY;
 
-    /** The latest return up to each place. */
+    /**
+     * An interval tree: the middle place of each range of a bisection has the latest return in that
+     * range. Empty until it is first needed.
+     */
     private int[] latestReturn = EMPTY;
 
     private int size;
 
-    void add(int operation, int returnedAt) {
+    void add(int operation) {
       if (size == operations.length) {
         operations = Arrays.copyOf(operations, 2 * size + 1);
-        latestReturn = Arrays.copyOf(latestReturn, 2 * size + 1);
       }
-      operations[size] = operation;
-      latestReturn[size] = size == 0 ? returnedAt : Math.max(returnedAt, latestReturn[size - 1]);
-      size++;
-    }
-
-    /** All before this place returned before the position. */
-    int firstOpenAt(int position) {
-      int low = 0;
-      int high = size;
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (latestReturn[middle] < position) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
+      operations[size++] = operation;
     }
   }
 
@@ -99,6 +84,7 @@ final class Footprints<S> {
   private final int[] returnedAt;
   private final Access[] accesses;
   private final Cell whole = new Cell();
+  private long readersTested;
 
   Footprints(Overwriting<S> model, Operations<S> operations) {
     this.model = model;
@@ -135,12 +121,11 @@ final class Footprints<S> {
   private void enter(int operation, Access access) {
     boolean isPending = returnedAt[operation] == Operation.NEVER;
     for (Cell cell : access.read) {
-      (isPending ? cell.pendingReaders : cell.answeredReaders)
-          .add(operation, returnedAt[operation]);
+      (isPending ? cell.pendingReaders : cell.answeredReaders).add(operation);
     }
     for (int place = 0; place < access.written.length && !isPending; place++) {
       if (!access.write(place).appends()) {
-        access.written[place].overwriters.add(operation, returnedAt[operation]);
+        access.written[place].overwriters.add(operation);
       }
     }
   }
@@ -180,20 +165,43 @@ final class Footprints<S> {
     return known[place];
   }
 
-  /** The first return of a certain operation that is invoked later and overwrites the cell. */
-  int overwrittenBy(Cell cell, int position, IntPredicate certain) {
+  /** How many readers {@link #anyReader} has tested so far. */
+  long readersTested() {
+    return readersTested;
+  }
+
+  /**
+   * The first return of a certain operation that is invoked later and overwrites the cell.
+   *
+   * @param horizon the result if there is no such return before it
+   */
+  int overwrittenBy(Cell cell, int position, int horizon, IntPredicate certain) {
     Timeline writers = cell.overwriters;
-    int first = Operation.NEVER;
-    for (int at = writers.firstOpenAt(position); at < writers.size; at++) {
+    int first = horizon;
+    for (int at = firstInvokedAfter(writers, position); at < writers.size; at++) {
       int writer = writers.operations[at];
       if (invokedAt[writer] > first) {
         break;
       }
-      if (invokedAt[writer] > position && certain.test(writer)) {
+      if (certain.test(writer)) {
         first = Math.min(first, returnedAt[writer]);
       }
     }
     return first;
+  }
+
+  private int firstInvokedAfter(Timeline timeline, int position) {
+    int low = 0;
+    int high = timeline.size;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (invokedAt[timeline.operations[middle]] <= position) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   /** Whether a reader of the cell that is open at some time between the positions passes a test. */
@@ -204,15 +212,51 @@ final class Footprints<S> {
   }
 
   private boolean any(Timeline readers, int from, int to, IntPredicate test) {
-    for (int at = readers.firstOpenAt(from); at < readers.size; at++) {
-      int reader = readers.operations[at];
-      if (invokedAt[reader] > to) {
-        break;
-      }
-      if (returnedAt[reader] >= from && test.test(reader)) {
+    if (readers.latestReturn.length < readers.size) {
+      readers.latestReturn = new int[readers.size];
+      index(readers, 0, readers.size);
+    }
+    for (int at = nextOpen(readers, 0, from);
+        at >= 0 && invokedAt[readers.operations[at]] <= to;
+        at = nextOpen(readers, at + 1, from)) {
+      readersTested++;
+      if (test.test(readers.operations[at])) {
         return true;
       }
     }
     return false;
+  }
+
+  private int index(Timeline readers, int low, int high) {
+    if (low == high) {
+      return -1;
+    }
+    int middle = (low + high) >>> 1;
+    int others = Math.max(index(readers, low, middle), index(readers, middle + 1, high));
+    readers.latestReturn[middle] = Math.max(others, returnedAt[readers.operations[middle]]);
+    return readers.latestReturn[middle];
+  }
+
+  /**
+   * The first place from this one on of a reader that did not return before the position, or -1.
+   */
+  private int nextOpen(Timeline readers, int place, int position) {
+    return place < readers.size && returnedAt[readers.operations[place]] >= position
+        ? place
+        : nextOpen(readers, place, position, 0, readers.size);
+  }
+
+  private int nextOpen(Timeline readers, int place, int position, int low, int high) {
+    int middle = (low + high) >>> 1;
+    if (high <= Math.max(low, place) || readers.latestReturn[middle] < position) {
+      return -1;
+    }
+    int earlier = nextOpen(readers, place, position, low, middle);
+    if (earlier >= 0) {
+      return earlier;
+    }
+    return middle >= place && returnedAt[readers.operations[middle]] >= position
+        ? middle
+        : nextOpen(readers, place, position, middle + 1, high);
   }
 }

@@ -27,6 +27,9 @@ final class Overwrites<S> {
   /** The latest return of an operation that fits unnamed values; -1 for none. */
   private final int lastExclusion;
 
+  /** The last invocation in the problem. The history may go on for much longer. */
+  private final int horizon;
+
   Overwrites(Problem<S> problem, Footprints<S> footprints, Transitions<S> transitions) {
     this.problem = problem;
     this.footprints = footprints;
@@ -40,6 +43,7 @@ final class Overwrites<S> {
       last = access(i).footprint.excludes() ? Math.max(last, problem.returnedAt[i]) : last;
     }
     lastExclusion = last;
+    horizon = Arrays.stream(problem.invokedAt).max().orElse(-1);
   }
 
   private Access access(int operation) {
@@ -69,7 +73,7 @@ final class Overwrites<S> {
     return footprints.anyReader(
         cell,
         problem.invokedAt[operation],
-        footprints.overwrittenBy(cell, problem.returnedAt[operation], this::isCertain),
+        footprints.overwrittenBy(cell, problem.returnedAt[operation], horizon, this::isCertain),
         reader -> numbers[reader] >= 0 && footprints.of(reader).footprint.names().test(write));
   }
 
@@ -155,7 +159,7 @@ final class Overwrites<S> {
   }
 
   private boolean isStillRead(Cell cell, int position) {
-    int overwritten = footprints.overwrittenBy(cell, position, this::isCertain);
+    int overwritten = footprints.overwrittenBy(cell, position, horizon, this::isCertain);
     return footprints.anyReader(cell, position, overwritten, reader -> numbers[reader] >= 0);
   }
 

@@ -32,6 +32,7 @@ public final class PartitionSearch<S> {
   private final History history;
   private final int[] ids;
   private final MemoryBudget budget;
+  private final boolean usesCells;
   private @Nullable Running<S> running;
   private @Nullable Conclusion conclusion;
   private long steps;
@@ -43,6 +44,13 @@ public final class PartitionSearch<S> {
 
   /** A search for an order of these operations. */
   public PartitionSearch(Model<S> model, History history, int[] ids, MemoryBudget budget) {
+    this(model, history, ids, budget, true);
+  }
+
+  /** Without {@code usesCells}, it also tries the writes that no open operation needs. */
+  public PartitionSearch(
+      Model<S> model, History history, int[] ids, MemoryBudget budget, boolean usesCells) {
+    this.usesCells = usesCells;
     this.model = model;
     this.history = history;
     this.ids = ids;
@@ -63,7 +71,7 @@ public final class PartitionSearch<S> {
       if (running == null) {
         Operations<S> operations = new Operations<>(model, history, ids);
         Transitions<S> transitions = new Transitions<>(model, budget);
-        Search<S> search = new Search<>(new Problem<>(operations), transitions, budget);
+        Search<S> search = new Search<>(new Problem<>(operations), transitions, budget, usesCells);
         running = new Running<>(search, transitions);
       }
       conclude(running.search(), running.search().run(stepsMax));

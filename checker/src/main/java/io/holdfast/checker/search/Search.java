@@ -38,6 +38,9 @@ final class Search<S> {
 
   private static final int START = -1;
 
+  /** Testing this many readers takes about as long as a step. */
+  private static final int READERS_PER_STEP = 64;
+
   private final Problem<S> problem;
   private final Transitions<S> transitions;
   private final Visited visited;
@@ -63,6 +66,9 @@ final class Search<S> {
   private final int maskWords;
   private final long[] optionalPlaced;
   private int optionalCount;
+
+  /** The next optional operation that {@link #dropUseless} looks at. */
+  private int sifted;
 
   /** Operations placed so far, in order: the order being built. */
   private final Trail trail;
@@ -98,13 +104,18 @@ final class Search<S> {
   private long reservedBytes;
 
   Search(Problem<S> problem, Transitions<S> transitions, MemoryBudget budget) {
+    this(problem, transitions, budget, true);
+  }
+
+  /** Without {@code usesCells}, it treats the model as one that has none. */
+  Search(Problem<S> problem, Transitions<S> transitions, MemoryBudget budget, boolean usesCells) {
     this.problem = problem;
     this.transitions = transitions;
     this.budget = budget;
     int size = problem.source.length;
     maskWords = Math.max(1, (problem.slots + 63) >>> 6);
     reserve(140L * size + 512L * maskWords + 1024);
-    Footprints<S> footprints = problem.operations.footprints;
+    Footprints<S> footprints = usesCells ? problem.operations.footprints : null;
     overwrites = footprints == null ? null : new Overwrites<>(problem, footprints, transitions);
     requiredEnd = size;
     optionalEnd = size + 1;
@@ -120,17 +131,16 @@ final class Search<S> {
     best = new Trail(size);
     link(requiredEnd, 0, problem.required);
     link(optionalEnd, problem.required, size);
+    sifted = problem.required;
     visited = new Visited(maskWords, budget);
   }
 
   private void link(int end, int from, int to) {
     int last = end;
     for (int i = from; i < to; i++) {
-      if (i < problem.required || !isUseless(i)) {
-        next[last] = i;
-        previous[i] = last;
-        last = i;
-      }
+      next[last] = i;
+      previous[i] = last;
+      last = i;
     }
     next[last] = end;
     previous[end] = last;
@@ -140,6 +150,9 @@ final class Search<S> {
   Progress run(long stepsMax) {
     long until = steps + stepsMax;
     if (depth < 0) {
+      if (!dropUseless(until)) {
+        return Progress.UNFINISHED;
+      }
       placeReadOnly();
       if (first == problem.required) {
         return Progress.FOUND;
@@ -175,6 +188,27 @@ final class Search<S> {
       }
     }
     return Progress.UNFINISHED;
+  }
+
+  /**
+   * Drops the optional operations that nobody observes. Each may take a pass over the history, so
+   * this counts as steps.
+   *
+   * @return whether it finished before the search had done so many steps
+   */
+  private boolean dropUseless(long until) {
+    Footprints<S> footprints = problem.operations.footprints;
+    if (footprints == null || overwrites == null) {
+      return true;
+    }
+    for (; sifted < requiredEnd && steps < until; sifted++) {
+      long before = footprints.readersTested();
+      if (overwrites.isUseless(sifted)) {
+        unlink(sifted);
+      }
+      steps += (footprints.readersTested() - before) / READERS_PER_STEP;
+    }
+    return sifted == requiredEnd;
   }
 
   /** Whether a required operation that is not placed can fit no more. */
@@ -266,10 +300,6 @@ final class Search<S> {
   /** Whether the operation must still take effect. */
   private boolean isOwed(int operation) {
     return covering == null ? !problem.doubtful[operation] : covering.isOwed(operation);
-  }
-
-  private boolean isUseless(int operation) {
-    return overwrites != null && overwrites.isUseless(operation);
   }
 
   /** Whether the candidate, taken instead of the last step, achieves as much as both together. */
@@ -490,9 +520,13 @@ final class Search<S> {
     return false;
   }
 
-  private void place(int operation, int moment) {
+  private void unlink(int operation) {
     next[previous[operation]] = next[operation];
     previous[next[operation]] = previous[operation];
+  }
+
+  private void place(int operation, int moment) {
+    unlink(operation);
     placed[operation] = true;
     trail.add(operation, moment);
     if (operation >= problem.required) {

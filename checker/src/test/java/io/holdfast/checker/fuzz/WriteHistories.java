@@ -41,6 +41,9 @@ public final class WriteHistories {
 
   private static final int REGISTERS = 3;
 
+  /** They are prefixes and concatenations of each other. */
+  private static final List<String> TEXTS = List.of("a", "", "ab", "b", "aa");
+
   private static final class Call {
     private final String function;
     private final @Nullable Object input;
@@ -130,22 +133,31 @@ public final class WriteHistories {
     return shape.values() == 0 ? Math.max(0, written - random.nextInt(3)) : fresh();
   }
 
+  /** One of a register's repeated values is the initial one. */
+  private static @Nullable Long value(Long number) {
+    return number == 0 ? null : number;
+  }
+
+  private String text(Long number) {
+    return shape.values() == 0 ? number + ";" : TEXTS.get(number.intValue() % TEXTS.size());
+  }
+
   private Call call() {
     int choice = random.nextInt(10);
     return switch (model) {
-      case "register" -> choice < 5 ? new Call("read", null) : new Call("write", fresh());
+      case "register" -> choice < 5 ? new Call("read", null) : new Call("write", value(fresh()));
       case "cas-register" ->
           choice < 3
               ? new Call("read", null)
               : choice < 7
-                  ? new Call("write", fresh())
-                  : new Call("cas", List.of(known(), fresh()));
+                  ? new Call("write", value(fresh()))
+                  : new Call("cas", Arrays.asList(value(known()), value(fresh())));
       case "kv" ->
           switch (choice) {
             case 0, 1, 2 -> new Call("get", null);
-            case 3, 4 -> new Call("put", fresh() + ";");
-            case 5, 6, 7 -> new Call("append", fresh() + ";");
-            case 8 -> new Call("cas", List.of(known() + ";", fresh() + ";"));
+            case 3, 4 -> new Call("put", text(fresh()));
+            case 5, 6, 7 -> new Call("append", text(fresh()));
+            case 8 -> new Call("cas", List.of(text(known()), text(fresh())));
             default -> new Call(random.nextBoolean() ? "delete" : "get", null);
           };
       case "set" ->
@@ -182,7 +194,7 @@ public final class WriteHistories {
       case "delete" -> cells.clear();
       case "cas" -> {
         List<?> pair = (List<?>) Objects.requireNonNull(call.input);
-        call.failed = !pair.get(0).equals(held);
+        call.failed = !Objects.equals(pair.get(0), held);
         if (!call.failed) {
           cells.put(0L, pair.get(1));
         }

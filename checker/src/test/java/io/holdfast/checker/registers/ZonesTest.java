@@ -9,6 +9,7 @@ import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.fuzz.WriteHistories;
 import io.holdfast.checker.fuzz.WriteHistories.Shape;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.verdict.Conclusion;
@@ -60,6 +61,29 @@ class ZonesTest {
       }
     }
     assertThat(invalid).isBetween(HISTORIES / 20, HISTORIES * 3 / 4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReadThatReturnsBeforeItsWriteIsInvokedIsWrong(boolean answered) {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.invoke(0, "write", "", 1L, 0);
+    builder.ok(0, null, 1);
+    builder.invoke(0, "read", "", null, 2);
+    builder.ok(0, 2L, 3);
+    builder.invoke(1, "write", "", 2L, 4);
+    if (answered) {
+      builder.ok(1, null, 5);
+    }
+    History history = builder.build();
+
+    PartitionVerdict verdict = check(REGISTER, history, OPTIONS);
+
+    assertThat(verdict.method()).isEqualTo(Method.FORCED_ORDER);
+    assertThat(verdict.conclusion()).isEqualTo(Conclusion.INVALID);
+    Counterexample why = (Counterexample) verdict.evidence();
+    assertThat(why.accused()).isEqualTo(1);
+    assertThat(why.prefix().order()).containsExactly(0);
   }
 
   private static void assertGoodPrefix(Model<?> model, History history, Counterexample why) {

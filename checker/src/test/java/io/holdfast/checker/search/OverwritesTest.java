@@ -231,6 +231,91 @@ class OverwritesTest {
     assertEasy(own, history(kind, false, valid, List.of()), valid);
   }
 
+  @Test
+  void lookingForTheReadersOfUnansweredWritesIsSpreadOverRuns() {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (long process = 1; process <= 100; process++) {
+      builder.invoke(process, "write", "", process, 0);
+    }
+    for (int read = 0; read < 1000; read++) {
+      complete(builder, new Call("read", null, null));
+    }
+    Search<?> search = search(new Problem<>(operations(builder)));
+
+    assertThat(search.run(100)).isEqualTo(Search.Progress.UNFINISHED);
+    assertThat(search.steps()).isLessThan(200);
+    assertThat(finds(search)).isTrue();
+  }
+
+  @Test
+  void operationsThatStayOpenThroughALongHistoryAreFound() {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.invoke(1, "read", "", null, 0);
+    builder.invoke(2, "write", "", -1L, 0);
+    for (long value = 0; value < 50_000; value++) {
+      complete(builder, new Call("write", value, null));
+      complete(builder, new Call("read", null, value));
+    }
+    complete(builder, new Call("write", -2L, null));
+    complete(builder, new Call("write", -3L, null));
+    builder.ok(1, -2L, 0);
+    builder.ok(2, null, 0);
+
+    assertThat(finds(search(new Problem<>(operations(builder))))).isTrue();
+  }
+
+  @Test
+  void theStartOfAHistoryIsSearchedWithoutLookingAtTheRest() {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (long value = 0; value < 1000; value++) {
+      complete(builder, new Call("write", value, null));
+      complete(builder, new Call("read", null, value));
+    }
+    Operations<?> operations = operations(builder);
+    int afterSecondWrite = operations.returnedAt[2];
+
+    assertThat(finds(search(new Problem<>(operations, i -> true, afterSecondWrite)))).isTrue();
+    assertThat(operations.footprints.readersTested()).isLessThan(10);
+  }
+
+  /** A search that tries every operation in the order of the invocations never turns back here. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void operationsThatTakeEffectWhenInvokedAreDecided(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    HistoryBuilder builder = new HistoryBuilder();
+    Runnable[] completions = new Runnable[60];
+    Arrays.fill(completions, (Runnable) () -> {});
+    String held = "";
+    for (int invoked = 0; invoked < 1000; invoked++) {
+      int client = random.nextInt(completions.length);
+      completions[client].run();
+      String function = List.of("get", "get", "put", "append", "append").get(random.nextInt(5));
+      boolean reads = function.equals("get");
+      String written = "<" + invoked + ">";
+      String found = reads ? held : null;
+      builder.invoke(client, function, "", reads ? null : written, 0);
+      completions[client] = () -> builder.ok(client, found, 0);
+      held = reads ? held : function.equals("put") ? written : held + written;
+    }
+    Arrays.stream(completions).forEach(Runnable::run);
+    History history = builder.build();
+
+    PartitionVerdict verdict =
+        new LinearizabilityChecker(SEARCH_ONLY.withForcedOrder(true))
+            .check(Models.named("kv"), history)
+            .partitions()
+            .get(0);
+
+    assertThat(verdict.conclusion()).isEqualTo(Conclusion.VALID);
+    assertThat(verdict.steps()).isLessThan(100_000);
+  }
+
+  private static Operations<?> operations(HistoryBuilder ofRegister) {
+    History history = ofRegister.build();
+    return new Operations<>(Models.named("register"), history, history.operationsOfKey(0));
+  }
+
   /** Writes of 1, 2 and 3 are each read while many other writes are open; 1 again if invalid. */
   private static History history(Kind kind, boolean answered, boolean valid, List<Call> failing) {
     HistoryBuilder builder = new HistoryBuilder();
