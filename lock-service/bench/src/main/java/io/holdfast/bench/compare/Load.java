@@ -20,17 +20,17 @@ sealed interface Load permits Load.Pairs, Load.Commands, Load.Named {
     return new Pairs(64, 64).named("-held-" + locks, ", " + Table.whole(locks) + " others held");
   }
 
+  /** A load as the first one of a cluster that has just started. */
+  static Load cold(Load load) {
+    return new Named(load + "-cold", load.title() + ", first " + COLD_SECONDS + " s", load.order());
+  }
+
   private static Load handOver(String id, String title, boolean recall) {
     Line order = Line.of("handover").with("recall", recall).with("lock", "compare/" + id + "/");
     return new Named(id, title, order);
   }
 
   String title();
-
-  /** This load as the first one of a cluster that has just started. */
-  default Load cold() {
-    return new Named(this + "-cold", title() + ", first " + COLD_SECONDS + " s", order());
-  }
 
   /** The load that a worker runs. */
   Line order();

@@ -74,7 +74,7 @@ final class Turns implements AutoCloseable {
     launch(contender);
     attempt(
         contender,
-        worker -> add(contender, load.cold(), worker.load(load, 0, Load.COLD_SECONDS, 0)));
+        worker -> add(contender, Load.cold(load), worker.load(load, 0, Load.COLD_SECONDS, 0)));
   }
 
   private void warmUntilLevel(Contender contender, WorkerProcess worker, List<Load> loads)
