@@ -65,6 +65,9 @@ final class Founding {
 
   private @Nullable PeerId heardMember;
 
+  /** A leader has sent to this peer, so a cluster exists, even if that leader falls silent. */
+  private boolean leaderHeard;
+
   private long nextRequestNanos;
 
   /** The peer that founds instead of this one, and until when this one waits for it. */
@@ -132,6 +135,7 @@ final class Founding {
    * @return what the first entry says, when it is time for it
    */
   @Nullable Configuration tick() {
+    leaderHeard |= state.leader() != null;
     if (!founders.isVoter(state.self)) {
       nextRequestNanos = state.now() + state.timing.electionTimeoutMaxNanos();
       return null; // waits to be added
@@ -164,7 +168,7 @@ final class Founding {
   }
 
   private boolean isAnswered() {
-    if (!others.isEmpty() || state.leader() != null || listens()) {
+    if (!others.isEmpty() || leaderHeard || listens()) {
       return false;
     }
     int answered = emptyStores.size() + 1;
@@ -257,7 +261,7 @@ final class Founding {
     if (found.contains(Holding.CLUSTER_WITHOUT_ASKER)) {
       return "it is waiting to be added to an existing cluster with 'holdfast member add'";
     }
-    if (hearsCluster() || found.contains(Holding.CLUSTER_WITH_ASKER)) {
+    if (leaderHeard || hearsCluster() || found.contains(Holding.CLUSTER_WITH_ASKER)) {
       return "its store is empty and the cluster already exists; it is waiting for the"
           + " leader to bring it up to date. If a majority of the stores is lost,"
           + " restore a backup";

@@ -93,8 +93,11 @@ public final class RaftCore {
     } else if (newcomers.isFounding()) {
       if (newcomers.found()) {
         roles.becomeCandidate(false);
+      } else if (state.clock.isDue(state.now())) {
+        state.leader(null);
       }
     } else if (state.clock.isDue(state.now())) {
+      state.leader(null); // even if this peer may not campaign, or its clients would stay with it
       if (state.mayCampaign() && !roles.waitsForDisk()) {
         roles.becomePreCandidate();
       } else {
@@ -325,7 +328,12 @@ public final class RaftCore {
     if (roles.leading != null) {
       return roles.leading.nextDeadlineNanos();
     }
-    return newcomers.isFounding() ? newcomers.deadlineNanos() : state.clock.deadlineNanos();
+    long timeout = state.clock.deadlineNanos();
+    if (!newcomers.isFounding()) {
+      return timeout;
+    }
+    long founding = newcomers.deadlineNanos();
+    return state.leader() != null && timeout - founding < 0 ? timeout : founding;
   }
 
   // State.
@@ -392,7 +400,7 @@ public final class RaftCore {
     return Optional.ofNullable(state.vote());
   }
 
-  /** The leader of the current term, as far as this peer knows. */
+  /** The leader of the current term; empty once it has been silent for an election timeout. */
   public Optional<PeerId> leader() {
     return Optional.ofNullable(state.leader());
   }

@@ -10,6 +10,7 @@ import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
+import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.PreVoteRequest;
 import io.holdfast.raft.message.Sender;
 import io.holdfast.raft.spi.LogStorage.Recovered;
@@ -99,6 +100,20 @@ class FoundingTest {
     assertThat(cores.values())
         .allMatch(core -> core.configuration().equals(founded))
         .allMatch(core -> founded.names(core.self(), core.sender().store()));
+  }
+
+  @Test
+  void anEmptyPeerForgetsASilentLeaderButFoundsNoSecondCluster() {
+    RaftCore core = add(1, EMPTY, Configuration.ofVoters(List.of(member(1))), false);
+    core.step(new Sender(new PeerId(2), 1, 99, 7), new Heartbeat(4, 0, 0));
+    run(100);
+    assertThat(core.leader()).contains(new PeerId(2));
+    assertThat(core.nextDeadlineNanos()).isLessThan(Timing.DEFAULT.electionTimeoutMaxNanos());
+
+    run(10_000);
+    assertThat(core.leader()).isEmpty();
+    assertThat(core.lastEntry()).isEqualTo(EntryId.NONE);
+    assertThat(core.waitsFor()).get().asString().contains("the cluster already exists");
   }
 
   @Test

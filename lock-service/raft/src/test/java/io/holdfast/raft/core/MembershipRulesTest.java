@@ -159,6 +159,40 @@ class MembershipRulesTest {
   }
 
   @Test
+  void aLearnerForgetsASilentLeaderUntilItHearsItAgain() {
+    CoreBench bench = withLearner();
+    RaftCore learner = bench.core(4);
+    bench.tick(4, 100);
+    assertThat(learner.leader()).contains(CoreBench.id(1));
+
+    learner.observeTime(learner.nextDeadlineNanos());
+    learner.tick();
+    assertThat(learner.leader()).isEmpty();
+    assertThat(learner.takeReady().roleChanged()).as("the service is notified").isTrue();
+    assertThat(learner.propose(new byte[1])).isEqualTo(new Proposed.NotLeader(null));
+
+    learner.step(bench.core(1).sender(), new Heartbeat(learner.currentTerm(), 0, 0));
+    assertThat(learner.leader()).contains(CoreBench.id(1));
+  }
+
+  @Test
+  void aPeerThatForgotItsLeaderVotesNoSecondTimeInTheTerm() {
+    CoreBench bench = withLearner();
+    bench.tick(4, 1);
+    long term = bench.core(4).currentTerm() + 1;
+    EntryId last = bench.core(4).lastEntry();
+    bench.step(2, 4, new VoteRequest(term, last, true));
+    bench.durable(4);
+    bench.step(2, 4, new Heartbeat(term, 0, 0));
+    bench.timeOut(4);
+    assertThat(bench.core(4).leader()).isEmpty();
+
+    bench.drop(envelope -> true);
+    bench.step(3, 4, new VoteRequest(term, last, false));
+    assertThat(bench.underWay().get(0).message()).isEqualTo(new VoteReply(term, false));
+  }
+
+  @Test
   @DisplayName("S124 the leader leaves a joint configuration as soon as it is committed")
   void theLeaderLeavesAJointConfiguration() {
     CoreBench bench = withLearner();
