@@ -187,16 +187,13 @@ func (c *core) closeSession(s *session) error {
 }
 
 func (c *core) liveSession(ctx context.Context) (*session, error) {
-	if s, _, err := c.sessionOrOpening(); s != nil || err != nil {
+	s, opening, err := c.sessionOrOpening()
+	if opening == nil {
 		return s, err
 	}
 	ctx, cancel := withTimeout(ctx, c.config.Timeout)
 	defer cancel()
-	for {
-		s, opening, err := c.sessionOrOpening()
-		if s != nil || err != nil {
-			return s, err
-		}
+	for ; opening != nil; s, opening, err = c.sessionOrOpening() {
 		select {
 		case <-opening.done:
 			if opening.err != nil {
@@ -206,6 +203,7 @@ func (c *core) liveSession(ctx context.Context) (*session, error) {
 			return nil, c.link.interrupted(ctx, false)
 		}
 	}
+	return s, err
 }
 
 func (c *core) sessionOrOpening() (*session, *task, error) {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -329,6 +330,29 @@ func TestARefusedTokenFailsAtOnce(t *testing.T) {
 	acquiring := s.start(background, "a")
 	s.expect("hello").refuse("unauthorized")
 	assertRefused(t, await(t, acquiring).err, "unauthorized")
+}
+
+// A lateContext delays the caller that derives a timeout from it.
+type lateContext struct {
+	context.Context
+	delay func()
+}
+
+func (c lateContext) Deadline() (time.Time, bool) {
+	c.delay()
+	return c.Context.Deadline()
+}
+
+func TestARefusalCountsEvenIfItComesBeforeTheCallerWaits(t *testing.T) {
+	s := newScript(t)
+	s.takeOver("hello")
+	late := lateContext{background, sync.OnceFunc(func() {
+		s.expect("hello").refuse("unauthorized")
+		await(t, s.client.opening.done)
+		s.takeOver()
+	})}
+	_, err := s.client.liveSession(late)
+	assertRefused(t, err, "unauthorized")
 }
 
 func assertRefused(t *testing.T, err error, text string) {
