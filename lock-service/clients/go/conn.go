@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 )
@@ -62,6 +63,9 @@ func (m *message) grants(lock string) []grant {
 	return m.Grants
 }
 
+// showsService is false for a follower's answer to a ping, which needs no contact with the leader.
+func (m *message) showsService() bool { return m.Result != "cluster" || m.Leader.Peer == m.Peer }
+
 // A conn is one connection to one peer. It matches answers to requests.
 type conn struct {
 	address string
@@ -80,6 +84,7 @@ type conn struct {
 	inFlight      map[int64]inFlight
 	output        []byte
 	receivedAt    time.Time
+	servedAt      time.Time // when the last message came that showsService
 	owedSince     time.Time // since when requests are in flight without a break
 	refusingSince time.Time
 	watches       map[string]*watch
@@ -206,6 +211,9 @@ func (c *conn) read(onEvent func(*conn, *message)) error {
 		}
 		c.mu.Lock()
 		c.receivedAt = time.Now()
+		if slices.ContainsFunc(messages, (*message).showsService) {
+			c.servedAt = c.receivedAt
+		}
 		c.mu.Unlock()
 		for _, m := range messages {
 			switch {
@@ -298,7 +306,10 @@ func (c *conn) isSilentSince(moment time.Time) bool {
 }
 
 func (c *conn) closeIfSilent(since time.Time) {
-	if c.isSilentSince(since) {
+	c.mu.Lock()
+	served := c.servedAt
+	c.mu.Unlock()
+	if served.Before(since) {
 		c.close(errSilent)
 	}
 }

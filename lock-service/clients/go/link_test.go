@@ -134,3 +134,18 @@ func TestASilentLeaderIsLeftWhenAnotherPeerNamesTheNext(t *testing.T) {
 	s.granted(acquiring)
 	must(t, lease.Context().Err())
 }
+
+func TestOnlyTheLeaderKeepsAClientByAnsweringPings(t *testing.T) {
+	for name, leader := range map[string]string{"no leader": "", "follower": "p2", "leader": "p1"} {
+		t.Run(name, func(t *testing.T) {
+			s := newScript(t)
+			s.set(func() { s.leader = fields{"peer": leader} })
+			c, err := s.client.link.connect(background, nil)
+			must(t, err)
+			sent := time.Now()
+			equal(t, await(t, c.send(fields{"op": "cluster"}, false)).OK, true)
+			c.closeIfSilent(sent)
+			equal(t, isClosed(c.closed), leader != "p1")
+		})
+	}
+}

@@ -102,7 +102,7 @@ func (p *scriptedPeer) handle(request received) {
 	p.seen = append(p.seen, request)
 	reply, isUpkeep := map[string]fields{
 		"hello":        {"peer": p.name, "leader": p.leader, "cluster": p.cluster, "limits": fields{"requestsInFlightMax": 99}},
-		"cluster":      {"peers": p.members},
+		"cluster":      {"result": "cluster", "peer": p.name, "leader": p.leader, "peers": p.members},
 		"openSession":  {"session": testSession, "ttlMillis": request.TTLMillis},
 		"attach":       {"holds": p.holds},
 		"keepAlive":    nil,

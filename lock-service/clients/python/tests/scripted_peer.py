@@ -91,7 +91,12 @@ class ScriptedPeer:
                 "cluster": self.cluster,
                 "limits": {"requestsInFlightMax": 99},
             },
-            "cluster": {"peers": self.members},
+            "cluster": {
+                "result": "cluster",
+                "peer": self.name,
+                "leader": self.leader,
+                "peers": self.members,
+            },
             "openSession": {"session": SESSION, "ttlMillis": self._ttl_millis},
             "attach": {} if self.holds is None else {"holds": self.holds},
             "keepAlive": {},

@@ -63,6 +63,16 @@ class SilentLeaderTest(ScriptedTest):
         )  # No timeout of the client is shorter than the test's.
         releasing.result(TIMEOUT)
 
+    def test_a_peer_without_a_leader_is_left_although_it_answers_pings(self):
+        self.connect(timeout=2)
+
+        def left():
+            with self.assertRaises(holdfast.UnavailableError):
+                self.client.read("a")
+            return len(self.seen("hello")) > 1
+
+        eventually(left)
+
 
 class MaximumHoldTest(ScriptedTest):
     def later(self, seconds):

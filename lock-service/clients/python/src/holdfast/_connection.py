@@ -44,6 +44,7 @@ class Connection(asyncio.Protocol):
         self.expecting = asyncio.Event()
         """Set while the peer owes a response, and after the end."""
         self.received_at = 0.0
+        self._served_at = 0.0
         self.refusing_since: float | None = None
         self.watches: dict[str, Watch] = {}
         self._on_event = on_event
@@ -110,7 +111,7 @@ class Connection(asyncio.Protocol):
                 answer.set_result(None)
 
     def close_if_silent(self, since: float) -> None:
-        if self.received_at < since:
+        if self._served_at < since:
             self.close("the peer is not responding")
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
@@ -170,6 +171,10 @@ class Connection(asyncio.Protocol):
                 self._dispatch(message)
 
     def _dispatch(self, message: Message) -> None:
+        # A follower answers pings even if it has lost contact with the leader.
+        is_ping = message.get("result") == "cluster"
+        if not is_ping or (message.get("leader") or {}).get("peer") == message["peer"]:
+            self._served_at = self.received_at
         if message.get("event") == "leader":
             self.leader = message.get("leader")
             self.leader_changed.set_result(None)
