@@ -18,7 +18,7 @@ interface Procedure {
   /** Steps done so far. */
   long steps();
 
-  /** Its steps, weighted. Of the procedures of a partition, the one with the least runs next. */
+  /** Its steps, weighted. Of the procedures of a partition, the first with the least runs next. */
   default long cost() {
     return steps();
   }

@@ -32,13 +32,18 @@ final class Procedures {
   static <S> List<Procedure> withShortcuts(Partition<S> partition, boolean hasForm) {
     return OnePass.decide(partition, hasForm)
         .map(List::<Procedure>of)
-        .orElseGet(() -> List.of(new BySearch<>(partition, true), second(partition)));
+        .orElseGet(() -> searches(partition));
   }
 
-  private static <S> Procedure second(Partition<S> partition) {
+  private static <S> List<Procedure> searches(Partition<S> partition) {
+    Procedure search = new BySearch<>(partition, true);
     return partition.model() instanceof Overwriting
-        ? new ByPlainSearch<>(partition)
-        : new BySweep<>(partition);
+        ? List.of(
+            search,
+            new ByPlainSearch<>(partition),
+            new Alone<>(partition, true),
+            new Alone<>(partition, false))
+        : List.of(search, new BySweep<>(partition));
   }
 
   private static class BySearch<S> implements Procedure {
@@ -96,10 +101,11 @@ final class Procedures {
   /**
    * Tries all writes in the order of their invocations. If they took effect in about that order, it
    * hardly turns back, whereas a search that postpones writes can go astray. It is exponential in
-   * unobserved writes, so it begins late and gives up early.
+   * unobserved writes, so it begins late and soon gets fewer turns.
    */
   private static final class ByPlainSearch<S> extends BySearch<S> {
-    private static final long STEPS_MAX = 1_000_000;
+    private static final long EQUAL_STEPS = 1_000_000;
+    private static final long LATER_PENALTY = 3;
     private static final long DELAY_STEPS_PER_OPERATION = 32;
 
     private final long delaySteps;
@@ -110,15 +116,21 @@ final class Procedures {
     }
 
     @Override
-    public Optional<Conclusion> run(long stepsMax) {
-      return steps() > STEPS_MAX + delaySteps
-          ? Optional.of(Conclusion.UNKNOWN)
-          : super.run(stepsMax);
+    public long cost() {
+      long later = Math.max(0, steps() - delaySteps - EQUAL_STEPS);
+      return WEIGHT * (steps() + delaySteps + LATER_PENALTY * later);
+    }
+  }
+
+  /** Runs once all before it have given up: a search may have lacked what another one held. */
+  private static final class Alone<S> extends BySearch<S> {
+    Alone(Partition<S> partition, boolean usesCells) {
+      super(partition, usesCells);
     }
 
     @Override
     public long cost() {
-      return WEIGHT * (steps() + delaySteps);
+      return Long.MAX_VALUE;
     }
   }
 

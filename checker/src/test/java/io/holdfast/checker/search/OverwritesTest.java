@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
@@ -282,6 +283,39 @@ class OverwritesTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void operationsThatTakeEffectWhenInvokedAreDecided(long seed) {
+    History history = withEarlyEffects(seed);
+
+    PartitionVerdict verdict =
+        new LinearizabilityChecker(SEARCH_ONLY.withForcedOrder(true))
+            .check(Models.named("kv"), history)
+            .partitions()
+            .get(0);
+
+    assertThat(verdict.conclusion()).isEqualTo(Conclusion.VALID);
+    assertThat(verdict.steps()).isLessThan(100_000);
+  }
+
+  @Test
+  void theMemoryThatOneSearchNeedsIsEnoughForBoth() {
+    History history = withEarlyEffects(1);
+    Model<?> model = Models.named("kv");
+    int[] ids = history.operationsOfKey(0);
+    long bytes = 1 << 16;
+    while (!new PartitionSearch<>(model, history, ids, new MemoryBudget(bytes), false)
+        .run(Long.MAX_VALUE / 2)
+        .equals(Optional.of(Conclusion.VALID))) {
+      bytes += bytes / 4;
+    }
+
+    for (long limit = bytes + bytes / 8; limit < 8 * bytes; limit += bytes / 4) {
+      CheckOptions options = CheckOptions.defaults().withMemoryLimitBytes(limit);
+      assertThat(new LinearizabilityChecker(options).check(model, history).conclusion())
+          .as("with %s bytes; the search without cells needs %s", limit, bytes)
+          .isEqualTo(Conclusion.VALID);
+    }
+  }
+
+  private static History withEarlyEffects(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     HistoryBuilder builder = new HistoryBuilder();
     Runnable[] completions = new Runnable[60];
@@ -299,16 +333,7 @@ class OverwritesTest {
       held = reads ? held : function.equals("put") ? written : held + written;
     }
     Arrays.stream(completions).forEach(Runnable::run);
-    History history = builder.build();
-
-    PartitionVerdict verdict =
-        new LinearizabilityChecker(SEARCH_ONLY.withForcedOrder(true))
-            .check(Models.named("kv"), history)
-            .partitions()
-            .get(0);
-
-    assertThat(verdict.conclusion()).isEqualTo(Conclusion.VALID);
-    assertThat(verdict.steps()).isLessThan(100_000);
+    return builder.build();
   }
 
   private static Operations<?> operations(HistoryBuilder ofRegister) {
