@@ -222,7 +222,9 @@ public final class HtmlReport {
           operation.invokedNanos(),
           returned ? operation.returnedNanos() : null,
           shorten(model.describe(operation)),
-          history.invokedLine(id));
+          history.invokedLine(id),
+          operation.invokedAt(),
+          operation.isPending() ? operation.invokedAt() : operation.returnedAt());
     }
     json.writeEndArray();
   }

@@ -32,8 +32,9 @@ function element(name, properties, ...children) {
 
 const data = JSON.parse(document.getElementById("data").textContent);
 const operations = data.operations.map(
-  ([id, process, fn, key, outcome, invoked, returned, text, line]) => ({
+  ([id, process, fn, key, outcome, invoked, returned, text, line, invokedAt, returnedAt]) => ({
     id, process, function: data.functions[fn], key: data.keys[key], outcome, invoked, returned, text, line,
+    invokedAt, returnedAt,
   })
 );
 const byId = new Map(operations.map((o) => [o.id, o]));

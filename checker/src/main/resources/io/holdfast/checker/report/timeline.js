@@ -102,29 +102,25 @@ const TRUE_TIME = { position: (time) => time, start: (o) => o.invoked, end: (o) 
  */
 class CompressedAxis {
   constructor(operations, labelWidth) {
-    // At one time, completions come first, then invocations, then completions of those invocations.
     const events = [];
     const unanswered = new Map();
     for (const o of operations) {
       // The next operation of a process is drawn over an unanswered one, so it must clear that label.
-      events.push({ time: o.invoked, rank: 1, begins: o, clears: unanswered.get(o.process) });
+      events.push({ time: o.invoked, rank: o.invokedAt, begins: o, clears: unanswered.get(o.process) });
       unanswered.set(o.process, o.returned === null ? o : undefined);
-      if (o.returned !== null) events.push({ time: o.returned, rank: o.returned > o.invoked ? 0 : 2, ends: o, clears: o });
+      if (o.returned !== null) events.push({ time: o.returned, rank: o.returnedAt, ends: o, clears: o });
     }
+    // A coarse clock gives many events one time. They keep the order in which they were checked.
     events.sort((a, b) => a.time - b.time || a.rank - b.rank);
     this.starts = new Map();
     this.ends = new Map();
     this.times = [];
     this.positions = [];
-    const cleared = (o) => (o && this.starts.has(o) ? this.starts.get(o) + labelWidth(o) : 0);
+    const cleared = (o) => (o ? this.starts.get(o) + labelWidth(o) : 0);
     let position = 0;
-    for (let from = 0, to = 0; from < events.length; from = to) {
-      const { time, rank } = events[from];
-      position += time === this.times[this.times.length - 1] ? 0 : MOMENT_GAP;
-      for (; to < events.length && events[to].time === time && events[to].rank === rank; to++) {
-        position = Math.max(position, cleared(events[to].clears));
-      }
-      for (const { begins, ends } of events.slice(from, to)) (begins ? this.starts : this.ends).set(begins || ends, position);
+    for (const { time, begins, ends, clears } of events) {
+      position = Math.max(position + MOMENT_GAP, cleared(clears));
+      (begins ? this.starts : this.ends).set(begins || ends, position);
       this.times.push(time);
       this.positions.push(position);
     }
@@ -220,9 +216,9 @@ class Timeline {
     const rowsOf = new Map();
     for (const o of this.operations) {
       const rows = rowsOf.get(o.process) || [];
-      let row = rows.findIndex((end) => end <= o.invoked);
+      let row = rows.findIndex((last) => last.returned === null || (last.returned <= o.invoked && last.returnedAt < o.invokedAt));
       if (row < 0) row = rows.length < 6 ? rows.length : 5;
-      rows[row] = o.returned === null ? o.invoked : o.returned;
+      rows[row] = o;
       o.row = row;
       rowsOf.set(o.process, rows);
     }

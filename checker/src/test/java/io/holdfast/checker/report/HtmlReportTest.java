@@ -149,8 +149,8 @@ class HtmlReportTest {
   private void sparseRunIsLabelled() throws Exception {
     HistoryBuilder builder = new HistoryBuilder();
     for (int i = 0; i < 60; i++) {
-      builder.invoke(i / 5, "write", "", i, 1_000_000_000L * i);
-      builder.ok(i / 5, null, 1_000_000_000L * i + i % 3 * 10_000);
+      builder.invoke(i / 5, "write", "", i, 1_000_000_000L * (i / 3));
+      builder.ok(i / 5, null, 1_000_000_000L * (i / 3) + i % 3 / 2 * 10_000);
     }
     Browser browser = browse();
     browser.visit(write(builder.build(), valid("", 0)).toUri(), 1280, 900);
@@ -163,6 +163,9 @@ class HtmlReportTest {
     assertThat(browser.evaluate("timeline.drawn.length > 10 && timeline.lanes.size < 12"))
         .isEqualTo("true");
     assertThat(browser.evaluate(unlabelled)).isEqualTo("0");
+    String covered =
+        "timeline.drawn.filter((bar, i, all) => i > 0 && bar.x < all[i - 1].end).length";
+    assertThat(browser.evaluate(covered)).isEqualTo("0");
     assertThat(browser.evaluate(emptyLanes)).isEqualTo("0");
     browser.evaluate("document.getElementById('true-time').click()");
     assertThat(browser.evaluate(unlabelled)).isNotEqualTo("0");
