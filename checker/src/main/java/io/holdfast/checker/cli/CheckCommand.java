@@ -177,6 +177,15 @@ public final class CheckCommand {
     }
     announce(file, reading, model);
     Verdict verdict = check(file, model, history);
+    for (Note note : notes) {
+      // The violation may rest on a misread status. Only a user's model may expect such a result.
+      if (note.kind() == Note.Kind.DOUBTFUL_RESULTS
+          && verdict.conclusion() == Conclusion.INVALID
+          && Models.isBuiltIn(model)) {
+        throw new InputException(
+            isStandardInput(file) ? STANDARD_INPUT : file.toString(), 0, 0, note.text());
+      }
+    }
     InitialValue.note(model, history, verdict).ifPresent(notes::add);
     Checked.Basis basis =
         new Checked.Basis(

@@ -8,7 +8,6 @@ import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /**
  * Makes a history of the rows of one file. All formats share it, so that a field means the same in
@@ -23,18 +22,18 @@ final class Assembler {
 
   private final String file;
   private final ReadOptions options;
-  private final UnaryOperator<String> naming;
+  private final Naming naming;
   private final Notes notes = new Notes();
   private final HistoryBuilder builder = new HistoryBuilder();
   private final Draft draft = builder.draft();
-  private final LockValues lockValues = new LockValues(draft, notes);
+  private final LockValues lockValues = new LockValues(draft, notes, null);
   private final Events events;
   private final Records records;
   private final BitSet skipped = new BitSet();
   private Layout layout = Layout.UNDECIDED;
   private Rules rules;
 
-  Assembler(String file, Format format, ReadOptions options, UnaryOperator<String> naming) {
+  Assembler(String file, Format format, ReadOptions options, Naming naming) {
     this.naming = naming;
     this.file = file;
     this.options = options;
@@ -57,9 +56,9 @@ final class Assembler {
     rules = usual;
   }
 
-  /** The name under which an operation enters the history. */
+  /** The name by which an operation is interpreted. */
   String function(String written) {
-    return naming.apply(written);
+    return naming.meaning(written);
   }
 
   /** Whether the line was found to hold no operation. */
@@ -112,7 +111,7 @@ final class Assembler {
         throw InputException.withoutOperations(
             file, "no operations; expected " + format.explanation() + " (" + format.title() + ")");
       }
-      new IndependentKeys(draft, notes).apply(options.independent());
+      new IndependentKeys(draft, notes, naming).apply(options.independent());
       lockValues.finish();
       review(options.strict().map(is -> is ? Rules.STRICT : Rules.KNOSSOS).orElse(rules));
     } catch (HistoryException e) {
@@ -131,7 +130,7 @@ final class Assembler {
     boolean someKeyless = keys.size() > 1 && keys.contains("");
     boolean effect = false;
     for (int id = 0; id < draft.size(); id++) {
-      String function = draft.function(id);
+      String function = naming.meaning(draft.function(id));
       if (draft.outcome(id) == Outcome.OK) {
         effect = true;
         reviewSuccess(id, function, chosen);

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.zip.ZipException;
 
@@ -91,13 +90,14 @@ public final class HistoryReader {
 
   /**
    * Reads the stream to its end. It may be closed afterwards. Operations keep their names, so that
-   * any model can judge them; the notes are those for the model that {@link Models#guess} finds.
+   * any model can judge them, but outcomes are read by their {@linkplain Functions#usual usual
+   * names}. The notes are those for the model that {@link Models#guess} finds.
    *
    * @param name stands for the stream in messages
    * @throws InputException when the stream cannot be read or is no history
    */
   public static Reading readStream(String name, InputStream in, ReadOptions options) {
-    Reading reading = parse(name, in, options, UnaryOperator.identity());
+    Reading reading = parse(name, in, options, new Naming(Optional.empty(), true));
     try {
       List<Note> notes = reviewed(reading, Optional.empty()).notes();
       return new Reading(reading.history(), reading.format(), notes);
@@ -110,18 +110,8 @@ public final class HistoryReader {
   /** Reads the stream for a model, as {@link #readFile(Path, ReadOptions, Optional)} does. */
   public static Reading readStream(
       String name, InputStream in, ReadOptions options, Optional<Model<?>> model) {
-    UnaryOperator<String> naming =
-        model.isPresent() ? function -> Functions.of(model.get(), function) : Functions::usual;
     try {
-      Reading reading = parse(name, in, options, naming);
-      for (Note note : reading.notes()) {
-        // Only a user's model may expect a read to return more than was written.
-        if (note.kind() == Note.Kind.DOUBTFUL_RESULTS
-            && model.map(Models::isBuiltIn).orElse(true)) {
-          throw new HistoryException(note.text());
-        }
-      }
-      return reviewed(reading, model);
+      return reviewed(parse(name, in, options, new Naming(model, false)), model);
     } catch (HistoryException e) {
       throw new InputException(name, e.line(), 0, String.valueOf(e.getMessage()));
     }
@@ -137,8 +127,7 @@ public final class HistoryReader {
         review.history(), reading.format(), Notes.merged(reading.notes(), review.notes()));
   }
 
-  private static Reading parse(
-      String name, InputStream in, ReadOptions options, UnaryOperator<String> naming) {
+  private static Reading parse(String name, InputStream in, ReadOptions options, Naming naming) {
     try {
       TextInput text = TextInput.open(name, in);
       Format format = options.format().orElseGet(() -> guess(name, text.start()));

@@ -3,6 +3,7 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.model.KeyValue;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Register;
 import java.util.HashSet;
@@ -19,17 +20,8 @@ import org.jspecify.annotations.Nullable;
  * correct read look stale, and a wrong refusal look right.
  */
 final class Identities {
-  private static final ClassValue<Boolean> HAS_EQUALS =
-      new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-          } catch (NoSuchMethodException e) {
-            throw new AssertionError("every class has equals", e);
-          }
-        }
-      };
+  private static final ClassValue<Boolean> HAS_EQUALS = overriding("equals", Object.class);
+  private static final ClassValue<Boolean> HAS_TEXT = overriding("toString");
 
   private final Draft draft;
   private final Model<?> model;
@@ -78,13 +70,30 @@ final class Identities {
         });
   }
 
-  private static void forEach(@Nullable Object value, Consumer<Object> action) {
+  private static ClassValue<Boolean> overriding(String method, Class<?>... parameters) {
+    return new ClassValue<>() {
+      @Override
+      protected Boolean computeValue(Class<?> type) {
+        try {
+          return type.getMethod(method, parameters).getDeclaringClass() != Object.class;
+        } catch (NoSuchMethodException e) {
+          throw new AssertionError("every class has " + method, e);
+        }
+      }
+    };
+  }
+
+  private boolean isComparable(Class<?> type) {
+    return HAS_EQUALS.get(type) || (model instanceof KeyValue && HAS_TEXT.get(type));
+  }
+
+  private void forEach(@Nullable Object value, Consumer<Object> action) {
     if (value instanceof List<?> list) {
       list.forEach(element -> forEach(element, action));
     } else if (value instanceof Map<?, ?> map) {
       map.keySet().forEach(key -> forEach(key, action));
       map.values().forEach(element -> forEach(element, action));
-    } else if (value != null && !HAS_EQUALS.get(value.getClass())) {
+    } else if (value != null && !isComparable(value.getClass())) {
       action.accept(value);
     }
   }

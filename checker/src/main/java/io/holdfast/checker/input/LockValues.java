@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the values of lock operations: takes the fields of a {@link LockValue}, refuses one of the
- * wrong type, and notes the rest. Values of other objects are data and stay whole.
+ * wrong type that may be needed, and notes the rest. Values of other objects are data and stay
+ * whole.
  */
 final class LockValues {
   static final Set<String> FUNCTIONS =
@@ -38,6 +39,9 @@ final class LockValues {
   private final Draft draft;
   private final Notes notes;
 
+  /** The name of the built-in model; {@code null} while a file is read for any model. */
+  private final @Nullable String model;
+
   /** The further fields of the values read since the last {@link #attachDetails}. */
   private final StringBuilder details = new StringBuilder();
 
@@ -49,7 +53,8 @@ final class LockValues {
 
   private record Grant(int id, long number) {}
 
-  LockValues(Draft draft, Notes notes) {
+  LockValues(Draft draft, Notes notes, @Nullable String model) {
+    this.model = model;
     this.draft = draft;
     this.notes = notes;
   }
@@ -139,8 +144,10 @@ final class LockValues {
     if (input instanceof Map<?, ?> map) {
       return convertAt(draft.invokedLine(id), function, map);
     }
-    if (isGrant(function) && (input.equals("shared") || input.equals("exclusive"))) {
-      return LockValue.mode(input.toString());
+    boolean isMode = isGrant(function) && (input.equals("shared") || input.equals("exclusive"));
+    if (isMode && mayNeed("mode")) {
+      // The word alone must not make the guess a model that allows two holders.
+      return model == null ? input : LockValue.mode(input.toString());
     }
     notes.add(Kind.UNREAD_VALUES, draft.invokedLine(id), function + " " + Values.shown(input));
     // A number may be a token and a list a pair with a key: models with tokens must refuse them.
@@ -218,11 +225,11 @@ final class LockValues {
               || (name.equals("fence") && map.get("token") != null)
               // Only a read is judged by its owner. Elsewhere services put a name there.
               || (name.equals("owner") && !(value instanceof Long) && !function.equals("read"));
-      if (shadowed || !(NUMBERS.contains(name) || name.equals("mode"))) {
+      boolean isKnown = NUMBERS.contains(name) || name.equals("mode");
+      if (shadowed || !isKnown || (value != null && !isUsable(function, name, value))) {
         notes.add(Kind.UNKNOWN_FIELDS, 0, "value." + Values.brief(written));
         detail(written, value);
       } else if (value != null) {
-        checkType(function, name, value);
         if (name.equals("fence")) {
           notes.add(Kind.FENCES, 0);
         }
@@ -232,9 +239,21 @@ final class LockValues {
     return Values.ofMap(known) instanceof LockValue lock ? lock : null;
   }
 
-  private static void checkType(String function, String name, Object value) {
+  private boolean mayNeed(String field) {
+    return model == null
+        || switch (field) {
+          case "mode" -> model.equals("rw-lock");
+          case "permits", "limit" -> model.equals("semaphore");
+          case "ttl" -> model.equals("leased-lock");
+          default -> model.endsWith("-lock");
+        };
+  }
+
+  /** Whether the field has its type. Rejects another type if the model may need the field. */
+  private boolean isUsable(String function, String name, Object value) {
     boolean mode = name.equals("mode");
-    if (mode ? !(value instanceof String) : !(value instanceof Long)) {
+    boolean fits = mode ? value instanceof String : value instanceof Long;
+    if (!fits && mayNeed(name)) {
       throw new HistoryException(
           "\"%s\" in the value of %s is %s; expected %s"
               .formatted(
@@ -243,6 +262,7 @@ final class LockValues {
                   Values.shown(value),
                   mode ? "\"shared\" or \"exclusive\"" : "a 64-bit integer without quotes"));
     }
+    return fits;
   }
 
   private void detail(String name, @Nullable Object value) {

@@ -136,7 +136,8 @@ final class Notes {
               + first
               + ": "
               + examples
-              + "; expected fields such as {\"token\": n}";
+              + "; expected fields such as {\"token\": n}; only --model semaphore reads a bare"
+              + " number, as {\"permits\": n}, and only --model rw-lock a bare shared or exclusive";
       case POSSIBLE_TOKENS ->
           "a grant has a smaller number than an earlier one"
               + first

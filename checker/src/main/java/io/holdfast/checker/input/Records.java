@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +31,8 @@ final class Records {
   private final Outputs outputs;
   private final Failures failures;
   private final Fields fields = new Fields(Field::ofRecord);
-  private final UnaryOperator<String> naming;
-  private final Results results = new Results();
+  private final Naming naming;
+  private final Results results;
   private final Row flat = new Row();
   private final RecordTimes times = new RecordTimes();
   private final ValueSlot slot = new ValueSlot();
@@ -48,6 +47,7 @@ final class Records {
     private int id;
     private long tokenBeside;
     private @Nullable Object process;
+    private String name = "";
     private String function = "";
     private String key = "";
     private Outcome outcome = Outcome.UNKNOWN;
@@ -65,8 +65,9 @@ final class Records {
       LockValues lockValues,
       Outputs outputs,
       Failures failures,
-      UnaryOperator<String> naming) {
+      Naming naming) {
     this.naming = naming;
+    results = new Results(naming.model());
     this.builder = builder;
     this.notes = notes;
     this.lockValues = lockValues;
@@ -91,7 +92,8 @@ final class Records {
     }
     Entry entry = new Entry();
     entry.line = row.line;
-    entry.function = shared(naming.apply(function()));
+    entry.name = shared(naming.stored(function()));
+    entry.function = naming.meaning(entry.name);
     String further = fields.further(notes);
     entry.tokenBeside = lockValues.readBeside(entry.function, fields, row.line);
     entry.key = shared(Objects.toString(fields.get(Field.KEY), ""));
@@ -107,9 +109,8 @@ final class Records {
         entry.outcome == Outcome.OK ? entry.output : null,
         fields,
         row.line);
-    entry.input = lockValues.early(entry.function, entry.input);
-    entry.output =
-        entry.outcome == Outcome.OK ? lockValues.early(entry.function, entry.output) : null;
+    entry.input = lockValues.early(entry.name, entry.input);
+    entry.output = entry.outcome == Outcome.OK ? lockValues.early(entry.name, entry.output) : null;
     String inValues = lockValues.takeDetails();
     String details =
         inValues == null || further == null
@@ -328,7 +329,7 @@ final class Records {
       }
       if ("nemesis".equals(entry.process)) {
         String detail = Objects.toString(entry.input, "");
-        builder.mark("nemesis", entry.function, detail, times.nanos(entry.call, entry.line));
+        builder.mark("nemesis", entry.name, detail, times.nanos(entry.call, entry.line));
         notes.add(Note.Kind.MARKS, entry.line, "nemesis");
         continue;
       }
@@ -388,7 +389,7 @@ final class Records {
     entry.id =
         builder.begin(
             process,
-            builder.functionId(entry.function),
+            builder.functionId(entry.name),
             builder.keyId(entry.key),
             slot,
             times.nanos(entry.call, entry.line));

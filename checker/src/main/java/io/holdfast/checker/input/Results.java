@@ -1,10 +1,14 @@
 package io.holdfast.checker.input;
 
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Register;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +24,7 @@ final class Results {
           "(?i)\\W*(err(or)?.?)?((key.?)?(not.?found|does.?not.?exist|not.?exists?)|no.?(such.?)?key"
               + "|missing|absent|empty|miss|nil|null|none|undefined|enoent)\\W*");
 
-  private static final Set<String> UPDATES =
-      Set.of("write", "put", "append", "enqueue", "cas", "delete");
+  private static final Set<String> UPDATES = Set.of("write", "put", "enqueue", "cas", "delete");
 
   /** What programs put into a field that they do not use. */
   private static final Set<Object> UNUSED = Set.of("", 0L, false);
@@ -57,6 +60,14 @@ final class Results {
    */
   private record Read(int line, String field, Object result, @Nullable Object beside) {}
 
+  /** Initial values count as written: the empty text of {@code kv}, and that of a register. */
+  Results(Optional<Model<?>> model) {
+    written.add("");
+    if (model.isPresent() && model.get() instanceof Register register) {
+      written.add(register.initial().value());
+    }
+  }
+
   /** Takes the values of the record that the fields hold. */
   void add(
       String function, @Nullable Object input, @Nullable Object output, Fields fields, int line) {
@@ -70,7 +81,7 @@ final class Results {
     }
     Object result = fields.get(Field.OUTPUT);
     boolean inResult = result != null && result.equals(output);
-    statusSeen |= !inResult && Records.outcomeNamed(result) != null;
+    statusSeen |= !inResult && Records.outcomeNamed(result) == Outcome.OK;
     if (output != null && wholeValues && !written.contains(output)) {
       String field = fields.name(inResult || !fields.has(Field.VALUE) ? Field.OUTPUT : Field.VALUE);
       Object value = fields.get(Field.VALUE);

@@ -6,11 +6,14 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.model.Functions;
+import io.holdfast.checker.model.KeyValue;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Nil;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Review {
   private final Model<?> model;
   private final Notes notes = new Notes();
+  private final Map<Object, Object> firstOfEqual = new HashMap<>();
   private final History history;
 
   private Review(Model<?> model, History recorded) {
@@ -41,11 +45,14 @@ public final class Review {
       for (int id = 0; id < draft.size(); id++) {
         if (!recorded.inputsPlainLock(id) || !recorded.outputsPlainLock(id)) {
           identities.add(id);
+          if (model instanceof KeyValue) {
+            printAlike(draft, id);
+          }
           readOutput(draft, id, recorded.checksNilInTransactions());
         }
       }
       identities.demandComparable();
-      new LockValues(draft, notes).finish();
+      new LockValues(draft, notes, model.name()).finish();
     }
     history = draft.build();
   }
@@ -67,6 +74,23 @@ public final class Review {
   /** What was assumed, and what the model does not check; show them with the verdict. */
   public List<Note> notes() {
     return Notes.merged(notes.all(), Unchecked.of(model, history));
+  }
+
+  /** {@code kv} compares texts, but equal maps may print their entries in different orders. */
+  private void printAlike(Draft draft, int id) {
+    if (draft.input(id) instanceof Map || draft.input(id) instanceof List) {
+      draft.setInput(id, withFirstMaps(draft.input(id)));
+    }
+    if (draft.output(id) instanceof Map || draft.output(id) instanceof List) {
+      draft.setOutput(id, withFirstMaps(draft.output(id)));
+    }
+  }
+
+  private @Nullable Object withFirstMaps(@Nullable Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(this::withFirstMaps).toList();
+    }
+    return value instanceof Map ? firstOfEqual.computeIfAbsent(value, first -> first) : value;
   }
 
   private void readOutput(Draft draft, int id, boolean checksNil) {
@@ -100,14 +124,13 @@ public final class Review {
 
   private void readRefusal(Draft draft, int id) {
     Object output = draft.output(id);
-    String returned = Outputs.returned(draft.function(id), output);
+    // A cas may return the value that it found.
     if (!(draft.input(id) instanceof List<?> operands && operands.contains(output))) {
-      notes.add(Note.Kind.FALSE_OUTCOMES, draft.returnedLine(id), returned);
+      notes.add(
+          Note.Kind.FALSE_OUTCOMES,
+          draft.returnedLine(id),
+          Outputs.returned(draft.function(id), output));
       draft.refuse(id);
-    } else if (output instanceof Boolean) {
-      throw new HistoryException(
-          returned + ", which may be a refusal or one of its values; expected fail for a refusal",
-          draft.returnedLine(id));
     }
   }
 

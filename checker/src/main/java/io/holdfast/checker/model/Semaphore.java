@@ -226,9 +226,6 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
     if (unknown != null) {
       return unknown;
     }
-    if (operation.input() instanceof Long number && number > 1 && number <= limit) {
-      return Problems.badInput(operation, "{\"permits\": " + number + "} if it counts permits");
-    }
     if (permits(operation) < 1) {
       return Problems.badInput(operation, "\"permits\" of at least 1");
     }

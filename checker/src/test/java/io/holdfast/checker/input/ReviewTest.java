@@ -2,6 +2,7 @@ package io.holdfast.checker.input;
 
 import static io.holdfast.checker.verdict.Conclusion.INVALID;
 import static io.holdfast.checker.verdict.Conclusion.VALID;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,24 +11,36 @@ import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.input.HistoryReader.Reading;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Register;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.verdict.Conclusion;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReviewTest {
+  private static final ReadOptions OPTIONS =
+      new ReadOptions(Optional.empty(), Optional.empty(), Optional.empty());
+
   private HistoryBuilder builder = new HistoryBuilder();
   private long now;
 
@@ -58,6 +71,97 @@ class ReviewTest {
     assertThatThrownBy(() -> reads(List.of(same), List.of(new Object())))
         .isInstanceOf(HistoryException.class)
         .hasMessageContaining("cannot compare the java.lang.Object of operation 1 (read)");
+  }
+
+  @Test
+  void aStoreOfTextsComparesMapsByContentAndOtherObjectsByTheirText() {
+    Map<String, Integer> ascending = new TreeMap<>(Map.of("a", 1, "b", 2));
+    Map<String, Integer> descending = new TreeMap<>(ascending).descendingMap();
+    assertThat(gets(List.of(ascending), List.of(descending))).isEqualTo(VALID);
+    assertThat(gets(descending, descending.toString())).isEqualTo(VALID);
+    assertThat(gets(ascending, Map.of("a", 2, "b", 1))).isEqualTo(INVALID);
+    ok("put", ascending, null);
+    builder.invoke(0, "cas", "", List.of(descending, "next"), now++);
+    builder.fail(0, null, now++);
+    assertThat(judge(Models.named("kv"))).isEqualTo(INVALID);
+    assertThat(gets(printed("a"), printed("a"))).isEqualTo(VALID);
+    assertThat(gets(printed("a"), printed("b"))).isEqualTo(INVALID);
+    assertThatThrownBy(() -> gets(new Object(), new Object())).hasMessageContaining("compare");
+    assertThatThrownBy(() -> reads(printed("a"), printed("a"))).hasMessageContaining("compare");
+  }
+
+  private static Object printed(String text) {
+    return new Object() {
+      @Override
+      public String toString() {
+        return text;
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mutex, token ttl mode permits limit,",
+    "reentrant-mutex, fence ttl mode permits limit,",
+    "fenced-lock, ttl mode permits limit, token",
+    "leased-lock, mode permits limit, token ttl",
+    "rw-lock, ttl permits limit, token mode",
+    "semaphore:2, token ttl mode, permits limit"
+  })
+  void aLockFieldOfAnotherTypeIsRejectedOnlyIfTheModelNeedsIt(
+      String name, String ignored, @Nullable String needed) {
+    Model<?> model = Models.named(name);
+    for (String field : ignored.split(" ", -1)) {
+      ok("acquire", Map.of(field, Duration.ZERO), LockValue.token(1));
+      assertThat(Review.of(model, built()).notes()).anyMatch(note -> note.text().contains(field));
+    }
+    for (String field : needed == null ? new String[0] : needed.split(" ", -1)) {
+      ok("acquire", null, Map.of(field, Duration.ZERO));
+      assertThatThrownBy(() -> judge(model)).hasMessageContaining(field + "\" in the value");
+    }
+  }
+
+  @Test
+  void aCasThatReturnsOneOfItsBooleansCountsAsSuccessfulWithANote() {
+    ok("cas", List.of(false, true), false);
+    ok("read", null, true);
+    History history = built();
+    Model<?> model = Register.withCas(false);
+    assertThat(judge(model, history)).isEqualTo(VALID);
+    assertThat(Review.of(model, history).notes())
+        .extracting(Note::kind)
+        .containsExactly(Note.Kind.UNREAD_OUTPUTS);
+  }
+
+  /** Invalid histories whose meaning depends on the names of their operations. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "op,value,result,call,return\nPut,a,false,0,1\nGet,,a,2,3\n",
+        "op,value,call,return\nPut,1.0,0,1\nGet,1,2,3\n",
+        "op,value,call,return\nOffer,1,0,1\nOffer,2,2,3\nPoll,,4,5\n",
+        "0 :invoke :TryLock nil\n0 :fail :TryLock nil\n"
+      })
+  void aFileMeansTheSameWhetherOrNotTheReaderKnowsTheModel(String text) {
+    Reading asWritten = HistoryReader.readStream("h", stream(text), OPTIONS);
+    Model<?> model = Models.named(Models.guess(asWritten.history()).orElseThrow());
+    Reading forModel = HistoryReader.readStream("h", stream(text), OPTIONS, Optional.of(model));
+
+    assertThat(text).contains(asWritten.history().functions());
+    assertThat(Review.of(model, asWritten.history()).history().operations())
+        .isEqualTo(forModel.history().operations());
+    assertThat(judge(model, asWritten.history())).isEqualTo(INVALID);
+  }
+
+  @Test
+  void aReaderLeavesTheValuesOfAUsersOwnLockOperations() {
+    String text = "0 :invoke :lock \"door\"\n0 :ok :lock \"door\"\n";
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    assertThat(history.operation(0).input()).isEqualTo("door");
+  }
+
+  private static InputStream stream(String text) {
+    return new ByteArrayInputStream(text.getBytes(UTF_8));
   }
 
   @Test
@@ -121,14 +225,28 @@ class ReviewTest {
     return judge(Models.named("register"));
   }
 
+  private Conclusion gets(Object put, Object got) {
+    ok("put", put, null);
+    ok("get", null, got);
+    return judge(Models.named("kv"));
+  }
+
   private void ok(String function, @Nullable Object input, @Nullable Object output) {
     builder.invoke(0, function, "", input, now++);
     builder.ok(0, output, now++);
   }
 
-  private Conclusion judge(Model<?> model) {
+  private History built() {
     History history = builder.build();
     builder = new HistoryBuilder();
+    return history;
+  }
+
+  private Conclusion judge(Model<?> model) {
+    return judge(model, built());
+  }
+
+  private static Conclusion judge(Model<?> model, History history) {
     return new LinearizabilityChecker(CheckOptions.defaults().withThreads(1))
         .check(model, history)
         .conclusion();
