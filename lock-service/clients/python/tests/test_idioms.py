@@ -24,6 +24,33 @@ def force_release(name):
         assert json.load(response)["released"] == 1
 
 
+class Guard:
+    def __init__(self, lock):
+        self.lock = lock
+
+    def __enter__(self):
+        return self.lock.__enter__()
+
+    def __exit__(self, *details):
+        return self.lock.__exit__(*details)
+
+
+class Resource:
+    def __init__(self, lock):
+        self.lock = lock
+
+    def open(self):
+        return self.lock.__enter__()
+
+    def close(self):
+        self.lock.__exit__(None, None, None)
+
+    def close_inside_a_block(self):
+        with self.lock as lease:
+            self.close()
+            return lease.is_valid()
+
+
 class BlockTest(WithService):
     def cross(self, manager):
         """Two blocks begin on two threads, and the first ends where the second began."""
@@ -48,15 +75,51 @@ class BlockTest(WithService):
 
     def test_a_wrapper_releases_its_own_lease_on_any_thread(self):
         slots = self.client.semaphore(self.name, 2)
+        self.assertEqual(self.cross(lambda: Guard(slots)), [False, True])
 
-        class Wrapper:
-            def __enter__(self):
-                return slots.__enter__()
+    def test_the_blocks_of_one_wrapper_are_told_apart_by_its_callers(self):
+        guard = Guard(self.client.lock(self.name, shared=True))
+        with ExitStack() as stack:
+            stacked = stack.enter_context(guard)
+            with guard as outer:
+                with guard as inner:
+                    stack.close()
+                    valid = [it.is_valid() for it in (stacked, outer, inner)]
+                    self.assertEqual(valid, [False, True, True])
+                self.assertEqual([it.is_valid() for it in (outer, inner)], [True, False])
+        self.assertEqual(self.cross(lambda: guard), [True, True])
 
-            def __exit__(self, *details):
-                return slots.__exit__(*details)
+    def test_an_object_closes_the_block_that_it_opened(self):
+        readers = self.client.lock(self.name, shared=True)
+        old, new = Resource(readers), Resource(readers)
 
-        self.assertEqual(self.cross(Wrapper), [False, True])
+        def rotate():
+            lease = new.open()
+            old.close()
+            return lease
+
+        self.assertEqual([it.is_valid() for it in (old.open(), rotate())], [False, True])
+        new.close()
+        self.assertEqual(self.client.read(self.name).holders, ())
+
+    def test_plain_functions_release_no_block_while_another_is_open(self):
+        readers = self.client.lock(self.name, shared=True)
+        begin, end = lambda: readers.__enter__(), lambda: readers.__exit__(None, None, None)
+
+        def rotate():
+            lease = begin()
+            end()
+            return lease
+
+        self.assertEqual([it.is_valid() for it in (begin(), rotate())], [True, True])
+        end()
+        self.assertEqual(self.client.read(self.name).holders, ())
+
+    def test_a_method_does_not_end_a_with_statement_of_its_object(self):
+        readers = self.client.lock(self.name, shared=True)
+        Resource(readers).open()
+        self.assertTrue(Resource(readers).close_inside_a_block())
+        self.assertEqual(self.client.read(self.name).holders, ())
 
     def test_an_end_that_could_be_of_either_block_releases_neither_early(self):
         slots = self.client.semaphore(self.name, 2)

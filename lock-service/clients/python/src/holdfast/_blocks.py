@@ -2,56 +2,57 @@
 
 The thread or task says nothing: web frameworks begin and end one block on different threads of a
 pool. The stack does. A `with` statement begins and ends in one frame, and a wrapper or `ExitStack`
-is one object that is called from one frame.
+is one object whose methods make both calls. Anything else is in doubt, and matches nothing.
 """
 
-import inspect
-from collections.abc import Iterable
-from types import FrameType
-from typing import Generic, TypeVar
+import dis
+from types import CodeType, FrameType
+from typing import Generic, NamedTuple, TypeVar
 
 from ._threads import Process, log
 
 T = TypeVar("T")
-_GENERATOR = inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
+
+
+class _Call(NamedTuple):
+    frame: FrameType
+    site: tuple[CodeType, int]
+
+    def wrapper(self) -> object:
+        return self.frame.f_locals.get("self")
+
+    def is_left_to(self, wrapper: object) -> bool:
+        """A method that is still running may be inside a `with`, which it ends itself."""
+        instruction = dis.opname[self.frame.f_code.co_code[self.frame.f_lasti]]
+        return instruction.startswith("RETURN") and self.wrapper() is wrapper
 
 
 class Place:
     """From where `__enter__` or `__exit__` was called."""
 
     def __init__(self, frame: FrameType | None) -> None:
-        self.caller = frame
-        self.wrapper: object = None
-        if frame and any(word in frame.f_code.co_name for word in ("enter", "exit")):
-            self.wrapper = frame.f_locals.get("self")
-        self.positions: dict[FrameType, int] = {}
+        self.calls: list[_Call] = []
         while frame:
-            self.positions[frame] = frame.f_lasti
-            # A generator may be resumed from anywhere.
-            frame = None if frame.f_code.co_flags & _GENERATOR else frame.f_back
+            self.calls.append(_Call(frame, (frame.f_code, frame.f_lasti)))
+            frame = frame.f_back
 
-    def latest_beginning(self, beginnings: Iterable["Place"]) -> "Place | None":
-        """The innermost frame that has advanced since a beginning decides.
+    def beginning_among(self, places: list["Place"]) -> "Place | None":
+        """The latest of this frame, or the only one of this wrapper.
 
-        A frame that makes both calls with one instruction is a thread pool or an event loop.
+        Among several of one wrapper, its callers decide in the same way.
         """
-        places = list(beginnings)[::-1]
-        for frame, position in self.positions.items():
-            near = [it for it in places if it.positions.get(frame, position) != position]
-            if near:
-                return self._certain_among(near)
+        for depth, end in enumerate(self.calls):
+            places = [it for it in places if depth < len(it.calls)]
+            # One instruction that makes both calls belongs to a thread pool or an event loop.
+            places = [it for it in places if it.calls[depth].site != end.site]
+            if own := [it for it in places if it.calls[depth].frame is end.frame]:
+                return own[-1]
+            if (wrapper := end.wrapper()) is None:
+                break
+            places = [it for it in places if it.calls[depth].is_left_to(wrapper)]
+            if len(places) < 2:
+                return places[0] if places else None
         return None
-
-    def _certain_among(self, latest_first: list["Place"]) -> "Place | None":
-        """Only the blocks of one frame or one wrapper are known to end in reverse order."""
-        for place in latest_first:
-            if place.caller is self.caller:
-                return place
-        latest = latest_first[0]
-        if latest.wrapper is not None:
-            return latest if latest.wrapper is self.wrapper else None
-        encloses = latest.caller in self.positions
-        return latest if len(latest_first) == 1 and not encloses else None
 
 
 class Blocks(Generic[T]):
@@ -73,7 +74,7 @@ class Blocks(Generic[T]):
         with Process.guard:
             if not self._open:
                 raise RuntimeError("the lock is not in a block")
-            beginning = self._match(place)
+            beginning = place.beginning_among(list(self._open))
             due = [self._open.pop(beginning)] if beginning else []
             self._unmatched_ends += not beginning
             if self._unmatched_ends >= len(self._open):
@@ -87,9 +88,3 @@ class Blocks(Generic[T]):
                 " use a `with` statement, or `acquire` and `release`"
             )
         return due, possible
-
-    def _match(self, end: Place) -> Place | None:
-        wrapped = [it for it in self._open if end.wrapper is not None and it.wrapper is end.wrapper]
-        if len(wrapped) == 1:
-            return wrapped[0]
-        return end.latest_beginning(wrapped or self._open)
