@@ -1,10 +1,14 @@
 package io.holdfast.spring.boot;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.server.config.ConfigKey;
+import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.embedded.EmbeddedPeer;
 import io.holdfast.server.embedded.EmbeddedPeerBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -65,7 +69,10 @@ class EmbeddedPeerConfiguration {
 
   private static EmbeddedPeerBuilder builder(HoldfastEmbeddedProperties embedded) {
     EmbeddedPeerBuilder builder = EmbeddedPeer.builder();
-    embedded.settings().forEach(builder::set);
+    // Spring lists the sources by precedence, so the first spelling of a key wins.
+    Map<String, String> settings = new LinkedHashMap<>();
+    embedded.settings().forEach((name, value) -> settings.putIfAbsent(key(name), value));
+    settings.forEach(builder::set);
     if (embedded.directory() != null) {
       builder.directory(Path.of(embedded.directory()));
     }
@@ -76,6 +83,19 @@ class EmbeddedPeerConfiguration {
       builder.peers(String.join(",", embedded.peers()));
     }
     return builder;
+  }
+
+  /** In the name of an environment variable, a hyphen is dropped or becomes a dot. */
+  static String key(String name) {
+    return ConfigKeys.ALL.stream()
+        .map(ConfigKey::name)
+        .filter(key -> withoutSeparators(key).equalsIgnoreCase(withoutSeparators(name)))
+        .findFirst()
+        .orElse(name);
+  }
+
+  private static String withoutSeparators(String name) {
+    return name.replaceAll("[-._]", "");
   }
 
   private static void awaitReady(EmbeddedPeer peer, Duration timeout) {

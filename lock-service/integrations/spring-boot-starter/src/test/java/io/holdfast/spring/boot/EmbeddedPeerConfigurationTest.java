@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import io.holdfast.server.config.ConfigKey;
+import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.embedded.EmbeddedPeer;
 import io.holdfast.testing.InMemoryHoldfast;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +21,7 @@ import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class EmbeddedPeerConfigurationTest {
   @TempDir private Path directory;
@@ -81,6 +85,26 @@ class EmbeddedPeerConfigurationTest {
         application().withClassLoader(new FilteredClassLoader(EmbeddedPeer.class)),
         "needs holdfast-server on the class path");
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void aSettingWithHyphensMayComeFromTheEnvironmentAndOverridesAFile() {
+    for (String key : List.of("LIMIT_LOCKS_PER_SESSION", "LIMIT_LOCKSPERSESSION")) {
+      var variables =
+          new SystemEnvironmentPropertySource(
+              "test-systemEnvironment", Map.of("HOLDFAST_EMBEDDED_SETTINGS_" + key, "many"));
+      assertFails(
+          application("holdfast.embedded.settings.limit.locks-per-session=few")
+              .withInitializer(it -> it.getEnvironment().getPropertySources().addFirst(variables)),
+          "cannot be embedded: limit.locks-per-session = \"many\" is not valid");
+    }
+  }
+
+  @Test
+  void noTwoKeysDifferOnlyInTheirSeparators() {
+    for (ConfigKey<?> key : ConfigKeys.ALL) {
+      assertThat(EmbeddedPeerConfiguration.key(key.name().replace('-', '.'))).isEqualTo(key.name());
+    }
   }
 
   @Test
