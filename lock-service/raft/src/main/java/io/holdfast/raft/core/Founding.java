@@ -8,6 +8,7 @@ import io.holdfast.raft.message.Message.FoundingRequest;
 import io.holdfast.raft.message.Message.Holding;
 import io.holdfast.raft.message.Sender;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -269,17 +270,22 @@ final class Founding {
     if (found.contains(Holding.BACKUP)) {
       return state.isRestored()
           ? "the backup was restored on several peers: "
-              + others.keySet()
+              + answering(Holding.BACKUP)
               + " hold it too; restore"
               + " it on one, and start the others with empty data directories"
-          : "it is waiting for " + others.keySet() + " to bootstrap the cluster from a backup";
+          : "it is waiting for "
+              + answering(Holding.BACKUP)
+              + " to bootstrap the cluster from a backup";
     }
     if (found.contains(Holding.OTHER_FOUNDERS)) {
-      return others.keySet()
-          + " have a different list of initial peers; make cluster.peers the same everywhere"
+      // A peer that is configured to join gives the same answer, until it accepts a backup.
+      return answering(Holding.OTHER_FOUNDERS)
+          + " have either 'cluster.join = true' (or --join) or a different list of initial peers;"
+          + " check that cluster.peers is the same everywhere. "
           + (state.isRestored()
-              ? ""
-              : ", and remove 'cluster.join = true' or --join where it is set");
+              ? "Peers that join need no change: they accept the backup shortly"
+              : "If it is, start the peer with the restored backup, or remove that setting to"
+                  + " bootstrap an empty cluster");
     }
     SortedSet<PeerId> silent = new TreeSet<>(founders.voters());
     silent.removeAll(emptyStores.keySet());
@@ -292,5 +298,9 @@ final class Founding {
         + silent
         + ". If they are also new and cannot be started, 'holdfast server --found'"
         + " bootstraps without them; never do so if one of them may hold data";
+  }
+
+  private List<PeerId> answering(Holding answer) {
+    return others.keySet().stream().filter(peer -> others.get(peer) == answer).toList();
   }
 }

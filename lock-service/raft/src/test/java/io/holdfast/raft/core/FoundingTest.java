@@ -193,6 +193,28 @@ class FoundingTest {
   }
 
   @Test
+  void duringARestoreAJoiningPeerIsNotBlamedForItsListOrNamedAsTheBackup() {
+    RaftCore empty = add(1, EMPTY, false);
+    addJoining(3, EMPTY);
+    run(3_000);
+    assertThat(empty.waitsFor())
+        .get()
+        .asString()
+        .startsWith("[peer-3] have either 'cluster.join = true'")
+        .contains("start the peer with the restored backup");
+
+    addJoining(3, EMPTY); // A peer that has just started listens before it accepts a backup.
+    RaftCore restored = add(2, restoredBackup(), false);
+    run(20);
+    assertThat(restored.waitsFor()).get().asString().contains("[peer-3]", "need no change");
+
+    cores.remove(new PeerId(3));
+    run(3_000);
+    assertThat(empty.waitsFor())
+        .contains("it is waiting for [peer-2] to bootstrap the cluster from a backup");
+  }
+
+  @Test
   void aBackupThatIsRestoredIntoARunningClusterWaitsAndDisturbsNoLeader() {
     RaftCore leader = add(1, EMPTY, false);
     add(2, EMPTY, false);
