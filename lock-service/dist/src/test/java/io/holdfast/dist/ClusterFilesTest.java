@@ -36,7 +36,9 @@ class ClusterFilesTest {
   void aFurtherPeerHasACertificateThatTheOthersExpect() throws Exception {
     make("orders", "lock-1.example", "lock-2.example", "lock-3.example");
     assertThat(make("--add", "orders", "lock-4.example"))
-        .contains("holdfast member add 4 lock-4.example:7800 lock-4.example:7070");
+        .containsSubsequence(
+            "holdfast member add 4 lock-4.example:7800 lock-4.example:7070",
+            "holdfast member promote 4");
 
     assertThat(folder.resolve("orders/client/operator.sh"))
         .content()
