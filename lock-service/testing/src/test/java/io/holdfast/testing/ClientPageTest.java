@@ -11,13 +11,17 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,9 +41,13 @@ class ClientPageTest {
       import static org.assertj.core.api.Assertions.assertThat;
       import io.holdfast.client.*;
       import io.holdfast.testing.*;
+      import java.io.InputStream;
+      import java.nio.file.*;
+      import java.security.KeyStore;
+      import java.security.cert.CertificateFactory;
       import java.time.Duration;
       import java.util.concurrent.*;
-      import javax.net.ssl.SSLContext;
+      import javax.net.ssl.*;
 
       public class Snippet implements Callable<Void> {
         interface Orders { void update(int id, String state, long token); }
@@ -67,6 +75,10 @@ class ClientPageTest {
           this.sslContext = SSLContext.getDefault();
         }
 
+        static Path file(String name) throws Exception {
+          return Path.of(Snippet.class.getResource(name).toURI());
+        }
+
         static void transfer(long one, long other) {}
         static void show(Object what) {}
         static void log(Object what) {}
@@ -91,6 +103,7 @@ class ClientPageTest {
   void everySnippetCompilesAsPrintedAndRuns() throws Exception {
     List<String> snippets = all(SNIPPET, page);
     assertThat(snippets).hasSizeGreaterThan(9);
+    writeCredentials();
     for (String snippet : snippets) {
       run(snippet);
     }
@@ -124,6 +137,20 @@ class ClientPageTest {
     }
   }
 
+  /** No snippet connects with them, so any CA will do. */
+  private void writeCredentials() throws Exception {
+    TrustManagerFactory system = TrustManagerFactory.getInstance("PKIX");
+    system.init((KeyStore) null);
+    byte[] ca =
+        ((X509TrustManager) system.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
+    Files.writeString(
+        directory.resolve("ca.pem"),
+        "-----BEGIN CERTIFICATE-----\n"
+            + Base64.getMimeEncoder().encodeToString(ca)
+            + "\n-----END CERTIFICATE-----\n");
+    Files.writeString(directory.resolve("application.token"), "secret\n");
+  }
+
   private static Stream<Class<?>> leaves(Class<?> type) {
     return type.isSealed()
         ? Arrays.stream(type.getPermittedSubclasses()).flatMap(ClientPageTest::leaves)
@@ -146,10 +173,13 @@ class ClientPageTest {
     return found;
   }
 
-  /** The one thing that differs from what is printed is where the first client connects to. */
+  /** What differs from the page is where the first client connects to, and where files are. */
   private void run(String snippet) throws Exception {
     Path source = directory.resolve("Snippet.java");
-    String code = snippet.replaceAll("HoldfastClient\\.connect\\(\".*?\"\\)", "this.client");
+    String code =
+        snippet
+            .replaceAll("HoldfastClient\\.connect\\(\".*?\"\\)", "this.client")
+            .replace("Path.of(", "file(");
     Files.writeString(source, AROUND.formatted(code));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter problems = new StringWriter();
