@@ -92,9 +92,13 @@ jobs:
       - run: mvn -B -ntp -DskipTests -pl chaos/holdfast -am install
       - run: mvn -B -ntp -pl chaos/holdfast failsafe:integration-test failsafe:verify -Dit.test=ContainerFaultsIT
   simulate:
-    name: simulated clusters, from seeds that no earlier run used
+    name: simulated clusters under the attack ${{ matrix.attack }}, from seeds that no earlier run used
     runs-on: ubuntu-24.04
     timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        attack: [simulation, applications]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
@@ -104,12 +108,13 @@ jobs:
           cache: maven
       - env:
           MINUTES: ${{ inputs.minutes || '60' }}
-        run: ./holdfast simulate --seeds "${GITHUB_RUN_NUMBER}000000" --minutes "$MINUTES" --keep-going
+          ATTACK: ${{ matrix.attack }}
+        run: ./holdfast simulate --attacks "$ATTACK" --seeds "${GITHUB_RUN_NUMBER}000000" --minutes "$MINUTES" --keep-going
       - name: Keep the reports
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: simulation
+          name: simulation-${{ matrix.attack }}
           path: simulation
   speed:
     name: speed against the last release
