@@ -16,10 +16,10 @@ import holdfast
 
 Message = dict[str, Any]
 FEATURES = ["shared", "semaphore", "election", "read", "events", "tls", "token"]
-FEATURES += ["scoped", "observe", "setToken", "resources", "stream"]
+FEATURES += ["scoped", "observe", "setToken", "resources", "stream", "maxHold", "acquireAll"]
 
 clients: dict[str, holdfast.Client] = {}
-leases: dict[int, holdfast.Lease] = {}
+leases: dict[int, holdfast.Lease | holdfast.LeaseGroup] = {}
 calls: dict[int, asyncio.Task[Message]] = {}
 scopes: dict[int, tuple[asyncio.Event, asyncio.Task[None]]] = {}
 """For each scoped lease, what ends its block, and the task that runs the block."""
@@ -42,21 +42,26 @@ def open_client(request: Message) -> holdfast.Client:
     )
 
 
+def wait_of(request: Message) -> float | None:
+    return None if request["waitMillis"] == -1 else float(request["waitMillis"] / 1000)
+
+
 def lock_of(request: Message) -> holdfast.Lock:
     client, name = clients[request["client"]], request["lock"]
     if request["op"] == "campaign":
         return client.campaign(name, request["value"])
-    wait = None if request["waitMillis"] == -1 else request["waitMillis"] / 1000
-    owner = request.get("owner")
+    terms: Message = {"wait": wait_of(request), "owner": request.get("owner")}
+    if "holdMillis" in request:
+        terms["max_hold"] = request["holdMillis"] / 1000
     if request["mode"] == "semaphore":
         permits = request.get("permits", 1)
-        return client.semaphore(name, request["limit"], permits=permits, wait=wait, owner=owner)
+        return client.semaphore(name, request["limit"], permits=permits, **terms)
     if request["mode"] not in ("exclusive", "shared"):
         raise holdfast.RefusedError("unsupported", f"mode {request['mode']}")
-    return client.lock(name, wait=wait, shared=request["mode"] == "shared", owner=owner)
+    return client.lock(name, shared=request["mode"] == "shared", **terms)
 
 
-def remaining(lease: holdfast.Lease | None) -> Message:
+def remaining(lease: holdfast.Lease | holdfast.LeaseGroup | None) -> Message:
     return {"remainingMillis": int(lease.remaining() * 1000) if lease else 0}
 
 
@@ -111,6 +116,12 @@ async def perform(request: Message) -> Message:
             return {"name": "holdfast-python", "protocol": 2, "features": FEATURES}
         case "open":
             clients[request["client"]] = open_client(request)
+        case "acquire" if "locks" in request:
+            locks = clients[request["client"]].locks(
+                *request["locks"], wait=wait_of(request), owner=request.get("owner")
+            )
+            group = leases[request["id"]] = await locks.acquire_async()
+            return {"result": "granted", "token": group[request["lock"]].token, **remaining(group)}
         case "acquire" | "campaign":
             number, lock = request["id"], lock_of(request)
             acquiring = start_block(number, lock) if request.get("scoped") else lock.acquire_async()

@@ -21,7 +21,8 @@ type request struct {
 	ID, Call, Lease                             int64
 	Op, Client, Lock, Owner, Mode, Value        string
 	Token, CAFile                               string
-	Endpoints                                   []string
+	Endpoints, Locks                            []string
+	HoldMillis                                  time.Duration
 	TTLMillis, RequestTimeoutMillis, WaitMillis time.Duration
 	Limit, Permits                              int
 	Scoped                                      bool
@@ -29,9 +30,26 @@ type request struct {
 
 type answer map[string]any
 
+// holding is a *holdfast.Lease or a group.
+type holding interface {
+	Token() int64
+	Remaining() time.Duration
+	AtRisk() <-chan struct{}
+	Context() context.Context
+	Release(context.Context) error
+}
+
+// group reports the token of one of its locks.
+type group struct {
+	*holdfast.Leases
+	lock string
+}
+
+func (g group) Token() int64 { return g.Lease(g.lock).Token() }
+
 var (
 	clients sync.Map // name to *holdfast.Client
-	leases  sync.Map // id to *holdfast.Lease
+	leases  sync.Map // id to holding
 	calls   sync.Map // id to context.CancelFunc
 	scopes  sync.Map // id of a scoped lease to func() error, which ends its work
 	output  sync.Mutex
@@ -76,7 +94,7 @@ func serve(ctx context.Context, r request) {
 	lease, granted := leases.Load(r.ID)
 	emit(reply)
 	if granted {
-		report(r.ID, lease.(*holdfast.Lease))
+		report(r.ID, lease.(holding))
 	}
 }
 
@@ -84,7 +102,7 @@ func perform(ctx context.Context, r request) (answer, error) {
 	switch r.Op {
 	case "hello":
 		features := []string{"shared", "semaphore", "election", "read", "events", "tls", "token"}
-		features = append(features, "scoped", "observe", "setToken", "resources", "stream")
+		features = append(features, "scoped", "observe", "setToken", "resources", "stream", "maxHold", "acquireAll")
 		return answer{"name": "holdfast-go", "protocol": 2, "features": features}, nil
 	case "open":
 		return answer{}, open(r)
@@ -98,7 +116,7 @@ func perform(ctx context.Context, r request) (answer, error) {
 		return answer{}, nil
 	case "remaining":
 		if lease, ok := leases.Load(r.Lease); ok {
-			return answer{"remainingMillis": lease.(*holdfast.Lease).Remaining().Milliseconds()}, nil
+			return answer{"remainingMillis": lease.(holding).Remaining().Milliseconds()}, nil
 		}
 		return answer{"remainingMillis": 0}, nil
 	case "release":
@@ -106,7 +124,7 @@ func perform(ctx context.Context, r request) (answer, error) {
 			if finish, scoped := scopes.LoadAndDelete(r.Lease); scoped {
 				return answer{}, finish.(func() error)()
 			}
-			return answer{}, lease.(*holdfast.Lease).Release(ctx)
+			return answer{}, lease.(holding).Release(ctx)
 		}
 		return nil, &holdfast.RefusedError{Code: "invalid-request", Message: "there is no such lease"}
 	case "acquire", "campaign", "leader", "read", "close", "observe", "setToken":
@@ -188,13 +206,16 @@ func withLeader(message answer, leader holdfast.Leader) answer {
 	return message
 }
 
-func acquire(ctx context.Context, client *holdfast.Client, r request) (*holdfast.Lease, error) {
+func acquire(ctx context.Context, client *holdfast.Client, r request) (holding, error) {
 	if r.Op == "campaign" {
 		return client.Campaign(ctx, r.Lock, r.Value)
 	}
 	options := []holdfast.Option{holdfast.Owner(r.Owner)}
 	if r.WaitMillis != -1 {
 		options = append(options, holdfast.Wait(r.WaitMillis*time.Millisecond))
+	}
+	if r.HoldMillis != 0 {
+		options = append(options, holdfast.MaxHold(r.HoldMillis*time.Millisecond))
 	}
 	switch r.Mode {
 	case "exclusive":
@@ -204,6 +225,10 @@ func acquire(ctx context.Context, client *holdfast.Client, r request) (*holdfast
 		options = append(options, holdfast.Semaphore(r.Limit, r.Permits))
 	default:
 		return nil, &holdfast.RefusedError{Code: "unsupported", Message: "mode " + r.Mode}
+	}
+	if r.Locks != nil {
+		all, err := client.AcquireAll(ctx, r.Locks, options...)
+		return group{all, r.Lock}, err
 	}
 	if r.Scoped {
 		return startWork(ctx, client, r, options)
@@ -233,7 +258,7 @@ func startWork(ctx context.Context, client *holdfast.Client, r request, options 
 	}
 }
 
-func report(id int64, lease *holdfast.Lease) {
+func report(id int64, lease holding) {
 	ctx := lease.Context()
 	select {
 	case <-lease.AtRisk():

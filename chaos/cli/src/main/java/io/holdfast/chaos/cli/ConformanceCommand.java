@@ -30,8 +30,9 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: 0 passed, 1 failed, 2 usage, 3 the suite or a driver could not start.",
       "",
-      "Example:",
-      "  holdfast chaos conformance --driver 'python3 driver.py'"
+      "Example, with the driver of the Python client in a checkout:",
+      "  holdfast chaos conformance \\",
+      "    --driver 'python3 lock-service/clients/python/tools/driver.py'"
     })
 final class ConformanceCommand implements Callable<Integer> {
   /** The suite remembers every call of a scenario. */

@@ -77,10 +77,19 @@ public final class DriverServer {
     record Leader(long token, Optional<String> value) {}
   }
 
-  /** A driver with the features {@code scoped}, {@code observe} and {@code setToken}. */
+  /**
+   * A driver with the features {@code scoped}, {@code maxHold}, {@code acquireAll}, {@code observe}
+   * and {@code setToken}.
+   */
   public interface Extended extends Elections {
     /** Starts work under the lock. Releasing the hold ends the work, and reports its result. */
     CompletableFuture<Optional<Hold>> acquireScoped(LockRequest request);
+
+    /** Acquires with a maximum hold time. */
+    CompletableFuture<Optional<Hold>> acquireFor(LockRequest request, Duration maxHold);
+
+    /** Acquires all locks or none, as one hold with the token of the request's lock. */
+    CompletableFuture<Optional<Hold>> acquireAll(LockRequest request, List<String> locks);
 
     /** Reports the leader, on any thread, until the future is cancelled or fails. */
     CompletableFuture<Optional<Hold>> observe(String lock, Consumer<Optional<Leader>> report);
@@ -183,6 +192,12 @@ public final class DriverServer {
     return request.path("lock").asText();
   }
 
+  private static List<String> texts(JsonNode array) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(text -> texts.add(text.asText()));
+    return texts;
+  }
+
   private void hello(long id) {
     ObjectNode answer = ok(id).put("name", library.name()).put("protocol", library.protocol());
     library.features().stream().sorted().forEach(answer.putArray("features")::add);
@@ -190,8 +205,7 @@ public final class DriverServer {
   }
 
   private void open(long id, JsonNode request) {
-    List<String> endpoints = new ArrayList<>();
-    request.path("endpoints").forEach(endpoint -> endpoints.add(endpoint.asText()));
+    List<String> endpoints = texts(request.path("endpoints"));
     ClientOptions options =
         new ClientOptions(
             request.path("client").asText(),
@@ -224,6 +238,13 @@ public final class DriverServer {
   }
 
   private CompletableFuture<Optional<Hold>> acquire(JsonNode request) {
+    if (request.has("locks")) {
+      return extended(request).acquireAll(wanted(request), texts(request.path("locks")));
+    }
+    if (request.has("holdMillis")) {
+      Duration maxHold = Duration.ofMillis(request.path("holdMillis").asLong());
+      return extended(request).acquireFor(wanted(request), maxHold);
+    }
     return request.path("scoped").asBoolean()
         ? extended(request).acquireScoped(wanted(request))
         : client(request).acquire(wanted(request));

@@ -7,6 +7,7 @@ import static io.holdfast.chaos.conformance.StrictPeer.SESSIONS;
 import static io.holdfast.chaos.conformance.StrictPeer.WATCHES_PER_CONNECTION;
 import static io.holdfast.chaos.conformance.Violation.require;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.Limits;
 import io.holdfast.chaos.conformance.Client.Call;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -41,6 +43,9 @@ final class WearScenarios {
   private static final int SMALL_BATCH = 8;
   private static final int WAITS_PER_LOCK = 4;
   private static final long SHORT_WAIT_MILLIS = 20;
+  private static final int LOCKS_PER_GROUP = 3;
+  private static final long SHORT_HOLD_MILLIS = 50;
+  private static final long LONG_HOLD_MILLIS = Duration.ofHours(1).toMillis();
 
   private final Stage stage;
   private final StrictPeer peer;
@@ -91,6 +96,11 @@ final class WearScenarios {
             .using(Set.of("shared", "semaphore", "scoped")),
         of("wear-losses", new Wear(WearScenarios::losses, full, full * repeat)),
         of("wear-waits", new Wear(WearScenarios::waits, BATCH, holds)),
+        of(
+            "wear-groups",
+            new Wear(WearScenarios::groups, BATCH, holds / LOCKS_PER_GROUP),
+            "acquireAll"),
+        of("wear-max-hold", new Wear(WearScenarios::timedHolds, BATCH, holds), "maxHold"),
         of("wear-elections", new Wear(WearScenarios::elections, BATCH, holds), "election", "read"),
         of(
             "wear-observations",
@@ -199,15 +209,75 @@ final class WearScenarios {
   }
 
   private void awaitWaits(int expected, String situation) throws InterruptedException {
+    awaitTotal("waits", SessionInfo::waits, expected, situation);
+  }
+
+  private void awaitTotal(
+      String what, ToIntFunction<SessionInfo> count, int expected, String situation)
+      throws InterruptedException {
     Stage.await(
         () -> {
-          anchor.requireValid("while it had many waits");
-          int waits = peer.testedSessions().stream().mapToInt(SessionInfo::waits).sum();
-          return waits == expected
+          anchor.requireValid("while it had many " + what);
+          int total = peer.testedSessions().stream().mapToInt(count).sum();
+          return total == expected
               ? Optional.empty()
               : Optional.of(
-                  "the service has %s waits %s; expected %s".formatted(waits, situation, expected));
+                  "the service has %s %s %s; expected %s"
+                      .formatted(total, what, situation, expected));
         });
+  }
+
+  /**
+   * A quarter of the groups waits for a rival, each beside one that times out and one that is
+   * cancelled. One group loses a lock, and must still release the others.
+   */
+  private void groups(int count) throws InterruptedException {
+    List<Lease> rivals = rivals(IntStream.range(0, count / 4).mapToObj(at -> name()).toList());
+    int blocked = rivals.size();
+    List<Call> groups =
+        new ArrayList<>(each(blocked, at -> group(rivals.get(at).lock(), NO_BOUND)));
+    List<Call> cancelled = each(blocked, at -> group(rivals.get(at).lock(), NO_BOUND));
+    for (Call brief : each(blocked, at -> group(rivals.get(at).lock(), SHORT_WAIT_MILLIS))) {
+      brief.ends("busy", "for a group with a lock that another client holds");
+    }
+    cancel(cancelled);
+    free(rivals);
+    groups.addAll(each(count - blocked, at -> group(name(), 0)));
+    granted(groups);
+    awaitHolds(count * LOCKS_PER_GROUP, "after " + count + " groups were granted");
+    lose(groups.subList(0, 1), "from a group");
+    release(groups.subList(1, count));
+  }
+
+  private Call group(String last, long waitMillis) {
+    ObjectNode acquire = client.acquiring(last, waitMillis);
+    ArrayNode locks = acquire.putArray("locks");
+    IntStream.range(1, LOCKS_PER_GROUP).forEach(at -> locks.add(name()));
+    locks.add(last);
+    return client.send(acquire);
+  }
+
+  /** A quarter is released early. The others expire, and are freed without the application. */
+  private void timedHolds(int count) throws InterruptedException {
+    List<Call> early = each(count / 4, at -> holdFor(LONG_HOLD_MILLIS));
+    List<Call> expiring = granted(each(count - early.size(), at -> holdFor(SHORT_HOLD_MILLIS)));
+    for (Call lease : expiring) {
+      lease.awaitLoss("after its maximum hold time", "hold-expired");
+    }
+    release(granted(early));
+    awaitHolds(0, "after their maximum hold time");
+    for (Call release : expiring.stream().map(Call::release).toList()) {
+      release.fails("lease-lost", false);
+    }
+  }
+
+  private Call holdFor(long millis) {
+    return client.send(client.acquiring(name(), 0).put("holdMillis", millis));
+  }
+
+  /** The anchor is not counted. */
+  private void awaitHolds(int expected, String situation) throws InterruptedException {
+    awaitTotal("holds", SessionInfo::holds, expected + 1, situation);
   }
 
   private void elections(int count) throws InterruptedException {

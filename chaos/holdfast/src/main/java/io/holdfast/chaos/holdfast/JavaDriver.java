@@ -18,6 +18,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseGroup;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LockInfo;
 import io.holdfast.client.LossReason;
@@ -86,7 +87,9 @@ public final class JavaDriver implements DriverServer.Library {
         "observe",
         "setToken",
         "resources",
-        "stream");
+        "stream",
+        "maxHold",
+        "acquireAll");
   }
 
   @Override
@@ -178,6 +181,25 @@ public final class JavaDriver implements DriverServer.Library {
       return inSession(
           open -> lock(open, request).tryAcquireAsync(request.timeout()),
           lease -> CompletableFuture.completedFuture(lease.map(LeaseHold::new)));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> acquireFor(LockRequest request, Duration maxHold) {
+      return inSession(
+          open -> lock(open, request).maxHold(maxHold).tryAcquireAsync(request.timeout()),
+          lease -> CompletableFuture.completedFuture(lease.map(LeaseHold::new)));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> acquireAll(LockRequest request, List<String> locks) {
+      return inSession(
+          open ->
+              open.locks(locks.toArray(String[]::new))
+                  .owner(request.owner())
+                  .tryAcquireAsync(request.timeout()),
+          group ->
+              CompletableFuture.completedFuture(
+                  group.map(it -> new GroupHold(it, request.lock()))));
     }
 
     @Override
@@ -362,6 +384,31 @@ public final class JavaDriver implements DriverServer.Library {
       OutcomeException closed = new OutcomeException(false, "closed", "the client was closed");
       observations.values().forEach(observation -> observation.completeExceptionally(closed));
       return client.closeAsync();
+    }
+  }
+
+  private record GroupHold(LeaseGroup group, String lock) implements DriverServer.Notifying {
+    @Override
+    public long token() {
+      return group.lease(lock).token();
+    }
+
+    @Override
+    public long remainingNanos() {
+      return group.remaining().toNanos();
+    }
+
+    @Override
+    public CompletableFuture<Void> release() {
+      return group.releaseAsync();
+    }
+
+    @Override
+    public void listen(Runnable atRisk, Consumer<String> lost) {
+      CompletableFuture<LossReason> first = new CompletableFuture<>();
+      var unused = first.thenApply(LeaseHold::word).thenAccept(lost);
+      group.lease(lock).onAtRisk(atRisk);
+      group.leases().forEach(lease -> lease.onLost(first::complete));
     }
   }
 
