@@ -135,7 +135,7 @@ public final class HoldfastServer implements AutoCloseable {
       opened.complete(gateway);
       Runnable reopenAudit = ownsProcess ? () -> Logging.reopenAudit(AuditLog.LOGGER) : () -> {};
       Secrets secrets = new Secrets(config, principals, gateway, peer, reopenAudit);
-      Upkeep upkeep = new Upkeep(secrets, new Shortages(config, ownsProcess), peer::refuseGrowth);
+      Upkeep upkeep = new Upkeep(secrets, new Shortages(config, ownsProcess), peer);
       return new HoldfastServer(peer, gateway, metrics, failure, secrets, upkeep, spans);
     } catch (GatewayException | RuntimeException e) {
       opened.completeExceptionally(e);

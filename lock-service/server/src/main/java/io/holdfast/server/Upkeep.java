@@ -1,16 +1,17 @@
 package io.holdfast.server;
 
+import io.holdfast.server.peer.Peer;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Checks once a second whether something the peer needs runs short, and whether a file of secrets
- * has changed. It has its own thread, because the checks may wait for a disk.
+ * has changed, and has the end of the log made durable. It has its own thread, because the checks
+ * may wait for a disk.
  */
 final class Upkeep implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.server");
@@ -25,16 +26,13 @@ final class Upkeep implements AutoCloseable {
           });
   private final Secrets secrets;
   private final Shortages shortages;
-  private final Consumer<Optional<String>> refuseGrowth;
+  private final Peer peer;
   private Optional<String> shortage = Optional.empty();
 
-  /**
-   * @param refuseGrowth is told what is short, or that nothing is
-   */
-  Upkeep(Secrets secrets, Shortages shortages, Consumer<Optional<String>> refuseGrowth) {
+  Upkeep(Secrets secrets, Shortages shortages, Peer peer) {
     this.secrets = secrets;
     this.shortages = shortages;
-    this.refuseGrowth = refuseGrowth;
+    this.peer = peer;
     var unused =
         thread.scheduleWithFixedDelay(
             this::look, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
@@ -42,6 +40,7 @@ final class Upkeep implements AutoCloseable {
 
   private void look() {
     try {
+      peer.syncLogEnd();
       Optional<String> found = shortages.find();
       if (!found.equals(shortage)) {
         found.ifPresentOrElse(
@@ -52,7 +51,7 @@ final class Upkeep implements AutoCloseable {
                     what),
             () -> LOG.info("the resource shortage is over"));
         shortage = found;
-        refuseGrowth.accept(found);
+        peer.refuseGrowth(found);
       }
       secrets.reloadIfChanged();
     } catch (RuntimeException e) {

@@ -159,6 +159,11 @@ public final class Peer implements PeerPort, AutoCloseable {
     service.refuseGrowth(shortage);
   }
 
+  /** See {@link MapDbLogStorage#syncLogEnd}. */
+  public void syncLogEnd() {
+    storage.syncLogEnd();
+  }
+
   /**
    * Reads the certificates for the connections between peers again.
    *

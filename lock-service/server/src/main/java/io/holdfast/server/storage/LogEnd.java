@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * exactly like one that a power cut tore. Whatever is unreadable up to the position in this file is
  * damage, so a position is written only after its record is durable. A record without a {@link
  * RecordCopies copy} is acknowledged only when its position is durable too. For one with a copy the
- * position is written without an fsync: it survives the process, but perhaps not a power cut.
+ * position is written without an fsync: it survives the process, and a power cut only after the
+ * next {@link #sync}.
  *
- * <p>The position is stored twice, in different pages, and the higher readable copy counts. So one
- * damaged or stale sector here hides nothing. A position is only a lower bound, and stays true when
- * a version that does not know this file writes further segments.
+ * <p>A durable position is stored twice, in different pages, and the higher readable copy counts.
+ * So one damaged or stale sector here does not hide it. A position is only a lower bound, and stays
+ * true when a version that does not know this file writes further segments.
  *
  * <p>Owned by the thread that commits.
  */
@@ -36,6 +37,7 @@ final class LogEnd {
   private final String description;
   private final byte[] pages = new byte[COPIES * PagedVolume.PAGE_BYTES];
   private @Nullable DiskFile file;
+  private @Nullable Position notDurable;
 
   /** A record of a segment. */
   record Position(long segment, long record) {
@@ -92,6 +94,7 @@ final class LogEnd {
     }
     try {
       writeDurably(file());
+      notDurable = null;
     } catch (IOException e) {
       throw failure(position, e);
     }
@@ -104,8 +107,16 @@ final class LogEnd {
   void moveWithoutFsync(Position position) {
     try {
       file().write(0, seal(position), 0, COPY_BYTES);
+      notDurable = position;
     } catch (IOException e) {
       throw failure(position, e);
+    }
+  }
+
+  /** Makes the newest position durable, unless it is. */
+  void sync() {
+    if (notDurable != null) {
+      moveTo(notDurable);
     }
   }
 

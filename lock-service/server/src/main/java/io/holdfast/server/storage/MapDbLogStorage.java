@@ -52,6 +52,7 @@ public final class MapDbLogStorage implements LogStorage {
   private final ReentrantLock lock = new ReentrantLock();
   private final Queue<Batch> waiting = new ArrayDeque<>();
   private final AtomicBoolean failed = new AtomicBoolean();
+  private final AtomicBoolean logEndDue = new AtomicBoolean();
   private final AtomicLong commits = new AtomicLong();
   private final TimeHistogram commitTimes =
       new TimeHistogram(0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5);
@@ -212,7 +213,24 @@ public final class MapDbLogStorage implements LogStorage {
       }
       workers().listener().durable(group.get(group.size() - 1).number());
       core.tidy();
+      syncLogEndIfDue(); // Under load, this loop never ends.
       group = takeGroup();
+    }
+  }
+
+  /**
+   * Has the end of the log recorded durably soon, between two commits. After that, a start detects
+   * the loss of the newest records even if their copies are lost too. Any thread; does not wait.
+   */
+  public void syncLogEnd() {
+    if (logEndDue.compareAndSet(false, true)) {
+      workers().log().execute(this::syncLogEndIfDue);
+    }
+  }
+
+  private void syncLogEndIfDue() {
+    if (logEndDue.getAndSet(false)) {
+      core.syncLogEnd();
     }
   }
 

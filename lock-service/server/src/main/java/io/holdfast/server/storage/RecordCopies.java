@@ -117,7 +117,7 @@ final class RecordCopies {
       if (copy != null) {
         return copy;
       }
-      // Clients choose what earlier copies contain, so nothing inside one may pass for a copy.
+      // Clients choose what earlier copies contain, so an intact one is skipped as a whole.
       byte[] earlier = copyAt(written, at, fileNumber, record - 1);
       earlier = earlier != null ? earlier : copyAt(written, at, fileNumber, record - 2);
       at += earlier == null ? SECTOR_BYTES : (int) roundUp(earlier.length, SECTOR_BYTES);

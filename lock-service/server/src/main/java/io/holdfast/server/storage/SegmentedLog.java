@@ -132,6 +132,11 @@ final class SegmentedLog {
     end.moveTo(new LogEnd.Position(newestSegment, newestRecords));
   }
 
+  /** See {@link LogEnd#sync}. */
+  void syncEnd() {
+    end.sync();
+  }
+
   /**
    * Every start begins a segment of two megabytes. A peer that restarts over and over would fill
    * its disk, so the entries of many segments are written into one new segment, and the old ones
@@ -151,8 +156,10 @@ final class SegmentedLog {
   void append(List<Batch> batches) {
     List<LogOperation> operations = new ArrayList<>();
     Bounds bounds = new Bounds(locations.head(), locations.lastIndex());
+    boolean hasHardState = false;
     for (Batch batch : batches) {
       bounds = addOperations(operations, bounds, batch);
+      hasHardState |= batch.hardState() != null;
     }
     ByteBuffer frame = LogCodec.encode(operations);
     if (frame.capacity() > RECORD_BYTES_MAX) {
@@ -176,8 +183,9 @@ final class SegmentedLog {
       file.commit();
     }
     newestRecords = file.records();
-    // A copy is lost with its file, so the end marker must name each segment durably.
-    if (copied && activeBytes > 0) {
+    // A copy is lost with its file, so the end marker must name each segment durably. Terms and
+    // votes are too rare for the second fsync to matter.
+    if (copied && activeBytes > 0 && !hasHardState) {
       end.moveWithoutFsync(new LogEnd.Position(newestSegment, newestRecords));
     } else {
       markEnd();

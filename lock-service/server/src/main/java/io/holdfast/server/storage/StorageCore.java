@@ -160,6 +160,11 @@ public final class StorageCore {
     }
   }
 
+  /** Makes the position of the newest record durable. For the thread that commits. */
+  void syncLogEnd() {
+    log.syncEnd();
+  }
+
   /** Entries for a request; empty when the first of them is no longer stored. */
   public List<Entry> fetch(Fetch request) {
     return entryReader.read(request);

@@ -56,6 +56,7 @@ class DamagedSectorsTest {
       }
     }
     vote();
+    append(10);
     String newest = newestSegment();
     assertThat(wasSpare(newest)).isTrue();
 
@@ -75,8 +76,8 @@ class DamagedSectorsTest {
     }
     compactTo(20, 61_000);
     append(70_000);
-    append(10);
     vote();
+    append(10);
 
     damageEverything(afterPowerCut());
 
@@ -96,7 +97,7 @@ class DamagedSectorsTest {
     for (int i = 0; i < 900; i++) {
       append(16_000);
     }
-    int last = sectorOfAVote();
+    int last = sectorOfAnAppend();
     String newest = newestSegment();
     assertThat(newest).isEqualTo(FileNames.segment(3));
     assertThat(wasSpare(newest)).isTrue();
@@ -176,7 +177,7 @@ class DamagedSectorsTest {
     for (int i = 0; i < 100; i++) {
       append(30);
     }
-    int last = sectorOfAVote();
+    int last = sectorOfAnAppend();
     disk.delete(FileNames.LOG_END);
     for (int sector : disk.writtenSectors(FIRST)) {
       if (sector > last + 1) {
@@ -211,10 +212,10 @@ class DamagedSectorsTest {
     return RecordCopiesTest.withDurableLogEnd(disk.afterPowerCut(random));
   }
 
-  /** Commits a vote, and returns the sector in which its record begins. */
-  private int sectorOfAVote() {
+  /** Commits a small record, and returns the sector in which it begins. */
+  private int sectorOfAnAppend() {
     byte[] before = disk.bytes(newestSegment());
-    vote();
+    append(0);
     byte[] after = disk.bytes(newestSegment());
     return Arrays.mismatch(before, after) / SECTOR_BYTES;
   }

@@ -17,6 +17,7 @@ import io.holdfast.server.storage.testing.SimulatedDisk.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -86,6 +87,32 @@ class MapDbLogStorageTest {
       assertThat(listener.acknowledged).containsExactly(1L, 2L, 100L);
       assertThat(forces).hasValue(2);
       assertThat(storage.commits()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void theLogEndIsSyncedBetweenCommitsThatFollowWithoutAPause() {
+    CountDownLatch reached = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    List<Long> commitsAtForces = new ArrayList<>();
+    try (MapDbLogStorage storage = startedOverSimulatedDisk()) {
+      storage.persist(append(1));
+      listener.awaitAcknowledged(1);
+      disk.observe(
+          operation -> {
+            if (operation == Operation.FORCE) {
+              commitsAtForces.add(storage.commits());
+              reached.countDown();
+              awaitOrFail(released);
+            }
+          });
+      storage.persist(append(2));
+      awaitOrFail(reached);
+      storage.syncLogEnd();
+      storage.persist(append(3));
+      released.countDown();
+      listener.awaitAcknowledged(3);
+      assertThat(commitsAtForces).containsExactly(1L, 2L, 2L);
     }
   }
 

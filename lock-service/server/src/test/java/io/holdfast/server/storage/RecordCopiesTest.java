@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
+import io.holdfast.raft.HardState;
+import io.holdfast.raft.PeerId;
 import io.holdfast.raft.spi.LogStorage.Batch;
 import io.holdfast.raft.spi.LogStorage.Fetch;
 import io.holdfast.raft.spi.StorageException;
@@ -147,6 +149,29 @@ class RecordCopiesTest {
       zero(image, sector, (int) (image.size(SEGMENT) / SECTOR_BYTES));
       assertThatThrownBy(() -> stateIn(image)).hasMessageContaining("record 4 is unreadable");
     }
+  }
+
+  @Test
+  void theLossOfARecordWithItsCopyIsRefusedAfterAPowerCutOnceTheEndIsSynced() {
+    int sector = append(1_000) + 1;
+    int forces = disk.count(Operation.FORCE);
+    core.syncLogEnd();
+    core.syncLogEnd();
+    assertThat(disk.count(Operation.FORCE)).isEqualTo(forces + 1);
+
+    SimulatedDisk image = afterPowerCut();
+    zero(image, sector, (int) (image.size(SEGMENT) / SECTOR_BYTES));
+    assertThatThrownBy(() -> stateIn(image)).hasMessageContaining("record 3 is unreadable");
+  }
+
+  @Test
+  void theLossOfAVoteWithItsCopyIsAlwaysRefused() throws IOException {
+    byte[] before = disk.bytes(SEGMENT);
+    core.commit(List.of(new Batch(0, new HardState(2, new PeerId(1), 77), null, 0, List.of())));
+
+    SimulatedDisk image = afterPowerCut();
+    image.open(SEGMENT).write(0, before, 0, before.length);
+    assertThatThrownBy(() -> stateIn(image)).hasMessageContaining("Stored data is damaged");
   }
 
   @Test

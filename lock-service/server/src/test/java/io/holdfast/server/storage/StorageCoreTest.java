@@ -101,9 +101,8 @@ class StorageCoreTest {
     for (int i = 0; i < 9; i++) {
       core.commit(
           List.of(
-              batch(new HardState(i + 2, null), null, 0, List.of()),
-              batch(null, null, 0, entries(i + 2, 2 * i + 2, 2 * i + 2)),
-              batch(null, null, 0, entries(i + 2, 2 * i + 3, 2 * i + 3))));
+              batch(null, null, 0, entries(1, 2 * i + 2, 2 * i + 2)),
+              batch(null, null, 0, entries(1, 2 * i + 3, 2 * i + 3))));
     }
     assertThat(disk.count(Operation.FORCE) - forces).isEqualTo(9);
     assertThat(disk.count(Operation.WRITE) - writes).isEqualTo(2 * 9);
