@@ -134,7 +134,7 @@ jobs:
           releases=(lock-service/compatibility/releases/*)
           git worktree add --detach ../baseline "$(git rev-list -1 "${releases[@]##*/}")"
       - name: Compare; a loss beyond the noise exits with 3
-        run: ./holdfast compare --systems holdfast --baseline ../baseline --rounds 9 --starts 5 --out speed
+        run: ./holdfast compare --systems holdfast --baseline ../baseline --rounds 9 --starts 8 --out speed
       - name: Show the tables
         if: always()
         run: cat speed/performance.md >>"$GITHUB_STEP_SUMMARY"

@@ -69,11 +69,11 @@ record Report(
       }
     }
     if (contenders.contains(Contender.BASELINE)
-        && plan.timing().rounds() < Results.TELLING_ROUNDS_MIN) {
+        && Math.min(plan.timing().rounds(), plan.starts()) < Results.TELLING_ROUNDS_MIN) {
       notes.add(
           "A loss against the baseline shows only in "
               + Results.TELLING_ROUNDS_MIN
-              + " rounds or more");
+              + " or more rounds and starts");
     }
     losses().forEach(load -> notes.add("Holdfast is slower than the baseline: " + load.title()));
     return notes;

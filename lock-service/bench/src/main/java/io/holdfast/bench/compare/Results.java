@@ -119,14 +119,14 @@ final class Results {
   }
 
   /**
-   * Whether the first system is slower beyond the noise: by more than 5 % in more than three
-   * quarters of the rounds. Too few rounds show nothing.
+   * Whether the first system is slower beyond the noise: by more than 5 % in at least seven eighths
+   * of the rounds. Too few rounds show nothing.
    */
   boolean isSlower(String first, String second, String column) {
     List<Double> ratios =
         ratios(rounds(first, column), rounds(second, column), Measured::perSecond);
     long slower = ratios.stream().filter(ratio -> ratio < 0.95).count();
-    return ratios.size() >= TELLING_ROUNDS_MIN && 4 * slower > 3L * ratios.size();
+    return ratios.size() >= TELLING_ROUNDS_MIN && 8 * slower >= 7L * ratios.size();
   }
 
   static OptionalDouble medianRatio(

@@ -83,11 +83,21 @@ final class Turns implements AutoCloseable {
     while (warmUp.seconds() < timing.firstWarmUpSeconds() * loads.size()
         || (warmUp.isRising() && warmUp.seconds() < timing.firstWarmUpSecondsMax())) {
       for (Load load : loads) {
-        warmUp.add(load, worker.load(load, 0, WarmUp.SLICE_SECONDS, 0).perSecond());
+        warmUp.add(load, warm(worker, load, 0, WarmUp.SLICE_SECONDS).perSecond());
       }
     }
     results.warmUp(contender.id(), warmUp);
     tell("%s, seconds of warm-up: %s", contender.title(), warmUp);
+  }
+
+  /** A load that is not reported. An overlap fails the system all the same. */
+  private static Measured warm(WorkerProcess worker, Load load, int warmUpSeconds, int seconds)
+      throws IOException {
+    Measured measured = worker.load(load, warmUpSeconds, seconds, 0);
+    if (measured.overlaps() > 0) {
+      throw new IOException("held twice " + measured.overlaps() + " times during the warm-up");
+    }
+    return measured;
   }
 
   private void launch(Contender contender) {
@@ -108,7 +118,7 @@ final class Turns implements AutoCloseable {
 
   void warmUp(Contender contender, List<Load> loads, int seconds) {
     for (Load load : loads) {
-      attempt(contender, worker -> worker.load(load, seconds, 1, 0));
+      attempt(contender, worker -> warm(worker, load, seconds, 1));
     }
   }
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LockLoad implements AutoCloseable {
   private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long CHECKED_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long CHECKED_MILLIS_MIN = 100;
   private static final long END_PATIENCE_MILLIS = 60_000;
 
   private final LockSystem system;
@@ -50,7 +51,7 @@ final class LockLoad implements AutoCloseable {
 
   /**
    * Warms up, then measures. In the first half of the warm-up each lock is held long enough for an
-   * overlapping grant to be seen.
+   * overlapping grant to be seen. Without a warm-up, that follows the measurement.
    *
    * @param warmUpSeconds not counted
    * @param seconds that count
@@ -58,16 +59,23 @@ final class LockLoad implements AutoCloseable {
    */
   Measured measure(int warmUpSeconds, int seconds, int extra) throws Exception {
     long halfMillis = TimeUnit.SECONDS.toMillis(warmUpSeconds) / 2;
-    holdNanos = CHECKED_HOLD_NANOS;
-    TimeUnit.MILLISECONDS.sleep(halfMillis);
-    holdNanos = 0;
+    holdLocks(halfMillis);
     TimeUnit.MILLISECONDS.sleep(halfMillis);
     Windows windows = new Windows(latencies, system::memberPids, /* driverIsMember= */ false);
     Measured measured = windows.measure(seconds, extra);
+    holdLocks(CHECKED_MILLIS_MIN - halfMillis);
     String first = firstError.get();
     return measured
         .plus(Measured.errors(errors.sum(), first == null ? "" : first))
         .withOverlaps(exclusion.overlaps());
+  }
+
+  private void holdLocks(long millis) throws InterruptedException {
+    if (millis > 0) {
+      holdNanos = CHECKED_HOLD_NANOS;
+      TimeUnit.MILLISECONDS.sleep(millis);
+      holdNanos = 0;
+    }
   }
 
   private void loop(LockClient client, String lock) {

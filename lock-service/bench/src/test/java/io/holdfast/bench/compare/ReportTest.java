@@ -128,7 +128,12 @@ class ReportTest {
 
     results.add("holdfast", "64x64-cold", measured(990, ""));
     results.add("baseline", "64x64-cold", measured(1_000, ""));
-    assertThat(report.losses()).isEmpty();
+    for (int round = 5; round <= 8; round++) {
+      assertThat(report.losses()).isEmpty();
+      results.add("holdfast", "64x64-cold", measured(900, ""));
+      results.add("baseline", "64x64-cold", measured(1_000, ""));
+    }
+    assertThat(report.losses()).as("seven rounds of eight").hasSize(1);
   }
 
   @Test
