@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * observers. Candidates lead in the order in which they came. Safe for use by many threads.
  */
 public final class Election {
+  private static final long REREAD_NANOS = 500_000_000;
+
   private final DistributedLock.Context context;
   private final DistributedLock lock;
 
@@ -179,7 +182,10 @@ public final class Election {
         case UNAVAILABLE, UNKNOWN -> read();
         case CLOSED, SESSION_LOST -> stopped = true;
         case REFUSED -> {
-          if (!stopped) {
+          if (failure.detail().error() == ErrorCode.UNAUTHORIZED) {
+            // The watch decides how long to wait for new credentials.
+            context.calls().later(REREAD_NANOS, this::read);
+          } else if (!stopped) {
             stop();
             refused(failure);
           }

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.ClientLog;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 
 /** Learns who leads. The client's callback executor calls it. */
@@ -7,6 +9,9 @@ public interface ElectionListener {
   /** The leader or its value changed; empty if there is no leader. Also called at the beginning. */
   void leader(Optional<Leader> leader);
 
-  /** The observation was refused; no more calls follow. */
-  default void refused(HoldfastException why) {}
+  /** The observation was refused; no more calls follow. By default it logs a warning. */
+  default void refused(HoldfastException why) {
+    ClientLog.log(
+        Level.WARNING, "an observation of an election has ended: " + why.getMessage(), null);
+  }
 }

@@ -1,6 +1,8 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Event;
+import io.holdfast.client.internal.ClientLog;
+import java.lang.System.Logger.Level;
 
 /**
  * Receives the changes of watched locks, in order. While more than 1,000 changes wait for a
@@ -31,7 +33,9 @@ public interface WatchListener {
 
   /**
    * The watch has ended, because it was refused or the client had to start anew. No more calls
-   * follow.
+   * follow. By default it logs a warning.
    */
-  default void refused(HoldfastException why) {}
+  default void refused(HoldfastException why) {
+    ClientLog.log(Level.WARNING, "a watch has ended: " + why.getMessage(), null);
+  }
 }

@@ -223,6 +223,29 @@ class KeepAliveTest {
   }
 
   @Test
+  void acquireGoesOnInANewSessionIfItsOwnOpensTooLate() {
+    script.answersSessions = false;
+    CompletableFuture<Lease> acquiring =
+        client.lock("x").sessionTtl(Duration.ofSeconds(1)).acquireAsync();
+    script.advanceMillis(1_000);
+    script.answersSessions = true;
+    script.line().answer(Request.OpenSession.class, new Reply.SessionOpened(1, 1_000, false));
+    script.line().answer(Request.Acquire.class, granted("x", 1));
+
+    assertThat(acquiring.join().session()).isEqualTo(Script.SESSION);
+  }
+
+  @Test
+  void acquireWhoseSessionIsStillOpeningLearnsThatTheClientIsClosed() {
+    script.answersSessions = false;
+    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    CompletableFuture<Void> unused = client.closeAsync();
+
+    assertThatThrownBy(() -> acquiring.getNow(null))
+        .hasCauseInstanceOf(ClientClosedException.class);
+  }
+
+  @Test
   void unansweredAttachIsRepeatedAfterALaterKeepAlive() {
     Lease unused = script.held(client.lock("x"));
     script.answersAttaches = false;

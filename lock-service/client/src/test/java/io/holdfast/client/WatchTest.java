@@ -11,7 +11,10 @@ import io.holdfast.api.RequestMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** A client that does nothing but watch. */
@@ -122,6 +125,36 @@ class WatchTest {
     assertThat(notices).isEmpty();
     refuseCredentials(peer, 10_000);
     assertThat(notices).containsExactly("AccessDeniedException");
+  }
+
+  @Test
+  void theEndOfAWatchOrObservationIsLoggedIfItsListenerIsALambda() {
+    List<String> logged = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger("io.holdfast.client");
+    logger.setFilter(line -> !logged.add(line.getMessage()));
+    try {
+      Watch unused = client.election("x").observe(leader -> {});
+      refuseCredentials(script, 100);
+    } finally {
+      logger.setFilter(null);
+    }
+    assertThat(logged)
+        .containsOnlyOnce(
+            "a watch has ended: who?", "an observation of an election has ended: who?");
+  }
+
+  @Test
+  void aRunningObservationOutlastsRefusedCredentialsThatMeetItsRead() {
+    Script peer = new Script();
+    List<Optional<Leader>> leaders = new ArrayList<>();
+    Watch unused = peer.client("a:1").election("x").observe(leaders::add);
+    peer.line().answer(Request.Watch.class, new Reply.Watching(1, 9, false));
+    refuseCredentials(peer, 2_000);
+    peer.answersGreetings = true;
+    peer.advanceMillis(3_000);
+
+    assertThat(peer.line().all(Request.Watch.class)).hasSize(1);
+    assertThat(peer.line().all(Request.GetLock.class)).isNotEmpty();
   }
 
   @Test

@@ -170,7 +170,11 @@ public final class Acquisition {
 
     @Override
     public void failed(CallFailure failure) {
-      finish(failure);
+      if (failure.kind() == CallFailure.Kind.SESSION_LOST) {
+        askElsewhere(failure);
+      } else {
+        finish(failure);
+      }
     }
   }
 
