@@ -85,31 +85,44 @@ func (c *Client) Leader(ctx context.Context, name string) (Leader, error) {
 
 // Observe calls report with the leader, now and after each change; a slow report gets the latest
 // state. It outlasts outages, and returns when ctx ends, the client is closed or a peer refuses.
+// Once it has reported, it allows one Timeout for the replacement of refused credentials, and
+// polls while the connection is at its limit of watches.
 func (c *Client) Observe(ctx context.Context, name string, report func(Leader)) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
 	defer runtime.KeepAlive(c)
 	known := Leader{Token: -1}
+	var refusedSince time.Time
 	for ctx.Err() == nil {
 		conn, err := c.link.connect(ctx, nil)
 		if err == nil {
-			err = c.observeOn(ctx, conn, name, func(leader Leader) {
+			err = c.observeOn(ctx, conn, name, known.Token >= 0, func(leader Leader) {
+				refusedSince = time.Time{}
 				if leader != known {
 					known = leader
 					report(leader)
 				}
 			})
 		}
-		if err != nil {
+		if err == nil {
+			continue
+		}
+		if refusedSince.IsZero() {
+			refusedSince = time.Now()
+		}
+		var refusal *RefusedError
+		if !errors.As(err, &refusal) || refusal.Code != "unauthorized" || known.Token < 0 ||
+			time.Since(refusedSince) >= c.config.Timeout {
 			return err
 		}
+		sleep(c.link.step, ctx.Done(), c.link.ctx.Done())
 	}
 	return ctx.Err()
 }
 
 // observeOn reads after each event, and so misses no change, while the watch lasts.
-func (c *Client) observeOn(ctx context.Context, conn *conn, name string, report func(Leader)) error {
+func (c *Client) observeOn(ctx context.Context, conn *conn, name string, running bool, report func(Leader)) error {
 	w := conn.watch(name)
 	defer w.leave()
 	// Only an answered watch can be ended. Not waiting for it could exhaust the peer's limit.
@@ -118,7 +131,7 @@ func (c *Client) observeOn(ctx context.Context, conn *conn, name string, report 
 	defer period.Stop()
 	for ctx.Err() == nil {
 		changed, refusal := w.next()
-		if refusal != nil && !refusal.Retry {
+		if refusal != nil && !refusal.Retry && !(running && refusal.Error == "limit-exceeded") {
 			return failure(refusal, false)
 		}
 		leader, err := c.Leader(ctx, name)

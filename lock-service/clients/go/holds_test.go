@@ -272,3 +272,13 @@ func TestAWatchThatIsRefusedForNowIsAskedForAgainOnTheSameConnection(t *testing.
 	equal(t, request.Op, "watch")
 	equal(t, request.socket, first.socket)
 }
+
+func TestTheReleaseOfSeveralLocksNamesEachCauseOnce(t *testing.T) {
+	s := newScript(t)
+	all := newLeases(background, s.lease("a", 1), s.lease("b", 1))
+	ctx, cancel := context.WithCancel(background)
+	cancel()
+	err := all.Release(ctx)
+	is(t, err, ErrOutcomeUnknown)
+	equal(t, strings.Count(err.Error(), "not confirmed"), 1)
+}

@@ -13,8 +13,8 @@ type Leases struct {
 	ctx    context.Context
 }
 
-// AcquireAll waits for 1 to 256 exclusive locks and gets all of them or none, so calls that name
-// them in different orders cannot deadlock. Otherwise as [Client.Acquire].
+// AcquireAll waits for several exclusive locks and gets all of them or none, so calls that name
+// them in different orders cannot deadlock. The service allows 64. Otherwise as [Client.Acquire].
 func (c *Client) AcquireAll(ctx context.Context, names []string, options ...Option) (*Leases, error) {
 	t := newTerms(slices.Clone(names), options)
 	if len(names) < 1 || len(names) > locksMax {
@@ -77,16 +77,19 @@ func (l *Leases) Remaining() time.Duration {
 // AtRisk is as [Lease.AtRisk].
 func (l *Leases) AtRisk() <-chan struct{} { return l.leases[0].AtRisk() }
 
-// Release releases all the locks as [Lease.Release] does, and joins the errors.
+// Release releases all the locks as [Lease.Release] does, and joins the distinct errors.
 func (l *Leases) Release(ctx context.Context) error {
 	for _, lease := range l.leases {
 		_, _ = lease.beginRelease()
 	}
 	ctx, cancel := withTimeout(ctx, l.leases[0].client.config.Timeout)
 	defer cancel()
-	errs := make([]error, len(l.leases))
-	for i, lease := range l.leases {
-		errs[i] = lease.Release(ctx)
+	var errs []error
+	for _, lease := range l.leases {
+		err := lease.Release(ctx)
+		if err != nil && !slices.ContainsFunc(errs, func(it error) bool { return it.Error() == err.Error() }) {
+			errs = append(errs, err)
+		}
 	}
 	return errors.Join(errs...)
 }

@@ -17,7 +17,7 @@ from ._leader import LeaderLoop
 from ._link import Link, Settings
 from ._lock import Lock, LockGroup
 from ._loop import Job
-from ._reads import Leader, LockInfo
+from ._reads import Leader, LockInfo, Observation
 from ._threads import Callback, Process, closed, wait_async
 
 T = TypeVar("T")
@@ -142,17 +142,17 @@ class Client:
 
     def observe(self, name: str) -> Iterator[Leader | None]:
         """Yields the leader now and after each change. A slow consumer gets the latest state."""
-        known = self.leader(name)
+        observation = Observation(name, self.leader(name))
+        yield observation.known
         while True:
-            yield known
-            known = self._change(name, known).run()
+            yield self._change(observation).run()
 
     async def observe_async(self, name: str) -> AsyncIterator[Leader | None]:
         """As `observe`."""
-        known = await self.leader_async(name)
+        observation = Observation(name, await self.leader_async(name))
+        yield observation.known
         while True:
-            yield known
-            known = await self._change(name, known).run_async()
+            yield await self._change(observation).run_async()
 
     def read(self, name: str) -> LockInfo:
         """The state of a lock, by a linearizable read."""
@@ -224,8 +224,8 @@ class Client:
         engine = self._engine()
         return Job(engine.loop, lambda: read(engine.link, name))
 
-    def _change(self, name: str, known: Leader | None) -> Job[Leader | None]:
-        return self._reading(lambda link, name: _reads.next_leader(link, name, known), name)
+    def _change(self, observation: Observation) -> Job[Leader | None]:
+        return self._reading(lambda link, _: observation.next_leader(link), observation.name)
 
 
 def _terms(

@@ -1,13 +1,17 @@
 """The state of a lock, and the leader of an election."""
 
+import asyncio
 import math
 import time
 from contextlib import suppress
 from dataclasses import dataclass
 
+from ._connection import Message
 from ._errors import RefusedError, UnavailableError
 from ._link import Link
 from ._loop import first
+
+POLL_SECONDS = 0.5
 
 
 @dataclass(frozen=True)
@@ -47,22 +51,61 @@ async def leader(link: Link, name: str) -> Leader | None:
     return Leader(info.holders[0].token, info.value) if info.holders else None
 
 
-async def next_leader(link: Link, name: str, known: Leader | None) -> Leader | None:
-    """Waits until the leader is another than `known`. Reads after each event, so misses none."""
-    period = link.settings.timeout / 2  # A periodic read finds a connection that died silently.
-    while True:
+class Observation:
+    """The changes of an election's leader after `known`."""
+
+    def __init__(self, name: str, known: Leader | None) -> None:
+        self.name = name
+        self.known = known
+        self._has_watched = False
+        self._refused_since = math.inf
+
+    async def next_leader(self, link: Link) -> Leader | None:
+        """Waits for a change. Refused credentials get one timeout for their replacement."""
+        while True:
+            try:
+                if await self._watch(link):
+                    return self.known
+            except RefusedError as refusal:
+                self._refused_since = min(self._refused_since, time.monotonic())
+                refused_for = time.monotonic() - self._refused_since
+                if refusal.code != "unauthorized" or refused_for >= link.settings.timeout:
+                    raise
+                await asyncio.sleep(POLL_SECONDS)
+
+    async def _watch(self, link: Link) -> bool:
+        """Whether the leader changed while a watch lasted. Reads after each event, so misses none.
+
+        If the peer has no room for the watch, it reads once and pauses.
+        """
+        period = link.settings.timeout / 2  # A periodic read finds a connection that died silently.
         connection = await link.connect(math.inf, link.never)
         assert connection
-        with connection.watching(name) as watch:
+        with connection.watching(self.name) as watch:
             while not connection.closed.done():
                 until = time.monotonic() + period
                 await first(watch.answer, until=until)
-                if watch.answer.done() and (reply := watch.answer.result()) and not reply["ok"]:
-                    if not reply.get("retry"):
-                        raise RefusedError(reply["error"], reply["message"])
-                    connection.close(reply["message"])
+                refused = watch.answer.done() and self._is_refused(watch.answer.result())
                 changed = watch.changed
                 with suppress(UnavailableError):
-                    if (current := await leader(link, name)) != known:
-                        return current
+                    current = await leader(link, self.name)
+                    self._refused_since = math.inf
+                    if current != self.known:
+                        self.known = current
+                        return True
+                if refused:
+                    break
                 await first(changed, connection.closed, until=until)
+        await first(connection.closed, until=time.monotonic() + POLL_SECONDS)
+        return False
+
+    def _is_refused(self, reply: Message | None) -> bool:
+        """Raises a final refusal. The limit of watches ends only a new observation."""
+        if reply is None:
+            return False
+        if reply["ok"]:
+            self._has_watched = True
+            return False
+        if reply.get("retry") or (reply["error"] == "limit-exceeded" and self._has_watched):
+            return True
+        raise RefusedError(reply["error"], reply["message"])

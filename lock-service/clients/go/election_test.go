@@ -1,0 +1,87 @@
+package holdfast
+
+import (
+	"errors"
+	"testing"
+	"time"
+)
+
+// An observer is a call of Observe that has reported token 1.
+type observer struct {
+	script
+	leaders chan Leader
+	ended   <-chan error
+}
+
+func newObserver(t *testing.T, timeout time.Duration) observer {
+	s, leaders := newScriptWith(t, time.Second, timeout), make(chan Leader, 1)
+	ended := inBackground(func() error {
+		return s.client.Observe(background, "a", func(leader Leader) { leaders <- leader })
+	})
+	o := observer{s, leaders, ended}
+	must(t, o.serve(1, ""))
+	return o
+}
+
+// serve names a leader until the observer reports it or ends. It refuses watches with the code, if any.
+func (o observer) serve(token int64, code string) error {
+	for deadline := time.After(testTimeout); ; {
+		select {
+		case request := <-o.requests:
+			if request.Op == "hello" || request.Op == "watch" && code != "" {
+				request.refuse(code)
+			} else {
+				request.answer(fields{"watch": 5, "holders": []fields{{"token": token}}})
+			}
+		case leader := <-o.leaders:
+			equal(o.t, leader.Token, token)
+			return nil
+		case err := <-o.ended:
+			return err
+		case <-deadline:
+			o.t.Fatal("timed out")
+		}
+	}
+}
+
+func refusedWith(t *testing.T, err error, code string) {
+	t.Helper()
+	var refusal *RefusedError
+	if !errors.As(err, &refusal) || refusal.Code != code {
+		t.Fatalf("got %v, want %s", err, code)
+	}
+}
+
+func TestTheLimitOfWatchesEndsANewObservation(t *testing.T) {
+	s := newScript(t)
+	ended := inBackground(func() error { return s.client.Observe(background, "a", func(Leader) {}) })
+	refusedWith(t, observer{s, nil, ended}.serve(1, "limit-exceeded"), "limit-exceeded")
+}
+
+func TestARunningObservationPollsAtTheLimitOfWatches(t *testing.T) {
+	o := newObserver(t, longTTL)
+	o.disconnect()
+	must(t, o.serve(2, "limit-exceeded"))
+	must(t, o.serve(3, "limit-exceeded"))
+}
+
+func TestAnObservationOutlastsATokenThatIsReplacedTooLate(t *testing.T) {
+	o := newObserver(t, longTTL)
+	o.takeOver("hello")
+	o.disconnect()
+	for refused := 0; refused < 2; {
+		if request := await(t, o.requests); request.Op == "hello" {
+			request.refuse("unauthorized")
+			refused++
+		}
+	}
+	o.takeOver()
+	must(t, o.serve(2, ""))
+}
+
+func TestCredentialsThatStayRefusedEndAnObservation(t *testing.T) {
+	o := newObserver(t, time.Second)
+	o.takeOver("hello")
+	o.disconnect()
+	refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+}
