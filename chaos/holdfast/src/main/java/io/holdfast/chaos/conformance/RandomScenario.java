@@ -50,6 +50,11 @@ final class RandomScenario {
     void run() throws IOException, InterruptedException;
   }
 
+  @FunctionalInterface
+  private interface Provocation {
+    void run() throws InterruptedException;
+  }
+
   private final Stage stage;
   private final StrictPeer peer;
   private final boolean shortTtl;
@@ -160,10 +165,10 @@ final class RandomScenario {
     peer.lowOnDisk(false);
   }
 
-  private void fillQueue() throws IOException, InterruptedException {
+  private void fillQueue() throws InterruptedException {
     String lock = freshName();
     steps.rival(lock);
-    Action fill =
+    Provocation fill =
         () -> {
           for (int sent = 0; sent <= StrictPeer.WAITERS_PER_LOCK; sent++) {
             ledger.acquiring(client.send(client.acquiring(lock, NO_BOUND)));
@@ -175,9 +180,9 @@ final class RandomScenario {
     ledger.waits().stream().filter(wait -> wait.lock().equals(lock)).forEach(Call::cancel);
   }
 
-  private void useUpSessions() throws IOException, InterruptedException {
+  private void useUpSessions() throws InterruptedException {
     // The client may take the place of its ended session first, so this is repeated.
-    Action crowdOut =
+    Provocation crowdOut =
         () -> {
           peer.useUpSessions();
           client.wire().disconnect();
@@ -228,22 +233,21 @@ final class RandomScenario {
    *
    * @param provoke precedes each try of a free lock
    */
-  private void awaitRefusal(String text, Action provoke) throws IOException, InterruptedException {
+  private void awaitRefusal(String text, Provocation provoke) throws InterruptedException {
     AtomicBoolean refused = client.wire().listenFor(text);
-    long end = System.nanoTime() + Stage.DEADLINE.toNanos();
-    Optional<Call> probe = Optional.empty();
-    while (!refused.get()) {
-      if (System.nanoTime() - end >= 0) {
-        throw Violation.unlessSlow("no request of the client was refused with " + text);
-      }
-      if (probe.isEmpty() || !probe.get().isPending()) {
-        provoke.run();
-        probe =
-            Optional.of(
-                ledger.acquiring(client.send(client.acquiring(stage.lock() + "/probe", 0))));
-      }
-      Thread.sleep(Stage.LOOK_MILLIS);
-    }
+    List<Call> probes = new ArrayList<>();
+    Stage.await(
+        () -> {
+          if (refused.get()) {
+            return Optional.empty();
+          }
+          if (probes.stream().noneMatch(Call::isPending)) {
+            provoke.run();
+            probes.add(ledger.acquiring(client.send(client.acquiring(stage.lock() + "/probe", 0))));
+          }
+          return Optional.of("no request of the client was refused with " + text);
+        },
+        Violation::unlessSlow);
   }
 
   /** Scoped if the driver offers it. Ends the trouble that random steps have made on the wire. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** What one play of a scenario works with: a lock of its own, clients under test, and a witness. */
 final class Stage implements AutoCloseable {
@@ -22,7 +23,7 @@ final class Stage implements AutoCloseable {
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(8);
-  static final long LOOK_MILLIS = 10;
+  private static final long LOOK_MILLIS = 10;
 
   private final Peers peers;
   private final String lock;
@@ -169,11 +170,18 @@ final class Stage implements AutoCloseable {
   }
 
   static void await(Inspection inspection) throws InterruptedException {
+    await(inspection, Violation::certain);
+  }
+
+  static void await(Inspection inspection, Function<String, Violation> overdue)
+      throws InterruptedException {
     long end = System.nanoTime() + DEADLINE.toNanos();
     for (Optional<String> seen = inspection.complaint();
         seen.isPresent();
         seen = inspection.complaint()) {
-      Violation.require(System.nanoTime() - end < 0, seen.get());
+      if (System.nanoTime() - end >= 0) {
+        throw overdue.apply(seen.get());
+      }
       Thread.sleep(LOOK_MILLIS);
     }
   }
