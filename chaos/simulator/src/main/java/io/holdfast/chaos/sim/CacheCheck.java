@@ -204,7 +204,7 @@ final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     if (!stake.isHold() && stake.asked.waitMillis() == 0 && !isCached(stake)) {
       world.violate("cached-recall", stake + " is a try, and no cached hold is in its way");
     }
-    if (!CachedFiber.LOCKS.contains(stake.lock.value())) {
+    if (!mayBeCached(stake)) {
       return;
     }
     world.note("log", () -> entry.index() + " begins " + stake);
@@ -221,6 +221,11 @@ final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
+  private static boolean mayBeCached(Stake stake) {
+    String lock = stake.lock.value();
+    return CachedFiber.LOCKS.contains(lock) || lock.equals(HandOverProbe.LOCK);
+  }
+
   private boolean isCached(Stake wait) {
     return ledger.open().stream().anyMatch(it -> it.cached && it.lock.equals(wait.lock));
   }
@@ -231,7 +236,7 @@ final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   @Override
   public void ended(Stake stake, Entry entry) {
-    if (CachedFiber.LOCKS.contains(stake.lock.value())) {
+    if (mayBeCached(stake)) {
       world.note("log", () -> entry.index() + " ends " + stake + ": " + entry.command());
       unheard.keySet().removeIf(hold -> hold == stake || !isWanted(hold));
       open.forEach(use -> checkDistrusted(use, stake, entry));

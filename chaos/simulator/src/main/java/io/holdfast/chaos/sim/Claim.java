@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim;
 import io.holdfast.client.Lease;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One acquire of a {@link TimedFiber}: what it asked for, and the leases that it got. */
 final class Claim {
@@ -28,6 +29,11 @@ final class Claim {
 
   /** The end that was last set for the first lease, by the client's clock. */
   long setEndNanos = Long.MAX_VALUE;
+
+  ClientNetwork.@Nullable Exchange lastAttempt;
+
+  /** The session in which, as the caller was told, the request has no effect; 0 if none. */
+  long refusedIn;
 
   Claim(String owner, ClientHost host, Terms terms, long askedNanos) {
     this.owner = owner;

@@ -6,10 +6,13 @@ import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * In a cluster at rest, one client leaves a lock in its cache, and a plain acquire of another must
- * get it. A single try must do where links and disks are fast enough for a recall.
+ * get it. A single try must do where links and disks are fast enough for a recall. A second
+ * hand-over follows, whose recall finds the holder disconnected; {@link CacheCheck} judges that
+ * one.
  */
 final class HandOverProbe {
   static final String LOCK = "cached-idle";
@@ -22,6 +25,7 @@ final class HandOverProbe {
   private final ClientHost holder;
   private final ClientHost rival;
   private final Duration patience;
+  private final Duration absence;
 
   HandOverProbe(SimWorld world, Cluster cluster, Plan plan, ClientHost holder, ClientHost rival) {
     this.world = world;
@@ -30,14 +34,19 @@ final class HandOverProbe {
     this.rival = rival;
     boolean fast = cluster.clientNetwork().isNear() && !plan.faults().contains(Fault.SLOW_DISK);
     this.patience = fast ? Duration.ZERO : WAIT;
+    this.absence = Duration.ofMillis(plan.client().ttlMillis() / 8);
   }
 
   /** Completes when the probe is over. A failed call, as at a client's share, ends it too. */
   CompletableFuture<?> start() {
+    return cache(this::leave).thenCompose(done -> cache(this::leaveAndDisconnect));
+  }
+
+  private CompletableFuture<Void> cache(Function<Lease, CompletableFuture<Void>> then) {
     return new Use.Terms(LOCK, false, true)
         .at(holder)
         .tryAcquireAsync(WAIT)
-        .thenCompose(found -> found.map(this::leave).orElseGet(HandOverProbe::over));
+        .thenCompose(found -> found.map(then).orElseGet(HandOverProbe::over));
   }
 
   private static CompletableFuture<Void> over() {
@@ -51,6 +60,20 @@ final class HandOverProbe {
         .releaseAsync()
         .thenCompose(done -> new Use.Terms(LOCK, false, false).at(rival).tryAcquireAsync(patience))
         .thenCompose(found -> judge(found, hold, term));
+  }
+
+  /** The holder may need longer than the wait to find a peer, so the rival may get nothing. */
+  private CompletableFuture<Void> leaveAndDisconnect(Lease lease) {
+    return lease
+        .releaseAsync()
+        .thenCompose(
+            done -> {
+              world.coverage().mark("cached: holder disconnected before its recall");
+              cluster.clientNetwork().reset(holder.number());
+              cluster.clientNetwork().silence(holder.number(), absence.toNanos());
+              return new Use.Terms(LOCK, false, false).at(rival).tryAcquireAsync(WAIT);
+            })
+        .thenCompose(found -> found.map(Lease::releaseAsync).orElseGet(HandOverProbe::over));
   }
 
   private long term() {

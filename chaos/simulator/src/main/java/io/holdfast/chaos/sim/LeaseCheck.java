@@ -40,6 +40,9 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** When the request left whose answer first brought a grant; 0 if an event brought it. */
   private final Map<Grant, Long> askedForNanos = new HashMap<>();
 
+  /** When each client last asked for a session. */
+  private final Map<ClientHost, Long> openingNanos = new HashMap<>();
+
   private final List<Revoked> unheard = new ArrayList<>();
 
   private final Set<Report> reported = new HashSet<>();
@@ -89,6 +92,9 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   @Override
   public void began(Stake stake, Entry entry) {
     Claim claim = claimOf(stake).orElse(null);
+    if (claim != null && claim.refusedIn == stake.session.id()) {
+      world.violate("retry", claim + " was refused, but gets " + stake + " afterwards");
+    }
     if (claim == null || !stake.isHold()) {
       return;
     }
@@ -116,6 +122,30 @@ final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   public void sent(ClientNetwork.Exchange exchange) {
     if (exchange.request() instanceof Request.Release release) {
       givenBack.add(new Grant(release.lock(), release.token()));
+    } else if (exchange.request() instanceof Request.Acquire one) {
+      attempted(one.owner(), exchange);
+    } else if (exchange.request() instanceof Request.AcquireAll all) {
+      attempted(all.owner(), exchange);
+    } else if (exchange.request() instanceof Request.OpenSession) {
+      openingNanos.put(exchange.client(), exchange.sentNanos());
+    }
+  }
+
+  private void attempted(String owner, ClientNetwork.Exchange attempt) {
+    Claim claim = claims.get(Ledger.Asked.nameOf(owner));
+    if (claim != null) {
+      claim.lastAttempt = attempt;
+    }
+  }
+
+  /**
+   * The fiber is told that a limit is reached. If its client has asked for a new session since the
+   * last attempt, the refusal is of that session, and the attempt belongs to a lost one.
+   */
+  void refused(Claim claim) {
+    ClientNetwork.Exchange last = claim.lastAttempt;
+    if (last != null && last.sentNanos() > openingNanos.getOrDefault(claim.host, 0L)) {
+      claim.refusedIn = last.request().session();
     }
   }
 

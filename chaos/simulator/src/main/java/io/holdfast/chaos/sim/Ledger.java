@@ -74,6 +74,10 @@ final class Ledger {
 
     /** The owner as its client named it: at feature level 0 the log adds the request id. */
     String name() {
+      return nameOf(owner);
+    }
+
+    static String nameOf(String owner) {
       int added = owner.indexOf(" #");
       return added < 0 ? owner : owner.substring(0, added);
     }

@@ -151,8 +151,12 @@ final class TimedFiber extends Fiber {
     if (failure instanceof DeadlockException && holding.isEmpty()) {
       world.violate("deadlock", claim + " holds no lease, but fails with: " + failure.getMessage());
     }
+    boolean atLimit = failure instanceof LimitExceededException;
+    if (atLimit) {
+      check.refused(claim);
+    }
     // An application backs off at a limit, so no later request acknowledges the refused one.
-    long pauseMillis = failure instanceof LimitExceededException ? aroundTtl(random) : 0;
+    long pauseMillis = atLimit ? aroundTtl(random) : 0;
     later(pauseMillis, () -> releaseAll(random));
   }
 

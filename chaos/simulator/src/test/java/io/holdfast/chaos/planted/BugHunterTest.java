@@ -11,10 +11,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BugHunterTest {
   private static final int SEEDS = 10;
-
-  /** A hunt stops at its first finding, whose seed moves with every change to the traces. */
-  private static final int SEEDS_TO_FIND = 100;
-
   private static final List<SimAttack> ATTACKS = List.of(SimAttack.values());
   private static final Catalogue CATALOGUE = Catalogue.find();
   private static final BugHunter HUNTER = new BugHunter(Planter.of(CATALOGUE));
@@ -27,11 +23,12 @@ class BugHunterTest {
     "B06, quorum",
     "C07, applications",
     "K01, cached-recall",
-    "K02, cached-alarm"
+    "K02, cached-alarm",
+    "K03, cached-recall"
   })
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
-    Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS_TO_FIND);
+    Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS);
     assertThat(hunt.checks()).containsExactly(check);
   }
 

@@ -76,6 +76,7 @@ class SeedsTest {
             "backup: from a follower",
             "cached: early recall",
             "cached: exclusive reuse",
+            "cached: holder disconnected before its recall",
             "cached: idle lock taken by a try",
             "cached: idle lock taken by a wait",
             "cached: recall",
