@@ -6,8 +6,10 @@ package io.holdfast.raft.core;
  * of the possible load would keep all processors and disks busy (thesis §10.2.2).
  *
  * <p>So a busy leader expects as many entries for the next batch as were under way when the last
- * one was committed: answered clients tend to ask once more. It waits for them for a few commit
- * times at most. To the protocol that is no different from a slow network and a slow disk.
+ * one was committed: answered clients tend to ask once more. Waiting for them saves work, but no
+ * latency, so it waits long only if commits consist mostly of work. Across a network they do not,
+ * and overlapping batches are faster. To the protocol, a wait is no different from a slow network
+ * and a slow disk.
  */
 final class Gathering {
   /** With fewer entries under way nothing waits: a lone client, or a lock that is handed on. */
@@ -16,10 +18,14 @@ final class Gathering {
   /** So many entries are worth a batch, also while the last one is under way. */
   private static final int ENTRIES_MAX = 64;
 
-  /** A batch follows the last one within this multiple of the time that its commit took. */
-  private static final int COMMIT_TIMES_MAX = 3;
+  /** If commits are all work, a batch follows the last one within this multiple of that work. */
+  private static final int WORK_TIMES_MAX = 6;
+
+  /** A few clients gain little from a batch, whatever delays their commits. */
+  private static final long NANOS_PER_ENTRY_MAX = 300_000;
 
   private final long nanosMax;
+  private final CommitTime commitTime;
 
   private long beforeBatchIndex;
   private long batchLastIndex;
@@ -27,7 +33,6 @@ final class Gathering {
   private boolean batchCommitted = true;
 
   private long expectedEntries;
-  private long patienceNanos;
   private boolean waiting;
 
   /**
@@ -36,29 +41,32 @@ final class Gathering {
    */
   Gathering(long nanosMax, long lastIndex) {
     this.nanosMax = nanosMax;
+    this.commitTime = new CommitTime(nanosMax);
     this.batchLastIndex = lastIndex;
   }
 
   /** Ends a turn. Unless this {@link #isWaiting} afterwards, the caller lets all entries leave. */
   void decide(long lastIndex, long commitIndex, long nowNanos) {
-    long sinceBatchNanos = nowNanos - batchLeftNanos;
+    commitTime.committed(commitIndex, nowNanos);
     if (!batchCommitted) {
       expectedEntries = Math.min(lastIndex - beforeBatchIndex, ENTRIES_MAX);
-      if (commitIndex >= batchLastIndex) {
-        batchCommitted = true;
-        patienceNanos = Math.min(nanosMax, COMMIT_TIMES_MAX * sinceBatchNanos);
-      }
+      batchCommitted = commitIndex >= batchLastIndex;
     }
     long gathered = lastIndex - batchLastIndex;
     boolean expectsMore = expectedEntries >= BUSY_ENTRIES_MIN && gathered < expectedEntries;
-    waiting = gathered > 0 && expectsMore && sinceBatchNanos < patienceNanos;
+    waiting = gathered > 0 && expectsMore && nowNanos - batchLeftNanos < patienceNanos();
     if (gathered > 0 && !waiting) {
       beforeBatchIndex = batchLastIndex;
       batchLastIndex = lastIndex;
       batchLeftNanos = nowNanos;
       batchCommitted = false;
-      patienceNanos = nanosMax;
+      commitTime.left(lastIndex, nowNanos);
     }
+  }
+
+  private long patienceNanos() {
+    long byWork = (long) (WORK_TIMES_MAX * commitTime.workNanos() * commitTime.workShare());
+    return Math.min(nanosMax, Math.min(byWork, NANOS_PER_ENTRY_MAX * expectedEntries));
   }
 
   /** Whether new entries wait for more. */
@@ -68,6 +76,6 @@ final class Gathering {
 
   /** When the entries that wait must leave. */
   long deadlineNanos() {
-    return batchLeftNanos + patienceNanos;
+    return batchLeftNanos + patienceNanos();
   }
 }

@@ -413,6 +413,15 @@ final class LeaderRole {
     }
   }
 
+  private boolean anyKnowsLess() {
+    for (PeerTracker tracker : trackers.values()) {
+      if (knowsLess(tracker)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private boolean knowsLess(PeerTracker tracker) {
     return Math.min(tracker.matchIndex(), state.commitIndex()) > tracker.toldCommit();
   }
@@ -475,6 +484,7 @@ final class LeaderRole {
       replicator.replicate(trackers.values(), reads.round());
     }
     beginReadRound();
+    commitNotifyPending = commitNotifyPending && anyKnowsLess(); // An append may have told them.
     if (owesCommitNotice() && state.now() - commitNotifyNanos >= 0) {
       commitNotifyPending = false;
       List<PeerTracker> behind = new ArrayList<>();

@@ -27,7 +27,7 @@ public record Timing(
     long disconnectDelayMaxMillis,
     long gatherMicrosMax) {
   /** Heartbeats every 50 ms, election timeouts from [300, 600) ms. */
-  public static final Timing DEFAULT = new Timing(50, 300, 600, 2_000, 30, 1_000);
+  public static final Timing DEFAULT = new Timing(50, 300, 600, 2_000, 30, 5_000);
 
   private static final long HOUR_MILLIS = 3_600_000;
 

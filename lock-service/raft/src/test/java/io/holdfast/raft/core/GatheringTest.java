@@ -1,6 +1,7 @@
 package io.holdfast.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.raft.message.Message.HeartbeatReply;
@@ -18,8 +19,11 @@ class GatheringTest {
   private final RaftCore leader = bench.core(1);
 
   @BeforeEach
-  void elect() {
+  void electAndMeasureSlowCommits() {
     bench.elect(1);
+    for (int i = 0; i < 4; i++) {
+      commit(1, 3);
+    }
   }
 
   private void proposeInOneTurn(int entries) {
@@ -91,13 +95,13 @@ class GatheringTest {
 
   @Test
   void aSlowCommitHoldsTheNextBatchForThreeMillisecondsAtMost() {
-    proposeInOneTurn(8);
+    proposeInOneTurn(12);
     proposeInOneTurn(1);
 
     bench.tick(1, 2);
-    assertThat(sent()).containsExactly(8);
+    assertThat(sent()).containsExactly(12);
     bench.tick(1, 1);
-    assertThat(sent()).containsExactly(8, 1);
+    assertThat(sent()).containsExactly(12, 1);
   }
 
   @Test
@@ -105,7 +109,7 @@ class GatheringTest {
     bench.tick(1, 10); // The followers learn of the first commit.
     long began = bench.nowNanos();
 
-    proposeInOneTurn(8);
+    proposeInOneTurn(12);
     proposeInOneTurn(1);
 
     assertThat(leader.nextDeadlineNanos()).isEqualTo(began + TIMING.gatherNanosMax());
@@ -135,6 +139,16 @@ class GatheringTest {
   }
 
   @Test
+  void noTimerStaysForACommitThatAnAppendHasCarried() {
+    commit(1, 0);
+
+    proposeInOneTurn(1);
+
+    assertThat(leader.nextDeadlineNanos() - bench.nowNanos())
+        .isGreaterThan(TIMING.commitNotifyNanos());
+  }
+
+  @Test
   void aReadDoesNotWaitForGatheredEntries() {
     commit(8, 1);
     proposeInOneTurn(1);
@@ -142,7 +156,7 @@ class GatheringTest {
     leader.readIndex(7);
     bench.settle();
 
-    assertThat(bench.reads()).containsExactly(new Ready.ConfirmedRead(7, 9));
+    assertThat(bench.reads()).containsExactly(new Ready.ConfirmedRead(7, 13));
   }
 
   @Test
@@ -158,16 +172,70 @@ class GatheringTest {
     assertThat(bench.batches().get(0).entries()).hasSize(1);
   }
 
-  @ParameterizedTest(name = "at most {0}, a commit of {1}: the next batch leaves at {2}")
-  @CsvSource({"3000, 200, 600", "3000, 2000, 3000", "3000, 5000, 5000", "0, 200, 200"})
-  void theWaitFollowsTheTimeOfACommit(long nanosMax, long commitNanos, long leavesNanos) {
-    long began = Long.MAX_VALUE - 300; // The clock wraps meanwhile.
-    Gathering gathering = new Gathering(nanosMax, 0);
-    gathering.decide(8, 0, began);
+  @ParameterizedTest(name = "latency {0}, work {1}, {2} entries, at most {3}: waits {4} µs")
+  @CsvSource({
+    "500, 500, 16, 5000, 1500", // loopback
+    "2500, 500, 16, 5000, 500", // a network
+    "2500, 0, 64, 5000, 0",
+    "500, 1500, 64, 5000, 5000",
+    "500, 1500, 4, 5000, 1200",
+    "500, 1500, 64, 1000, 1000",
+    "500, 1500, 64, 0, 0"
+  })
+  void theWaitFollowsTheWorkInACommit(long latency, long work, int entries, long max, long waits) {
+    Leader timed = new Leader(max);
+    timed.commit(1, latency);
+    for (int i = 0; i < 60; i++) {
+      timed.commit(1, latency + work);
+    }
 
-    for (long nanos = commitNanos; nanos <= leavesNanos; nanos++) {
-      gathering.decide(9, 8, began + nanos);
-      assertThat(gathering.isWaiting()).as("at %d", nanos).isEqualTo(nanos < leavesNanos);
+    assertThat(timed.microsOfWaitBehind(entries)).isCloseTo(waits, within(20L));
+  }
+
+  @Test
+  void aNetworkThatBecameSlowerIsNotTakenForWorkForLong() {
+    Leader timed = new Leader(5_000);
+    timed.commit(1, 500);
+    for (int i = 0; i < 100_000; i++) {
+      timed.commit(1, 2_500);
+    }
+
+    assertThat(timed.microsOfWaitBehind(64)).isZero();
+  }
+
+  @Test
+  void batchesThatOverlapAreTimedToo() {
+    CommitTime time = new CommitTime(5_000);
+    time.left(1, 0);
+    time.committed(1, 1_000);
+    for (long index = 2; index < 200; index++) {
+      time.committed(index - 3, index * 1_000);
+      time.left(index, index * 1_000);
+    }
+
+    assertThat(time.workNanos()).isCloseTo(2_000, within(20L));
+  }
+
+  private static final class Leader {
+    private final Gathering gathering;
+    private long nanos = Long.MAX_VALUE - 1_000_000; // The clock wraps meanwhile.
+    private long index;
+
+    Leader(long microsMax) {
+      gathering = new Gathering(microsMax * 1_000, 0);
+    }
+
+    void commit(int entries, long micros) {
+      gathering.decide(index + entries, index, nanos);
+      index += entries;
+      nanos += micros * 1_000;
+      gathering.decide(index, index, nanos);
+    }
+
+    long microsOfWaitBehind(int entries) {
+      gathering.decide(index + entries - 1, index, nanos);
+      gathering.decide(index + entries, index, nanos);
+      return gathering.isWaiting() ? (gathering.deadlineNanos() - nanos) / 1_000 : 0;
     }
   }
 }

@@ -147,9 +147,10 @@ public final class ConfigKeys {
       defaulted(
           "raft.gather-micros",
           integer(0, 5_000),
-          1_000,
-          "Maximum time that a busy leader delays a request to batch it with"
-              + " others, so that they share messages and fsyncs. 0 disables the delay.");
+          5_000,
+          "Maximum time that a busy leader delays a request to batch it with others, so that they"
+              + " share messages and fsyncs. The leader chooses the delay from its commit time and"
+              + " the requests in flight. 0 disables it.");
   public static final ConfigKey<Integer> RAFT_ELECTION_TIMEOUT_MIN_MILLIS =
       defaulted(
           "raft.election-timeout-min-millis",

@@ -1,0 +1,61 @@
+package io.holdfast.raft.core;
+
+/**
+ * How long a leader's batches take to commit, in two parts. The fastest recent commit shows the
+ * latency of network and disk. What commits take beyond it is spent on work and in queues.
+ */
+final class CommitTime {
+  /** The latency rises by 10 µs a second, so that it follows a network that became slower. */
+  private static final int LATENCY_RISE_DIVISOR = 100_000;
+
+  /** A commit moves the average by one part in so many. */
+  private static final int SMOOTHING = 8;
+
+  private final long workNanosMax;
+
+  /**
+   * The end of the batch that is being timed, or 0. Batches overlap, and one at a time is timed.
+   */
+  private long timedIndex;
+
+  private long timedLeftNanos;
+  private long lastCommitNanos;
+  private long latencyNanos = -1;
+  private long workNanos;
+
+  /**
+   * @param workNanosMax a stalled commit counts as this much work
+   */
+  CommitTime(long workNanosMax) {
+    this.workNanosMax = workNanosMax;
+  }
+
+  void left(long lastIndex, long nowNanos) {
+    if (timedIndex == 0) {
+      timedIndex = lastIndex;
+      timedLeftNanos = nowNanos;
+    }
+  }
+
+  void committed(long commitIndex, long nowNanos) {
+    if (timedIndex == 0 || commitIndex < timedIndex) {
+      return;
+    }
+    long nanos = nowNanos - timedLeftNanos;
+    long risen = latencyNanos + (nowNanos - lastCommitNanos) / LATENCY_RISE_DIVISOR;
+    latencyNanos = latencyNanos < 0 ? nanos : Math.min(nanos, risen);
+    workNanos += (Math.min(nanos - latencyNanos, workNanosMax) - workNanos) / SMOOTHING;
+    lastCommitNanos = nowNanos;
+    timedIndex = 0;
+  }
+
+  /** The average work per commit. */
+  long workNanos() {
+    return workNanos;
+  }
+
+  /** The share of work in a commit, from 0 to 1. */
+  double workShare() {
+    return workNanos == 0 ? 0 : (double) workNanos / (workNanos + latencyNanos);
+  }
+}
