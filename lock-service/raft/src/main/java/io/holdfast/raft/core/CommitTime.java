@@ -5,8 +5,8 @@ package io.holdfast.raft.core;
  * latency of network and disk. What commits take beyond it is spent on work and in queues.
  */
 final class CommitTime {
-  /** The latency rises by 10 µs a second, so that it follows a network that became slower. */
-  private static final int LATENCY_RISE_DIVISOR = 100_000;
+  /** Recent are the commits of this window and of the one before it. */
+  private static final long WINDOW_NANOS = 10_000_000_000L;
 
   /** A commit moves the average by one part in so many. */
   private static final int SMOOTHING = 8;
@@ -19,8 +19,9 @@ final class CommitTime {
   private long timedIndex;
 
   private long timedLeftNanos;
-  private long lastCommitNanos;
-  private long latencyNanos = -1;
+  private long windowBeganNanos;
+  private long fastestNanos = Long.MAX_VALUE;
+  private long latencyNanos = Long.MAX_VALUE;
   private long workNanos;
 
   /**
@@ -42,10 +43,14 @@ final class CommitTime {
       return;
     }
     long nanos = nowNanos - timedLeftNanos;
-    long risen = latencyNanos + (nowNanos - lastCommitNanos) / LATENCY_RISE_DIVISOR;
-    latencyNanos = latencyNanos < 0 ? nanos : Math.min(nanos, risen);
+    if (fastestNanos == Long.MAX_VALUE || nowNanos - windowBeganNanos > WINDOW_NANOS) {
+      windowBeganNanos = nowNanos;
+      latencyNanos = fastestNanos;
+      fastestNanos = nanos;
+    }
+    fastestNanos = Math.min(fastestNanos, nanos);
+    latencyNanos = Math.min(latencyNanos, nanos);
     workNanos += (Math.min(nanos - latencyNanos, workNanosMax) - workNanos) / SMOOTHING;
-    lastCommitNanos = nowNanos;
     timedIndex = 0;
   }
 

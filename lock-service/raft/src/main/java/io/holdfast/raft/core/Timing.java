@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  *     time drawn from [0, this), and a few times more at two to seven times this if the votes are
  *     split; 1 or more
  * @param gatherMicrosMax a busy leader lets an entry wait for others for so long at most, so that
- *     they share messages and forced writes; 0, for no waiting, to one heartbeat
+ *     they share messages and forced writes; 0 for no waiting. It is cut to one heartbeat
  */
 public record Timing(
     long heartbeatMillis,
@@ -26,8 +26,10 @@ public record Timing(
     long commitNotifyMicros,
     long disconnectDelayMaxMillis,
     long gatherMicrosMax) {
+  private static final long GATHER_MICROS_DEFAULT = 5_000;
+
   /** Heartbeats every 50 ms, election timeouts from [300, 600) ms. */
-  public static final Timing DEFAULT = new Timing(50, 300, 600, 2_000, 30, 5_000);
+  public static final Timing DEFAULT = new Timing(50, 300, 600, 2_000, 30, GATHER_MICROS_DEFAULT);
 
   private static final long HOUR_MILLIS = 3_600_000;
 
@@ -55,10 +57,11 @@ public record Timing(
         disconnectDelayMaxMillis,
         "1 to electionTimeoutMinMillis (" + electionTimeoutMinMillis + ")");
     require(
-        gatherMicrosMax >= 0 && gatherMicrosMax <= heartbeatMillis * 1_000,
+        gatherMicrosMax >= 0
+            && gatherMicrosMax <= Math.max(heartbeatMillis * 1_000, GATHER_MICROS_DEFAULT),
         "gatherMicrosMax",
         gatherMicrosMax,
-        "0 to one heartbeat");
+        "0 to one heartbeat, or to " + GATHER_MICROS_DEFAULT);
   }
 
   private static void require(boolean holds, String field, long value, String wanted) {
@@ -84,7 +87,7 @@ public record Timing(
   }
 
   public long gatherNanosMax() {
-    return TimeUnit.MICROSECONDS.toNanos(gatherMicrosMax);
+    return Math.min(TimeUnit.MICROSECONDS.toNanos(gatherMicrosMax), heartbeatNanos());
   }
 
   public long disconnectDelayMaxNanos() {

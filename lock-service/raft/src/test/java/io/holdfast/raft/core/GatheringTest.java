@@ -193,14 +193,21 @@ class GatheringTest {
   }
 
   @Test
-  void aNetworkThatBecameSlowerIsNotTakenForWorkForLong() {
+  void aNetworkThatBecameSlowerIsNotTakenForWorkAfterTwentySeconds() {
     Leader timed = new Leader(5_000);
     timed.commit(1, 500);
-    for (int i = 0; i < 100_000; i++) {
+    for (int i = 0; i < 8_100; i++) {
       timed.commit(1, 2_500);
     }
 
     assertThat(timed.microsOfWaitBehind(64)).isZero();
+  }
+
+  @Test
+  void theDefaultBoundIsCutToAShortHeartbeat() {
+    Timing timing = new Timing(2, 10, 20, 0, 1, Timing.DEFAULT.gatherMicrosMax());
+
+    assertThat(timing.gatherNanosMax()).isEqualTo(timing.heartbeatNanos());
   }
 
   @Test
