@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks once a second whether something the peer needs runs short, and whether a file of secrets
- * has changed, and has the end of the log made durable. It has its own thread, because the checks
+ * has changed, and has the end of the log made durable. Each has its own thread, because the checks
  * may wait for a disk.
  */
 final class Upkeep implements AutoCloseable {
@@ -18,7 +18,8 @@ final class Upkeep implements AutoCloseable {
   private static final long INTERVAL_MILLIS = 1_000;
 
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
+      Executors.newScheduledThreadPool(
+          2,
           task -> {
             Thread upkeep = new Thread(task, "holdfast-upkeep");
             upkeep.setDaemon(true);
@@ -36,11 +37,12 @@ final class Upkeep implements AutoCloseable {
     var unused =
         thread.scheduleWithFixedDelay(
             this::look, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    unused =
+        thread.scheduleWithFixedDelay(peer::syncLogEnd, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void look() {
     try {
-      peer.syncLogEnd();
       Optional<String> found = shortages.find();
       if (!found.equals(shortage)) {
         found.ifPresentOrElse(

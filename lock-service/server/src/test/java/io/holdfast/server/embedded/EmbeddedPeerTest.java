@@ -10,9 +10,11 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +51,23 @@ class EmbeddedPeerTest {
 
   private static ServerSocket listen() throws IOException {
     return new ServerSocket(0, 1, InetAddresses.forString(HOST));
+  }
+
+  /** Only an fsync of the end marker writes its second copy. */
+  @Test
+  void anIdlePeerMakesTheEndOfItsLogDurable() throws Exception {
+    EmbeddedPeer peer = start(singleNode());
+    peer.awaitReady();
+    for (int i = 0; i < 10; i++) {
+      peer.client().lock("a").acquire().release();
+    }
+
+    byte[] end;
+    do {
+      Thread.sleep(20);
+      end = Files.readAllBytes(directory.resolve("data/log-end.db"));
+    } while (!Arrays.equals(end, 0, 4096, end, 4096, 8192));
+    assertThat(Arrays.copyOf(end, 4096)).isNotEqualTo(new byte[4096]);
   }
 
   @Test
