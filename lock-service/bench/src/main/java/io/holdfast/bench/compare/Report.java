@@ -68,12 +68,14 @@ record Report(
                 it -> notes.add(contender.title() + ", " + title(contender, column) + ": " + it));
       }
     }
-    if (contenders.contains(Contender.BASELINE)
-        && Math.min(plan.timing().rounds(), plan.starts()) < Results.TELLING_ROUNDS_MIN) {
-      notes.add(
-          "A loss against the baseline shows only in "
-              + Results.TELLING_ROUNDS_MIN
-              + " or more rounds and starts");
+    if (contenders.contains(Contender.BASELINE)) {
+      String needs = "A loss against the baseline needs at least " + Results.TELLING_ROUNDS_MIN;
+      if (plan.timing().rounds() < Results.TELLING_ROUNDS_MIN) {
+        notes.add(needs + " rounds to show in a warm load");
+      }
+      if (plan.starts() < Results.TELLING_ROUNDS_MIN) {
+        notes.add(needs + " starts to show in a cold load");
+      }
     }
     losses().forEach(load -> notes.add("Holdfast is slower than the baseline: " + load.title()));
     return notes;
