@@ -2,6 +2,7 @@ package io.holdfast.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.model.Model;
@@ -31,6 +32,18 @@ class OriginTest {
   void otherMarksLeaveTheFirstOperationAsTheOrigin() throws IOException {
     assertThat(reportAfterMark("kill-start"))
         .contains("2.000000 s to 3.000000 s", "\"start\":" + 4 * SECOND + ",");
+  }
+
+  @Test
+  void anOperationShorterThanAMicrosecondIsToldInNanoseconds() {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.invoke(1, "write", "a", 1, 0);
+    builder.ok(1, null, 80);
+    builder.invoke(1, "read", "a", null, SECOND);
+    builder.ok(1, 1, SECOND + 2_000);
+    Narrator narrator = new Narrator(Models.named("register"), builder.build());
+    assertThat(narrator.returned(0)).isEqualTo("0.000000080 s");
+    assertThat(narrator.returned(1)).isEqualTo("1.000002 s");
   }
 
   /** A mark at 1 s, then two grants of one mutex, requested at 4 s and 6 s. */

@@ -5,6 +5,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence.Moment;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -54,12 +55,24 @@ public final class Narrator {
 
   /** When the operation was invoked, counted from the origin of the history. */
   public String invoked(int id) {
-    return history.isTimed() ? time(history.invokedNanos(id)) : "event " + history.invokedAt(id);
+    return history.isTimed()
+        ? time(id, history.invokedNanos(id))
+        : "event " + history.invokedAt(id);
   }
 
   /** When the operation returned, counted from the origin of the history. */
   public String returned(int id) {
-    return history.isTimed() ? time(history.returnedNanos(id)) : "event " + history.returnedAt(id);
+    return history.isTimed()
+        ? time(id, history.returnedNanos(id))
+        : "event " + history.returnedAt(id);
+  }
+
+  /** Microseconds would not tell the call of a shorter operation from its return. */
+  private String time(int id, long nanos) {
+    long duration = history.returnedNanos(id) - history.invokedNanos(id);
+    return !isBrief && duration > 0 && duration < NANOS_PER_MICRO
+        ? BigDecimal.valueOf(nanos - start, 9).toPlainString() + " s"
+        : time(nanos);
   }
 
   /** A point in time, counted from the origin of the history. */
