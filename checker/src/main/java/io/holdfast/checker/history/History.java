@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.RandomAccess;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +42,15 @@ public final class History {
   private final boolean timed;
   private final boolean disordered;
   private final boolean checksNilInTransactions;
+  private final @Nullable Supplier<History> underUsualNames;
   private volatile int @Nullable [][] operationsByKey;
 
   History(HistoryBuilder from) {
+    this(from, null);
+  }
+
+  private History(HistoryBuilder from, @Nullable Supplier<History> underUsualNames) {
+    this.underUsualNames = underUsualNames;
     size = from.size;
     events = from.events;
     processes = from.processes;
@@ -75,6 +82,25 @@ public final class History {
    * leaves this history as it is.
    */
   public Draft normalized() {
+    return borrow(inputs.normalized(), outputs.normalized()).draft();
+  }
+
+  /**
+   * What the same file means if a name such as {@code offer} stands for {@code enqueue}, which may
+   * change outcomes and values. It is this history unless a reader has kept such names.
+   *
+   * @throws HistoryException if the file has no such meaning
+   */
+  public History underUsualNames() {
+    return underUsualNames == null ? this : underUsualNames.get();
+  }
+
+  /** This history, with another result of {@link #underUsualNames}. */
+  public History withUsualNames(Supplier<History> meaning) {
+    return new History(borrow(inputs, outputs), meaning);
+  }
+
+  private HistoryBuilder borrow(ValueColumn newInputs, ValueColumn newOutputs) {
     HistoryBuilder to = new HistoryBuilder();
     to.borrowed = true;
     to.size = size;
@@ -89,8 +115,8 @@ public final class History {
     to.returnedNanos = returnedNanos;
     to.invokedLines = invokedLines;
     to.returnedLines = returnedLines;
-    to.inputs = inputs.normalized();
-    to.outputs = outputs.normalized();
+    to.inputs = newInputs;
+    to.outputs = newOutputs;
     to.functions = functionTable;
     to.keys = keyTable;
     to.marks.addAll(marks);
@@ -99,7 +125,7 @@ public final class History {
     to.timed = timed;
     to.disordered = disordered;
     to.checksNilInTransactions = checksNilInTransactions;
-    return to.draft();
+    return to;
   }
 
   /** Whether a read of {@code null} in a transaction is an observation rather than a wildcard. */

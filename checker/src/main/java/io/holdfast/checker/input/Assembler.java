@@ -5,9 +5,11 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.input.Note.Kind;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Makes a history of the rows of one file. All formats share it, so that a field means the same in
@@ -22,7 +24,7 @@ final class Assembler {
 
   private final String file;
   private final ReadOptions options;
-  private final Naming naming;
+  private final UnaryOperator<String> naming;
   private final Notes notes = new Notes();
   private final HistoryBuilder builder = new HistoryBuilder();
   private final Draft draft = builder.draft();
@@ -33,7 +35,12 @@ final class Assembler {
   private Layout layout = Layout.UNDECIDED;
   private Rules rules;
 
-  Assembler(String file, Format format, ReadOptions options, Naming naming) {
+  Assembler(
+      String file,
+      Format format,
+      ReadOptions options,
+      UnaryOperator<String> naming,
+      Results results) {
     this.naming = naming;
     this.file = file;
     this.options = options;
@@ -48,7 +55,8 @@ final class Assembler {
       builder.checkNilInTransactions();
     }
     events = new Events(builder, notes, lockValues, failures, jepsen, naming);
-    records = new Records(builder, notes, lockValues, new Outputs(notes), failures, naming);
+    records =
+        new Records(builder, notes, lockValues, new Outputs(notes), failures, naming, results);
   }
 
   /** Sets the rules that hold unless the options say otherwise. */
@@ -56,9 +64,9 @@ final class Assembler {
     rules = usual;
   }
 
-  /** The name by which an operation is interpreted. */
+  /** The name under which an operation enters the history. */
   String function(String written) {
-    return naming.meaning(written);
+    return naming.apply(written);
   }
 
   /** Whether the line was found to hold no operation. */
@@ -111,7 +119,7 @@ final class Assembler {
         throw InputException.withoutOperations(
             file, "no operations; expected " + format.explanation() + " (" + format.title() + ")");
       }
-      new IndependentKeys(draft, notes, naming).apply(options.independent());
+      new IndependentKeys(draft, notes).apply(options.independent());
       lockValues.finish();
       review(options.strict().map(is -> is ? Rules.STRICT : Rules.KNOSSOS).orElse(rules));
     } catch (HistoryException e) {
@@ -130,7 +138,7 @@ final class Assembler {
     boolean someKeyless = keys.size() > 1 && keys.contains("");
     boolean effect = false;
     for (int id = 0; id < draft.size(); id++) {
-      String function = naming.meaning(draft.function(id));
+      String function = draft.function(id);
       if (draft.outcome(id) == Outcome.OK) {
         effect = true;
         reviewSuccess(id, function, chosen);
@@ -159,7 +167,21 @@ final class Assembler {
           notes.add(Kind.MISSING_VALUES, draft.invokedLine(id));
         }
       }
-      default -> {}
+      case "add", "remove", "contains" -> readTruth(id, "(?i)true|false");
+      default -> {
+        if (LockValues.FUNCTIONS.contains(function)) {
+          readTruth(id, "(?i)true|yes|ok|success");
+        }
+      }
+    }
+  }
+
+  /** Gives every model a boolean for one of these words, unless it repeats the input. */
+  private void readTruth(int id, String words) {
+    if (draft.output(id) instanceof String word
+        && word.strip().matches(words)
+        && !word.equals(draft.input(id))) {
+      draft.setOutput(id, PlainValues.truth(word));
     }
   }
 }

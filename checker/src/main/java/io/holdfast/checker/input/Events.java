@@ -10,6 +10,7 @@ import io.holdfast.checker.history.ValueSlot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class Events {
   private final Failures failures;
   private final boolean jepsen;
   private final Fields fields = new Fields(Field::ofEvent);
-  private final Naming naming;
+  private final UnaryOperator<String> naming;
   private final ValueSlot slot = new ValueSlot();
 
   /** Errors repeat, so each text is stored once. */
@@ -45,7 +46,7 @@ final class Events {
       LockValues lockValues,
       Failures failures,
       boolean jepsen,
-      Naming naming) {
+      UnaryOperator<String> naming) {
     this.naming = naming;
     this.builder = builder;
     draft = builder.draft();
@@ -95,8 +96,7 @@ final class Events {
     String further = fields.further(notes);
     if (further != null) {
       builder.detail(id, further);
-      lockValues.keepBeside(
-          id, lockValues.readBeside(naming.meaning(draft.function(id)), fields, row.line));
+      lockValues.keepBeside(id, lockValues.readBeside(draft.function(id), fields, row.line));
     }
   }
 
@@ -125,7 +125,7 @@ final class Events {
     slot.set(told == Outcome.OK && open != null ? lockValues.early(open, value) : value);
     Outcome outcome =
         told == Outcome.FAIL && error != null && open != null
-            ? failures.withError(naming.meaning(open), error)
+            ? failures.withError(open, error)
             : told;
     int named = function == null ? -1 : builder.functionId(function);
     int id = builder.complete(process, outcome, named, slot, time);
@@ -177,7 +177,7 @@ final class Events {
     if (function != null && !(function instanceof String)) {
       throw fields.unexpected(Field.FUNCTION, "the function's name");
     }
-    return function == null ? null : naming.stored((String) function);
+    return function == null ? null : naming.apply((String) function);
   }
 
   private void checkIndex() {

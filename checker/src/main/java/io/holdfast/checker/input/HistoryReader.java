@@ -5,9 +5,12 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
 
 /** Reads a history from a file or a stream, gzipped or not, and recognizes its format. */
@@ -66,7 +72,11 @@ public final class HistoryReader {
    * @throws InputException when the file cannot be read or is no history
    */
   public static Reading readFile(Path file, ReadOptions options) {
-    return open(file, in -> readStream(file.toString(), in, options));
+    String name = file.toString();
+    return Files.isRegularFile(file)
+        ? forAnyModel(
+            naming -> open(file, in -> parse(name, in, options, naming, Optional.empty())))
+        : open(file, in -> readStream(name, in, options));
   }
 
   /**
@@ -89,29 +99,63 @@ public final class HistoryReader {
   }
 
   /**
-   * Reads the stream to its end. It may be closed afterwards. Operations keep their names, so that
-   * any model can judge them, but outcomes are read by their {@linkplain Functions#usual usual
-   * names}. The notes are those for the model that {@link Models#guess} finds.
+   * Reads the stream to its end. It may be closed afterwards. Operations keep their names and are
+   * interpreted by them, so that any model can judge them; a built-in model judges the history
+   * {@linkplain History#underUsualNames under its usual names}. The notes are those for the model
+   * that {@link Models#guess} finds.
    *
    * @param name stands for the stream in messages
    * @throws InputException when the stream cannot be read or is no history
    */
   public static Reading readStream(String name, InputStream in, ReadOptions options) {
-    Reading reading = parse(name, in, options, new Naming(Optional.empty(), true));
+    // A stream cannot be read twice, and its text is much larger than its history.
+    ByteArrayOutputStream copy = new ByteArrayOutputStream();
+    try (OutputStream out = new DeflaterOutputStream(copy)) {
+      in.transferTo(out);
+    } catch (IOException e) {
+      throw refusal(name, e);
+    }
+    byte[] packed = copy.toByteArray();
+    return forAnyModel(
+        naming ->
+            parse(
+                name,
+                new InflaterInputStream(new ByteArrayInputStream(packed)),
+                options,
+                naming,
+                Optional.empty()));
+  }
+
+  /** Parses with the names as written and, if some are synonyms, again with the usual ones. */
+  private static Reading forAnyModel(Function<UnaryOperator<String>, Reading> parser) {
+    Reading reading = parser.apply(UnaryOperator.identity());
+    History history = reading.history();
     try {
-      List<Note> notes = reviewed(reading, Optional.empty()).notes();
-      return new Reading(reading.history(), reading.format(), notes);
+      if (history.functions().stream().anyMatch(name -> !name.equals(Functions.usual(name)))) {
+        reading = parser.apply(Functions::usual);
+        History usual = reading.history();
+        history = history.withUsualNames(() -> usual);
+      }
+      reading = reviewed(reading, Optional.empty());
+    } catch (InputException onlyForBuiltInModels) {
+      history =
+          history.withUsualNames(
+              () -> {
+                throw new HistoryException(String.valueOf(onlyForBuiltInModels.getMessage()));
+              });
     } catch (HistoryException onlyForTheGuess) {
       // The check rejects it if the caller's model does too.
-      return reading;
     }
+    return new Reading(history, reading.format(), reading.notes());
   }
 
   /** Reads the stream for a model, as {@link #readFile(Path, ReadOptions, Optional)} does. */
   public static Reading readStream(
       String name, InputStream in, ReadOptions options, Optional<Model<?>> model) {
+    UnaryOperator<String> naming =
+        model.isPresent() ? function -> Functions.of(model.get(), function) : Functions::usual;
     try {
-      return reviewed(parse(name, in, options, new Naming(model, false)), model);
+      return reviewed(parse(name, in, options, naming, model), model);
     } catch (HistoryException e) {
       throw new InputException(name, e.line(), 0, String.valueOf(e.getMessage()));
     }
@@ -127,11 +171,16 @@ public final class HistoryReader {
         review.history(), reading.format(), Notes.merged(reading.notes(), review.notes()));
   }
 
-  private static Reading parse(String name, InputStream in, ReadOptions options, Naming naming) {
+  private static Reading parse(
+      String name,
+      InputStream in,
+      ReadOptions options,
+      UnaryOperator<String> naming,
+      Optional<Model<?>> model) {
     try {
       TextInput text = TextInput.open(name, in);
       Format format = options.format().orElseGet(() -> guess(name, text.start()));
-      Assembler assembler = new Assembler(name, format, options, naming);
+      Assembler assembler = new Assembler(name, format, options, naming, new Results(model));
       switch (format) {
         case JSON_LINES, JSON_ARRAY -> JsonReader.read(text.reader(), assembler);
         case EDN, KV_LOG -> EdnReader.read(text.reader(), assembler);

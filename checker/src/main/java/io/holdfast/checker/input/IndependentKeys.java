@@ -29,10 +29,8 @@ final class IndependentKeys {
 
   private final Draft draft;
   private final Notes notes;
-  private final Naming naming;
 
-  IndependentKeys(Draft draft, Notes notes, Naming naming) {
-    this.naming = naming;
+  IndependentKeys(Draft draft, Notes notes) {
     this.draft = draft;
     this.notes = notes;
   }
@@ -59,7 +57,7 @@ final class IndependentKeys {
     boolean writesNil = false;
     boolean readsOfNil = false;
     for (int id = 0; id < draft.size(); id++) {
-      String function = function(id);
+      String function = draft.function(id);
       Object output = draft.outcome(id) == Outcome.OK ? draft.output(id) : null;
       List<?> input = pair(draft.input(id));
       if (input == null || !fits(id, input, output) || isData(id, input)) {
@@ -95,10 +93,6 @@ final class IndependentKeys {
     return evident && !misfit;
   }
 
-  private String function(int id) {
-    return naming.meaning(draft.function(id));
-  }
-
   private static boolean isLockValue(@Nullable Object value) {
     return value instanceof LockValue
         || (value instanceof Map<?, ?> map && LockValues.hasLockField(map));
@@ -108,18 +102,18 @@ final class IndependentKeys {
   private boolean isKeyless(int id) {
     return draft.input(id) == null
         && draft.outcome(id) != Outcome.OK
-        && function(id).equals("read");
+        && draft.function(id).equals("read");
   }
 
   /** Whether it is two steps of a transaction, or a cas between lists, rather than a pair. */
   private boolean isData(int id, List<?> input) {
-    String function = function(id);
+    String function = draft.function(id);
     boolean lists = input.get(0) instanceof List && input.get(1) instanceof List;
     return lists || (function.equals("txn") && !(input.get(1) instanceof List));
   }
 
   private boolean fits(int id, List<?> input, @Nullable Object output) {
-    if (function(id).equals("cas") && pair(input.get(1)) == null) {
+    if (draft.function(id).equals("cas") && pair(input.get(1)) == null) {
       return false;
     }
     List<?> answer = pair(output);

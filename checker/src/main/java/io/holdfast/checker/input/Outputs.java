@@ -20,16 +20,7 @@ final class Outputs {
 
   /** Other functions whose output no model judges. */
   private static final Set<String> UPDATES =
-      Set.of(
-          "write",
-          "put",
-          "append",
-          "delete",
-          "enqueue",
-          "increment",
-          "decrement",
-          "expire",
-          "resize");
+      Set.of("write", "put", "append", "enqueue", "increment", "decrement", "expire", "resize");
 
   private static final String EXPECTED =
       "; expected true or false, or an \"outcome\" field with ok, fail or info";

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ final class Records {
   private final Outputs outputs;
   private final Failures failures;
   private final Fields fields = new Fields(Field::ofRecord);
-  private final Naming naming;
+  private final UnaryOperator<String> naming;
   private final Results results;
   private final Row flat = new Row();
   private final RecordTimes times = new RecordTimes();
@@ -47,7 +48,6 @@ final class Records {
     private int id;
     private long tokenBeside;
     private @Nullable Object process;
-    private String name = "";
     private String function = "";
     private String key = "";
     private Outcome outcome = Outcome.UNKNOWN;
@@ -65,9 +65,10 @@ final class Records {
       LockValues lockValues,
       Outputs outputs,
       Failures failures,
-      Naming naming) {
+      UnaryOperator<String> naming,
+      Results results) {
     this.naming = naming;
-    results = new Results(naming.model());
+    this.results = results;
     this.builder = builder;
     this.notes = notes;
     this.lockValues = lockValues;
@@ -92,8 +93,7 @@ final class Records {
     }
     Entry entry = new Entry();
     entry.line = row.line;
-    entry.name = shared(naming.stored(function()));
-    entry.function = naming.meaning(entry.name);
+    entry.function = shared(naming.apply(function()));
     String further = fields.further(notes);
     entry.tokenBeside = lockValues.readBeside(entry.function, fields, row.line);
     entry.key = shared(Objects.toString(fields.get(Field.KEY), ""));
@@ -109,8 +109,9 @@ final class Records {
         entry.outcome == Outcome.OK ? entry.output : null,
         fields,
         row.line);
-    entry.input = lockValues.early(entry.name, entry.input);
-    entry.output = entry.outcome == Outcome.OK ? lockValues.early(entry.name, entry.output) : null;
+    entry.input = lockValues.early(entry.function, entry.input);
+    entry.output =
+        entry.outcome == Outcome.OK ? lockValues.early(entry.function, entry.output) : null;
     String inValues = lockValues.takeDetails();
     String details =
         inValues == null || further == null
@@ -329,7 +330,7 @@ final class Records {
       }
       if ("nemesis".equals(entry.process)) {
         String detail = Objects.toString(entry.input, "");
-        builder.mark("nemesis", entry.name, detail, times.nanos(entry.call, entry.line));
+        builder.mark("nemesis", entry.function, detail, times.nanos(entry.call, entry.line));
         notes.add(Note.Kind.MARKS, entry.line, "nemesis");
         continue;
       }
@@ -389,7 +390,7 @@ final class Records {
     entry.id =
         builder.begin(
             process,
-            builder.functionId(entry.name),
+            builder.functionId(entry.function),
             builder.keyId(entry.key),
             slot,
             times.nanos(entry.call, entry.line));

@@ -32,12 +32,13 @@ public final class Review {
   private final Map<Object, Object> firstOfEqual = new HashMap<>();
   private final History history;
 
-  private Review(Model<?> model, History recorded) {
+  private Review(Model<?> model, History given) {
     this.model = model;
     if (!model.usesPlainValues()) {
-      history = recorded;
+      history = given;
       return;
     }
+    History recorded = Models.isBuiltIn(model) ? given.underUsualNames() : given;
     Draft draft = recorded.normalized();
     draft.renameFunctions(function -> Functions.of(model, function));
     if (Models.isBuiltIn(model) && !recorded.hasOnlyLockValues()) {
@@ -115,7 +116,8 @@ public final class Review {
         }
       }
       default -> {
-        if (Outputs.isRefusal(function, output)) {
+        if (Outputs.isRefusal(function, output)
+            || (function.equals("delete") && Boolean.FALSE.equals(PlainValues.truth(output)))) {
           readRefusal(draft, id);
         }
       }

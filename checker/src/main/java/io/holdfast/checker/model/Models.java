@@ -2,6 +2,7 @@ package io.holdfast.checker.model;
 
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +118,12 @@ public final class Models {
    * when nothing fits.
    */
   public static Optional<String> guess(History recorded) {
-    Draft draft = recorded.normalized();
+    Draft draft;
+    try {
+      draft = recorded.underUsualNames().normalized();
+    } catch (HistoryException leftToTheCheck) {
+      draft = recorded.normalized();
+    }
     draft.renameFunctions(Functions::usual);
     History history = draft.build();
     Set<String> functions = Set.copyOf(history.functions());

@@ -13,6 +13,7 @@ import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.HistoryReader.Reading;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -20,8 +21,11 @@ import io.holdfast.checker.model.Register;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.verdict.Conclusion;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -33,6 +37,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +156,56 @@ class ReviewTest {
     assertThat(Review.of(model, asWritten.history()).history().operations())
         .isEqualTo(forModel.history().operations());
     assertThat(judge(model, asWritten.history())).isEqualTo(INVALID);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "offer,false,false",
+    "tryLock,false,false",
+    "poll,,",
+    "delete,false,false",
+    "Put,false,false",
+    "tryLock,-1,-1",
+    "acquire,\"yes\",true",
+    "add,\"false\",false"
+  })
+  void aUsersModelGetsARecordWithoutAnOutcomeAsOk(
+      String function, @Nullable String written, @Nullable String output, @TempDir Path folder)
+      throws IOException {
+    String text =
+        "{\"client\":0,\"op\":\"%s\",\"output\":%s,\"call\":0,\"return\":1}\n"
+            .formatted(function, written);
+    Path file = Files.writeString(folder.resolve("h"), text);
+    for (Reading reading :
+        List.of(
+            HistoryReader.readFile(file, OPTIONS),
+            HistoryReader.readStream("h", stream(text), OPTIONS))) {
+      Operation operation = reading.history().operation(0);
+      assertThat(operation.function()).isEqualTo(function);
+      assertThat(operation.outcome()).isEqualTo(Outcome.OK);
+      assertThat(Values.shown(operation.output())).isEqualTo(String.valueOf(output));
+    }
+  }
+
+  @Test
+  void whatOnlyABuiltInModelCannotInterpretIsRejectedByItsCheck() {
+    String text = "client,op,output,call,return\n0,tryLock,-1,0,1\n";
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    assertThat(Models.guess(history)).contains("owner-mutex");
+    assertThatThrownBy(() -> judge(Models.named("mutex"), history))
+        .isInstanceOf(HistoryException.class)
+        .hasMessageContaining("h:2: tryAcquire returned -1");
+  }
+
+  @Test
+  void aDeleteThatReturnedFalseRemovedNothing() {
+    ok("put", "a", null);
+    ok("delete", null, false);
+    ok("get", null, "a");
+    assertThat(judge(Models.named("kv"))).isEqualTo(VALID);
+    String text = "op,value,result,call,return\nadd,1,true,0,1\ndelete,1,false,2,3\n";
+    History set = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    assertThat(judge(Models.named("set"), set)).isEqualTo(INVALID);
   }
 
   @Test
