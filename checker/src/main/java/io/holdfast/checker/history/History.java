@@ -7,7 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.RandomAccess;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,15 +43,15 @@ public final class History {
   private final boolean timed;
   private final boolean disordered;
   private final boolean checksNilInTransactions;
-  private final @Nullable Supplier<History> underUsualNames;
+  private final @Nullable Function<UnaryOperator<String>, History> source;
   private volatile int @Nullable [][] operationsByKey;
 
   History(HistoryBuilder from) {
     this(from, null);
   }
 
-  private History(HistoryBuilder from, @Nullable Supplier<History> underUsualNames) {
-    this.underUsualNames = underUsualNames;
+  private History(HistoryBuilder from, @Nullable Function<UnaryOperator<String>, History> source) {
+    this.source = source;
     size = from.size;
     events = from.events;
     processes = from.processes;
@@ -86,18 +87,21 @@ public final class History {
   }
 
   /**
-   * What the same file means if a name such as {@code offer} stands for {@code enqueue}, which may
-   * change outcomes and values. It is this history unless a reader has kept such names.
+   * What the same file means under other names for its operations, such as {@code enqueue} for
+   * {@code offer}, which may change outcomes and values. It is this history if no name changes or
+   * if it has no {@linkplain #withSource source}.
    *
    * @throws HistoryException if the file has no such meaning
    */
-  public History underUsualNames() {
-    return underUsualNames == null ? this : underUsualNames.get();
+  public History rereadAs(UnaryOperator<String> naming) {
+    return source == null || functions.stream().allMatch(name -> naming.apply(name).equals(name))
+        ? this
+        : source.apply(naming);
   }
 
-  /** This history, with another result of {@link #underUsualNames}. */
-  public History withUsualNames(Supplier<History> meaning) {
-    return new History(borrow(inputs, outputs), meaning);
+  /** This history, with the function that reads its file again for {@link #rereadAs}. */
+  public History withSource(Function<UnaryOperator<String>, History> reader) {
+    return new History(borrow(inputs, outputs), reader);
   }
 
   private HistoryBuilder borrow(ValueColumn newInputs, ValueColumn newOutputs) {

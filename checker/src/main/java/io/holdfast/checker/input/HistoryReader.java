@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
@@ -73,10 +75,12 @@ public final class HistoryReader {
    */
   public static Reading readFile(Path file, ReadOptions options) {
     String name = file.toString();
-    return Files.isRegularFile(file)
-        ? forAnyModel(
-            naming -> open(file, in -> parse(name, in, options, naming, Optional.empty())))
-        : open(file, in -> readStream(name, in, options));
+    if (!Files.isRegularFile(file)) {
+      return open(file, in -> readStream(name, in, options));
+    }
+    Reading reading =
+        open(file, in -> parse(name, in, options, UnaryOperator.identity(), Optional.empty()));
+    return forAnyModel(name, options, reading, () -> open(file, in -> packed(name, in)));
   }
 
   /**
@@ -90,7 +94,7 @@ public final class HistoryReader {
     return open(file, in -> readStream(file.toString(), in, options, model));
   }
 
-  private static Reading open(Path file, Function<InputStream, Reading> reader) {
+  private static <T> T open(Path file, Function<InputStream, T> reader) {
     try (InputStream in = Files.newInputStream(file)) {
       return reader.apply(in);
     } catch (IOException e) {
@@ -100,53 +104,68 @@ public final class HistoryReader {
 
   /**
    * Reads the stream to its end. It may be closed afterwards. Operations keep their names and are
-   * interpreted by them, so that any model can judge them; a built-in model judges the history
-   * {@linkplain History#underUsualNames under its usual names}. The notes are those for the model
-   * that {@link Models#guess} finds.
+   * interpreted by them, so that any model can judge them. The history keeps the text, compressed,
+   * for a built-in model that {@linkplain History#rereadAs has other names}. The notes are those
+   * for the model that {@link Models#guess} finds.
    *
    * @param name stands for the stream in messages
    * @throws InputException when the stream cannot be read or is no history
    */
   public static Reading readStream(String name, InputStream in, ReadOptions options) {
-    // A stream cannot be read twice, and its text is much larger than its history.
-    ByteArrayOutputStream copy = new ByteArrayOutputStream();
-    try (OutputStream out = new DeflaterOutputStream(copy)) {
-      in.transferTo(out);
-    } catch (IOException e) {
-      throw refusal(name, e);
-    }
-    byte[] packed = copy.toByteArray();
+    byte[] text = packed(name, in);
     return forAnyModel(
-        naming ->
-            parse(
-                name,
-                new InflaterInputStream(new ByteArrayInputStream(packed)),
-                options,
-                naming,
-                Optional.empty()));
+        name, options, parsePacked(name, text, options, UnaryOperator.identity()), () -> text);
   }
 
-  /** Parses with the names as written and, if some are synonyms, again with the usual ones. */
-  private static Reading forAnyModel(Function<UnaryOperator<String>, Reading> parser) {
-    Reading reading = parser.apply(UnaryOperator.identity());
-    History history = reading.history();
+  private static Reading forAnyModel(
+      String name, ReadOptions options, Reading asWritten, Supplier<byte[]> packedText) {
+    History history = asWritten.history();
+    Reading noted = asWritten;
+    // Lock histories can be very long, and lock models have no other names for these.
+    boolean locks =
+        history.functions().stream()
+            .allMatch(it -> it.equals("read") || LockValues.FUNCTIONS.contains(it));
+    byte[] text = locks ? null : packedText.get();
     try {
-      if (history.functions().stream().anyMatch(name -> !name.equals(Functions.usual(name)))) {
-        reading = parser.apply(Functions::usual);
-        History usual = reading.history();
-        history = history.withUsualNames(() -> usual);
+      if (text != null) {
+        history = history.withSource(naming -> reread(name, text, options, naming).history());
+        if (history.functions().stream().anyMatch(it -> !it.equals(Functions.usual(it)))) {
+          noted = reread(name, text, options, Functions::usual);
+        }
       }
-      reading = reviewed(reading, Optional.empty());
-    } catch (InputException onlyForBuiltInModels) {
-      history =
-          history.withUsualNames(
-              () -> {
-                throw new HistoryException(String.valueOf(onlyForBuiltInModels.getMessage()));
-              });
+      noted = reviewed(noted, Optional.empty());
     } catch (HistoryException onlyForTheGuess) {
       // The check rejects it if the caller's model does too.
     }
-    return new Reading(history, reading.format(), reading.notes());
+    return new Reading(history, asWritten.format(), noted.notes());
+  }
+
+  private static byte[] packed(String name, InputStream in) {
+    ByteArrayOutputStream copy = new ByteArrayOutputStream();
+    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+    try (OutputStream out = new DeflaterOutputStream(copy, deflater)) {
+      in.transferTo(out);
+    } catch (IOException e) {
+      throw refusal(name, e);
+    } finally {
+      deflater.end();
+    }
+    return copy.toByteArray();
+  }
+
+  private static Reading parsePacked(
+      String name, byte[] text, ReadOptions options, UnaryOperator<String> naming) {
+    InputStream in = new InflaterInputStream(new ByteArrayInputStream(text));
+    return parse(name, in, options, naming, Optional.empty());
+  }
+
+  private static Reading reread(
+      String name, byte[] text, ReadOptions options, UnaryOperator<String> naming) {
+    try {
+      return parsePacked(name, text, options, naming);
+    } catch (InputException e) {
+      throw new HistoryException(String.valueOf(e.getMessage()));
+    }
   }
 
   /** Reads the stream for a model, as {@link #readFile(Path, ReadOptions, Optional)} does. */

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +39,10 @@ public final class Review {
       history = given;
       return;
     }
-    History recorded = Models.isBuiltIn(model) ? given.underUsualNames() : given;
+    UnaryOperator<String> naming = function -> Functions.of(model, function);
+    History recorded = given.rereadAs(naming);
     Draft draft = recorded.normalized();
-    draft.renameFunctions(function -> Functions.of(model, function));
+    draft.renameFunctions(naming);
     if (Models.isBuiltIn(model) && !recorded.hasOnlyLockValues()) {
       Identities identities = new Identities(draft, model);
       for (int id = 0; id < draft.size(); id++) {

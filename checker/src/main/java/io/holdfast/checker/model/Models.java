@@ -120,7 +120,7 @@ public final class Models {
   public static Optional<String> guess(History recorded) {
     Draft draft;
     try {
-      draft = recorded.underUsualNames().normalized();
+      draft = recorded.rereadAs(Functions::usual).normalized();
     } catch (HistoryException leftToTheCheck) {
       draft = recorded.normalized();
     }

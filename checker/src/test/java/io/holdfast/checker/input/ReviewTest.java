@@ -197,6 +197,28 @@ class ReviewTest {
         .hasMessageContaining("h:2: tryAcquire returned -1");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "register | put,1.0,0,1;get,1,2,3 | VALID",
+        "kv | write,1.0,0,1;read,1,2,3 | INVALID",
+        "queue | add,1,0,1;remove,1,2,3;remove,,4,5 | VALID",
+        "queue | put,1,0,1;get,,2,3 | INVALID"
+      })
+  void namesThatAModelBorrowsMeanTheSameThroughEveryReader(
+      String name, String rows, Conclusion expected, @TempDir Path folder) throws IOException {
+    Model<?> model = Models.named(name);
+    Path file =
+        Files.writeString(
+            folder.resolve("h"), "op,value,call,return\n" + rows.replace(';', '\n') + "\n");
+    History forModel = HistoryReader.readFile(file, OPTIONS, Optional.of(model)).history();
+    History asWritten = HistoryReader.readFile(file, OPTIONS).history();
+    Files.delete(file);
+    assertThat(Review.of(model, asWritten).history().operations()).isEqualTo(forModel.operations());
+    assertThat(judge(model, asWritten)).isEqualTo(expected);
+  }
+
   @Test
   void aDeleteThatReturnedFalseRemovedNothing() {
     ok("put", "a", null);
