@@ -79,6 +79,11 @@ class ClientPageTest {
           return Path.of(Snippet.class.getResource(name).toURI());
         }
 
+        HoldfastClient insteadOf(HoldfastClient unused) {
+          unused.close();
+          return client;
+        }
+
         static void transfer(long one, long other) {}
         static void show(Object what) {}
         static void log(Object what) {}
@@ -173,12 +178,13 @@ class ClientPageTest {
     return found;
   }
 
-  /** What differs from the page is where the first client connects to, and where files are. */
+  /** What differs from the page is where a used client connects to, and where files are. */
   private void run(String snippet) throws Exception {
     Path source = directory.resolve("Snippet.java");
     String code =
         snippet
             .replaceAll("HoldfastClient\\.connect\\(\".*?\"\\)", "this.client")
+            .replaceAll("(?s)(?<=client = )HoldfastClient\\.builder.*?build\\(\\)", "insteadOf($0)")
             .replace("Path.of(", "file(");
     Files.writeString(source, AROUND.formatted(code));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
