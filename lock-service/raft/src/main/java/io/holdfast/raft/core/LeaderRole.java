@@ -427,8 +427,9 @@ final class LeaderRole {
   }
 
   /**
-   * The highest feature level that every member knows, as far as they have answered. A founder that
-   * the cluster began without does not count until it answers: it holds nothing, and may never run.
+   * The highest feature level that every member knows, as far as they answer. A silent member may
+   * be on its way back to an older program. A founder that the cluster began without does not count
+   * until it answers: it holds nothing, and may never run.
    */
   int commonFeatureLevel() {
     int common = state.featureLevel;
@@ -436,7 +437,9 @@ final class LeaderRole {
       boolean neverRan =
           tracker.store() == Member.UNKNOWN_STORE && state.configuration().isVoter(tracker.peer());
       if (!neverRan) {
-        common = Math.min(common, tracker.featureLevel());
+        boolean answers =
+            state.now() - tracker.lastHeardNanos() <= 2 * state.timing.heartbeatNanos();
+        common = Math.min(common, answers ? tracker.featureLevel() : 0);
       }
     }
     return common;
