@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -256,17 +257,17 @@ public final class SimRun {
 
   /**
    * A leader is ready once a majority has its log. After a long outage that can take longer than
-   * the election, so an elected leader gets more time while the last peer makes progress.
+   * the election, so an elected leader gets more time while the shortest log grows.
    */
   private boolean getsReadyLeader(Set<ServicePeer> core) {
     for (int step = 1; step <= SETTLE_STEPS_MAX; step++) {
-      long before = leastApplied(core);
+      long before = shortestLog(core);
       if (isMet(LEADER_MILLIS_MAX, () -> leads(core)) || world.violation().isPresent()) {
         return world.violation().isEmpty();
       }
       boolean elected =
           core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
-      if (!elected || leastApplied(core) <= before) {
+      if (!elected || shortestLog(core) <= before) {
         break;
       }
     }
@@ -333,8 +334,16 @@ public final class SimRun {
   }
 
   private long leastApplied(Set<ServicePeer> core) {
+    return least(core, RaftCore::appliedIndex);
+  }
+
+  private long shortestLog(Set<ServicePeer> core) {
+    return least(core, node -> node.lastEntry().index());
+  }
+
+  private long least(Set<ServicePeer> core, ToLongFunction<RaftCore> index) {
     return cluster.members(core).stream()
-        .mapToLong(peer -> peer.isUp() ? peer.core().appliedIndex() : 0)
+        .mapToLong(peer -> peer.isUp() ? index.applyAsLong(peer.core()) : 0)
         .min()
         .orElse(0);
   }
