@@ -6,7 +6,6 @@ import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,8 +21,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.zip.Deflater;
-import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
 
@@ -38,6 +35,26 @@ public final class HistoryReader {
   private static final Pattern LOG = Pattern.compile("\\bjepsen[. ]");
 
   private HistoryReader() {}
+
+  /** Parses one text under any names for its operations. */
+  private interface Parser {
+    Reading parse(UnaryOperator<String> naming);
+
+    /** Parses again only if a name changes. */
+    default Reading renamed(Reading reading, UnaryOperator<String> naming) {
+      return reading.history().functions().stream().allMatch(it -> naming.apply(it).equals(it))
+          ? reading
+          : parse(naming);
+    }
+
+    default History history(UnaryOperator<String> naming) {
+      try {
+        return parse(naming).history();
+      } catch (InputException e) {
+        throw new HistoryException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
 
   /**
    * A history and how it was read.
@@ -91,7 +108,12 @@ public final class HistoryReader {
    * @throws InputException when the file cannot be read or is no history
    */
   public static Reading readFile(Path file, ReadOptions options, Optional<Model<?>> model) {
-    return open(file, in -> readStream(file.toString(), in, options, model));
+    String name = file.toString();
+    if (!Files.isRegularFile(file)) {
+      return open(file, in -> readStream(name, in, options, model));
+    }
+    Parser parser = naming -> open(file, in -> parse(name, in, options, naming, model));
+    return reviewed(name, parser.parse(naming(model)), model, parser);
   }
 
   private static <T> T open(Path file, Function<InputStream, T> reader) {
@@ -112,45 +134,40 @@ public final class HistoryReader {
    * @throws InputException when the stream cannot be read or is no history
    */
   public static Reading readStream(String name, InputStream in, ReadOptions options) {
-    byte[] text = packed(name, in);
-    return forAnyModel(
-        name, options, parsePacked(name, text, options, UnaryOperator.identity()), () -> text);
+    PackedCopy copy = new PackedCopy(in);
+    Reading reading = parse(name, copy, options, UnaryOperator.identity(), Optional.empty());
+    return forAnyModel(name, options, reading, copy::finish);
   }
 
   private static Reading forAnyModel(
       String name, ReadOptions options, Reading asWritten, Supplier<byte[]> packedText) {
     History history = asWritten.history();
-    Reading noted = asWritten;
+    Parser parser = naming -> asWritten;
     // Lock histories can be very long, and lock models have no other names for these.
-    boolean locks =
-        history.functions().stream()
-            .allMatch(it -> it.equals("read") || LockValues.FUNCTIONS.contains(it));
-    byte[] text = locks ? null : packedText.get();
+    if (!history.functions().stream()
+        .allMatch(it -> it.equals("read") || LockValues.FUNCTIONS.contains(it))) {
+      byte[] text = packedText.get();
+      parser = naming -> parsePacked(name, text, options, naming);
+      history = history.withSource(parser::history);
+    }
+    List<Note> notes = asWritten.notes();
     try {
-      if (text != null) {
-        history = history.withSource(naming -> reread(name, text, options, naming).history());
-        if (history.functions().stream().anyMatch(it -> !it.equals(Functions.usual(it)))) {
-          noted = reread(name, text, options, Functions::usual);
-        }
-      }
-      noted = reviewed(noted, Optional.empty());
-    } catch (HistoryException onlyForTheGuess) {
+      Reading usual = parser.renamed(asWritten, Functions::usual);
+      notes = reviewed(name, usual, Optional.empty(), parser).notes();
+    } catch (InputException onlyForTheGuess) {
       // The check rejects it if the caller's model does too.
     }
-    return new Reading(history, asWritten.format(), noted.notes());
+    return new Reading(history, asWritten.format(), notes);
   }
 
   private static byte[] packed(String name, InputStream in) {
-    ByteArrayOutputStream copy = new ByteArrayOutputStream();
-    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-    try (OutputStream out = new DeflaterOutputStream(copy, deflater)) {
-      in.transferTo(out);
+    PackedCopy copy = new PackedCopy(in);
+    try {
+      copy.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       throw refusal(name, e);
-    } finally {
-      deflater.end();
     }
-    return copy.toByteArray();
+    return copy.finish();
   }
 
   private static Reading parsePacked(
@@ -159,35 +176,34 @@ public final class HistoryReader {
     return parse(name, in, options, naming, Optional.empty());
   }
 
-  private static Reading reread(
-      String name, byte[] text, ReadOptions options, UnaryOperator<String> naming) {
-    try {
-      return parsePacked(name, text, options, naming);
-    } catch (InputException e) {
-      throw new HistoryException(String.valueOf(e.getMessage()));
-    }
-  }
-
   /** Reads the stream for a model, as {@link #readFile(Path, ReadOptions, Optional)} does. */
   public static Reading readStream(
       String name, InputStream in, ReadOptions options, Optional<Model<?>> model) {
-    UnaryOperator<String> naming =
-        model.isPresent() ? function -> Functions.of(model.get(), function) : Functions::usual;
+    PackedCopy copy = new PackedCopy(in);
+    Reading reading = parse(name, model.isPresent() ? in : copy, options, naming(model), model);
+    byte[] text = copy.finish();
+    return reviewed(name, reading, model, naming -> parsePacked(name, text, options, naming));
+  }
+
+  private static UnaryOperator<String> naming(Optional<Model<?>> model) {
+    return model.isPresent() ? function -> Functions.of(model.get(), function) : Functions::usual;
+  }
+
+  /** A guessed model gets the same history as if it had been named. */
+  private static Reading reviewed(
+      String name, Reading first, Optional<Model<?>> named, Parser parser) {
+    Optional<Model<?>> model = named.or(() -> Models.guess(first.history()).map(Models::named));
+    if (model.isEmpty()) {
+      return first;
+    }
+    Reading reading = parser.renamed(first, naming(model));
     try {
-      return reviewed(parse(name, in, options, naming, model), model);
+      Review review = Review.of(model.get(), reading.history());
+      return new Reading(
+          review.history(), reading.format(), Notes.merged(reading.notes(), review.notes()));
     } catch (HistoryException e) {
       throw new InputException(name, e.line(), 0, String.valueOf(e.getMessage()));
     }
-  }
-
-  private static Reading reviewed(Reading reading, Optional<Model<?>> named) {
-    Optional<Model<?>> model = named.or(() -> Models.guess(reading.history()).map(Models::named));
-    if (model.isEmpty()) {
-      return reading;
-    }
-    Review review = Review.of(model.get(), reading.history());
-    return new Reading(
-        review.history(), reading.format(), Notes.merged(reading.notes(), review.notes()));
   }
 
   private static Reading parse(
