@@ -82,7 +82,6 @@ final class IndependentKeys {
         proof |=
             function.equals("cas")
                 || function.equals("txn")
-                || function.equals("delete")
                 || (answer != null && !answer.equals(input));
       }
     }

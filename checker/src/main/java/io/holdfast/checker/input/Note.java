@@ -67,7 +67,9 @@ public record Note(Kind kind, long count, String text) {
     /** The result of a read may be a status rather than the value that was read. */
     DOUBTFUL_RESULTS,
     /** An invalid history observed a value that nobody wrote, perhaps the initial one. */
-    INITIAL_VALUE;
+    INITIAL_VALUE,
+    /** Lists were appended as their text. */
+    APPENDED_LISTS;
 
     /** Its name in JSON output, such as {@code nil-reads}. */
     public String title() {

@@ -192,6 +192,11 @@ final class Notes {
               + first
               + ", which nobody wrote and which may be a status; expected the value that was read, or"
               + " none for an absent key, and the status as ok, fail or info in \"outcome\"";
+      case APPENDED_LISTS ->
+          counted(tally, "list was", "lists were")
+              + " appended as text"
+              + first
+              + "; kv does not concatenate lists, so record strings";
       case REENTRY, TIMES, INITIAL_VALUE -> examples;
     };
   }

@@ -50,6 +50,9 @@ public final class Review {
           identities.add(id);
           if (model instanceof KeyValue) {
             printAlike(draft, id);
+            if (draft.function(id).equals("append") && draft.input(id) instanceof List) {
+              notes.add(Note.Kind.APPENDED_LISTS, draft.invokedLine(id));
+            }
           }
           readOutput(draft, id, recorded.checksNilInTransactions());
         }

@@ -167,11 +167,7 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
   @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
-      case "get", "put", "delete" -> null;
-      case "append" ->
-          operation.input() instanceof List
-              ? Problems.badInput(operation, "a string, because lists are not concatenated")
-              : null;
+      case "get", "put", "append", "delete" -> null;
       case "cas" ->
           operation.input() instanceof List<?> pair && pair.size() == 2
               ? null

@@ -219,6 +219,58 @@ class ReviewTest {
     assertThat(judge(model, asWritten)).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "kv | 0 :invoke :put 1;0 :ok :put 1;0 :invoke :read nil;0 :ok :read nil | INVALID",
+        "kv | op,value,call,return;put,1.0,0,1;read,1.0,2,3 | VALID",
+        "queue | op,value,call,return;offer,1,0,1;remove,1,2,3;remove,,4,5 | VALID"
+      })
+  void aGuessedModelGetsTheSameHistoryAsANamedOne(
+      String name, String rows, Conclusion expected, @TempDir Path folder) throws IOException {
+    Model<?> model = Models.named(name);
+    String text = rows.replace(';', '\n') + "\n";
+    Path file = Files.writeString(folder.resolve("h"), text);
+    Reading named = HistoryReader.readFile(file, OPTIONS, Optional.of(model));
+    for (Reading guessed :
+        List.of(
+            HistoryReader.readFile(file, OPTIONS, Optional.empty()),
+            HistoryReader.readStream("h", stream(text), OPTIONS, Optional.empty()),
+            HistoryReader.readFile(file, OPTIONS),
+            HistoryReader.readStream("h", stream(text), OPTIONS))) {
+      assertThat(Models.guess(guessed.history())).contains(name);
+      assertThat(judge(model, guessed.history())).isEqualTo(expected);
+      assertThat(guessed.notes()).isEqualTo(named.notes());
+    }
+  }
+
+  @Test
+  void aStreamThatIsNoHistoryIsRejectedBeforeItsEnd() {
+    InputStream zeros = new ByteArrayInputStream(new byte[1 << 20]);
+    assertThatThrownBy(() -> HistoryReader.readStream("h", zeros, OPTIONS))
+        .hasMessageContaining("binary file");
+    assertThat(zeros).isNotEmpty();
+  }
+
+  @Test
+  void aListIsAppendedAsItsTextWithANote() {
+    ok("append", List.of(1), null);
+    ok("get", null, List.of(1));
+    History history = builder.build();
+    assertThat(judge(Models.named("kv"), history)).isEqualTo(VALID);
+    assertThat(Review.of(Models.named("kv"), history).notes())
+        .extracting(Note::kind)
+        .containsExactly(Note.Kind.APPENDED_LISTS);
+  }
+
+  @Test
+  void deletingAPairIsNoEvidenceOfKeys() {
+    String text = "0 :invoke :delete [1 2]\n0 :ok :delete true\n";
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    assertThat(history.operation(0).input()).isEqualTo(List.of(1L, 2L));
+  }
+
   @Test
   void aDeleteThatReturnedFalseRemovedNothing() {
     ok("put", "a", null);
