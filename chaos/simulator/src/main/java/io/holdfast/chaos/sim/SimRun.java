@@ -257,17 +257,18 @@ public final class SimRun {
 
   /**
    * A leader is ready once a majority has its log. After a long outage that can take longer than
-   * the election, so an elected leader gets more time while the shortest log grows.
+   * the election, so an elected leader gets more time while the last peer stores or applies more.
    */
   private boolean getsReadyLeader(Set<ServicePeer> core) {
     for (int step = 1; step <= SETTLE_STEPS_MAX; step++) {
-      long before = shortestLog(core);
+      long logBefore = shortestLog(core);
+      long appliedBefore = leastApplied(core);
       if (isMet(LEADER_MILLIS_MAX, () -> leads(core)) || world.violation().isPresent()) {
         return world.violation().isEmpty();
       }
       boolean elected =
           core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
-      if (!elected || shortestLog(core) <= before) {
+      if (!elected || (shortestLog(core) <= logBefore && leastApplied(core) <= appliedBefore)) {
         break;
       }
     }
@@ -337,8 +338,9 @@ public final class SimRun {
     return least(core, RaftCore::appliedIndex);
   }
 
+  /** Less one entry for each term, so that elections alone are no progress. */
   private long shortestLog(Set<ServicePeer> core) {
-    return least(core, node -> node.lastEntry().index());
+    return least(core, node -> node.lastEntry().index() - node.currentTerm());
   }
 
   private long least(Set<ServicePeer> core, ToLongFunction<RaftCore> index) {
