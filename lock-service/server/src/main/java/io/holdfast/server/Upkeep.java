@@ -34,32 +34,37 @@ final class Upkeep implements AutoCloseable {
     this.secrets = secrets;
     this.shortages = shortages;
     this.peer = peer;
+    repeat("check of resources and secrets", this::look, INTERVAL_MILLIS);
+    repeat("fsync of the log's end", peer::syncLogEnd, 0);
+  }
+
+  private void repeat(String what, Runnable task, long firstMillis) {
+    Runnable logged =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException e) {
+            LOG.error("the periodic {} failed", what, e); // The next one may succeed.
+          }
+        };
     var unused =
-        thread.scheduleWithFixedDelay(
-            this::look, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-    unused =
-        thread.scheduleWithFixedDelay(peer::syncLogEnd, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(logged, firstMillis, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void look() {
-    try {
-      Optional<String> found = shortages.find();
-      if (!found.equals(shortage)) {
-        found.ifPresentOrElse(
-            what ->
-                LOG.error(
-                    "{}; until then this peer leads only if no healthier peer can, and"
-                        + " refuses new sessions, acquires and values",
-                    what),
-            () -> LOG.info("the resource shortage is over"));
-        shortage = found;
-        peer.refuseGrowth(found);
-      }
-      secrets.reloadIfChanged();
-    } catch (RuntimeException e) {
-      LOG.error(
-          "the periodic check of resources and secrets failed", e); // The next check may succeed.
+    Optional<String> found = shortages.find();
+    if (!found.equals(shortage)) {
+      found.ifPresentOrElse(
+          what ->
+              LOG.error(
+                  "{}; until then this peer leads only if no healthier peer can, and"
+                      + " refuses new sessions, acquires and values",
+                  what),
+          () -> LOG.info("the resource shortage is over"));
+      shortage = found;
+      peer.refuseGrowth(found);
     }
+    secrets.reloadIfChanged();
   }
 
   @Override
