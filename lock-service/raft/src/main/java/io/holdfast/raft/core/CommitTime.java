@@ -44,8 +44,8 @@ final class CommitTime {
     }
     long nanos = nowNanos - timedLeftNanos;
     if (fastestNanos == Long.MAX_VALUE || nowNanos - windowBeganNanos > WINDOW_NANOS) {
+      latencyNanos = nowNanos - windowBeganNanos > 2 * WINDOW_NANOS ? nanos : fastestNanos;
       windowBeganNanos = nowNanos;
-      latencyNanos = fastestNanos;
       fastestNanos = nanos;
     }
     fastestNanos = Math.min(fastestNanos, nanos);
