@@ -19,7 +19,7 @@ final class Gathering {
   private static final int ENTRIES_MAX = 64;
 
   /** If commits are all work, a batch follows the last one within this multiple of that work. */
-  private static final int WORK_TIMES_MAX = 6;
+  private static final int WORK_TIMES_MAX = 12;
 
   /** A few clients gain little from a batch, whatever delays their commits. */
   private static final long NANOS_PER_ENTRY_MAX = 300_000;

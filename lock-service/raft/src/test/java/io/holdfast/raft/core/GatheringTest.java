@@ -174,8 +174,8 @@ class GatheringTest {
 
   @ParameterizedTest(name = "latency {0}, work {1}, {2} entries, at most {3}: waits {4} µs")
   @CsvSource({
-    "500, 500, 16, 5000, 1500", // loopback
-    "2500, 500, 16, 5000, 500", // a network
+    "500, 500, 16, 5000, 3000", // loopback
+    "2500, 500, 16, 5000, 1000", // a network
     "2500, 0, 64, 5000, 0",
     "500, 1500, 64, 5000, 5000",
     "500, 1500, 4, 5000, 1200",
