@@ -62,7 +62,9 @@ public enum Op {
   /** Removes a peer for good. */
   REMOVE_MEMBER("removeMember", Kind.MEMBERSHIP, Permission.ADMIN, false, false),
   /** Hands leadership to another voter. */
-  TRANSFER("transfer", Kind.MEMBERSHIP, Permission.ADMIN, false, false);
+  TRANSFER("transfer", Kind.MEMBERSHIP, Permission.ADMIN, false, false),
+  /** Changes the addresses of a member. */
+  MOVE_MEMBER("moveMember", Kind.MEMBERSHIP, Permission.ADMIN, false, false);
 
   private static final Map<String, Op> BY_NAME = new HashMap<>();
 

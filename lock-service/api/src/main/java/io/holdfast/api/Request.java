@@ -607,6 +607,21 @@ public sealed interface Request {
     }
   }
 
+  /**
+   * Changes the addresses of a member, which keeps its role and its data. Repeating the request
+   * succeeds.
+   *
+   * @param peer its name or number, such as {@code peer-4} or {@code 4}
+   * @param peerAddress {@code host:port} where the other peers reach it from now on
+   * @param clientAddress {@code host:port} where clients reach it from now on
+   */
+  record MoveMember(String peer, String peerAddress, String clientAddress) implements Request {
+    @Override
+    public Op op() {
+      return Op.MOVE_MEMBER;
+    }
+  }
+
   /** Lets a learner that has caught up vote. */
   record PromoteMember(String peer) implements Request {
     @Override

@@ -47,6 +47,12 @@ final class RequestJson {
         json.writeStringField("peerAddress", add.peerAddress());
         json.writeStringField("clientAddress", add.clientAddress());
       }
+      case MOVE_MEMBER -> {
+        Request.MoveMember move = (Request.MoveMember) request;
+        json.writeStringField("peer", move.peer());
+        json.writeStringField("peerAddress", move.peerAddress());
+        json.writeStringField("clientAddress", move.clientAddress());
+      }
       case PROMOTE_MEMBER ->
           json.writeStringField("peer", ((Request.PromoteMember) request).peer());
       case DEMOTE_MEMBER -> json.writeStringField("peer", ((Request.DemoteMember) request).peer());
@@ -308,6 +314,11 @@ final class RequestJson {
       case MEMBERS -> new Request.Members();
       case ADD_MEMBER ->
           new Request.AddMember(
+              peer(fields),
+              fields.requiredName("peerAddress", Limits.LABEL_BYTES_MAX),
+              fields.requiredName("clientAddress", Limits.LABEL_BYTES_MAX));
+      case MOVE_MEMBER ->
+          new Request.MoveMember(
               peer(fields),
               fields.requiredName("peerAddress", Limits.LABEL_BYTES_MAX),
               fields.requiredName("clientAddress", Limits.LABEL_BYTES_MAX));

@@ -78,6 +78,7 @@ final class Samples {
           new Request.Members(),
           new Request.AddMember("peer-4", "host-4:7800", "host-4:7070"),
           new Request.PromoteMember("4"),
+          new Request.MoveMember("peer-4", "host-5:7800", "host-5:7070"),
           new Request.DemoteMember("peer-4"),
           new Request.RemoveMember("peer-4"),
           new Request.Transfer(null),

@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
       MemberCommand.Promote.class,
       MemberCommand.Demote.class,
       MemberCommand.Remove.class,
+      MemberCommand.Move.class,
       MemberCommand.Transfer.class
     },
     footer = {
@@ -57,12 +58,15 @@ final class MemberCommand {
     }
   }
 
-  private static JsonNode post(HttpApi http, String path, ObjectNode body)
-      throws InterruptedException {
+  static JsonNode post(HttpApi http, String path, ObjectNode body) throws InterruptedException {
     return http.call("POST", path, body, Duration.ZERO);
   }
 
-  private static String memberPath(String peer) {
+  static ObjectNode addresses(String peerAddress, String clientAddress) {
+    return HttpApi.object().put("peerAddress", peerAddress).put("clientAddress", clientAddress);
+  }
+
+  static String memberPath(String peer) {
     return "/v1/members/" + HttpApi.encode(peer);
   }
 
@@ -107,11 +111,39 @@ final class MemberCommand {
 
     @Override
     JsonNode ask(HttpApi http) throws InterruptedException {
-      ObjectNode body = HttpApi.object();
-      body.put("peer", peer);
-      body.put("peerAddress", peerAddress);
-      body.put("clientAddress", clientAddress);
-      return post(http, "/v1/members", body);
+      return post(http, "/v1/members", addresses(peerAddress, clientAddress).put("peer", peer));
+    }
+  }
+
+  /** {@code holdfast member move}. */
+  @Command(
+      name = "move",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Change a member's addresses; it keeps its ID, role and data. Then restart it at the new"
+            + " addresses. A leader first transfers leadership. Refused unless the other voters"
+            + " are a majority."
+      },
+      footer = {"", "Example:", "  holdfast member move 3 10.0.1.3:7800 10.0.1.3:7070"})
+  static final class Move extends Base {
+    @Parameters(index = "0", paramLabel = "PEER", description = "Its number.")
+    private String peer;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "PEER-ADDRESS",
+        description = "New address (host:port) for the other peers.")
+    private String peerAddress;
+
+    @Parameters(
+        index = "2",
+        paramLabel = "CLIENT-ADDRESS",
+        description = "New address (host:port) for clients.")
+    private String clientAddress;
+
+    @Override
+    JsonNode ask(HttpApi http) throws InterruptedException {
+      return post(http, memberPath(peer) + "/move", addresses(peerAddress, clientAddress));
     }
   }
 

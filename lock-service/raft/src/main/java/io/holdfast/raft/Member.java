@@ -19,6 +19,14 @@ public record Member(PeerId id, String peerAddress, String clientAddress, long s
     this(id, peerAddress, clientAddress, 0);
   }
 
+  public Member withAddresses(String newPeerAddress, String newClientAddress) {
+    return new Member(id, newPeerAddress, newClientAddress, store);
+  }
+
+  public boolean hasAddressesOf(Member other) {
+    return peerAddress.equals(other.peerAddress) && clientAddress.equals(other.clientAddress);
+  }
+
   public Member withStore(long newStore) {
     return new Member(id, peerAddress, clientAddress, newStore);
   }

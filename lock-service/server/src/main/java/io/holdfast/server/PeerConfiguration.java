@@ -5,6 +5,7 @@ import io.holdfast.locks.Limit;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.Timing;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.driver.SnapshotPolicy;
@@ -85,6 +86,8 @@ final class PeerConfiguration {
     SnapshotPolicy snapshots = SnapshotPolicy.DEFAULT;
     RaftNodeSettings settings = RaftNodeSettings.defaults(self, Configuration.ofVoters(members));
     return (config.get(ConfigKeys.CLUSTER_FOUND) ? settings.foundingWithoutSilentOnes() : settings)
+        .withListed(
+            new ListedAddresses(listedPeers(), config.get(ConfigKeys.CLUSTER_OVERRIDE_ADDRESSES)))
         .withTiming(timing())
         .withSnapshots(
             new SnapshotPolicy(

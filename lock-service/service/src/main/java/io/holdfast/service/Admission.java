@@ -85,6 +85,11 @@ final class Admission {
     if (!context.isMember()) {
       return Refusals.notMember(context.isRemoved());
     }
+    if (MembershipRequests.cutsOff(context, request)) {
+      return Reply.Failed.of(
+          ErrorCode.UNAVAILABLE,
+          context.self() + " would not hear the outcome of its own move; send it to another peer");
+    }
     if (calls.count() >= bounds.callsMax()) {
       return Refusals.notTaken(ErrorCode.OVERLOADED);
     }
@@ -167,8 +172,11 @@ final class Admission {
     }
     if (context.leader() == null || context.isSelf(context.leader())) {
       Optional<String> waitsFor = context.node().status().waitsFor();
+      String moved = context.node().core().addressDifference().map(it -> "; " + it).orElse("");
       return new PeerState(
-          true, false, waitsFor.map(it -> "is not participating: " + it).orElse("has no leader"));
+          true,
+          false,
+          waitsFor.map(it -> "is not participating: " + it).orElse("has no leader" + moved));
     }
     return new PeerState(true, true, "follows " + context.leader(), Optional.ofNullable(shortage));
   }

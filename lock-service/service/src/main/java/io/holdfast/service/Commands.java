@@ -224,6 +224,7 @@ final class Commands {
           ADD_MEMBER,
           PROMOTE_MEMBER,
           DEMOTE_MEMBER,
+          MOVE_MEMBER,
           REMOVE_MEMBER,
           TRANSFER ->
           throw new IllegalStateException(request.op() + " is not a command");

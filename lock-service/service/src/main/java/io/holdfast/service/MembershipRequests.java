@@ -3,6 +3,7 @@ package io.holdfast.service;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.MemberRole;
 import io.holdfast.api.MemberRow;
+import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.raft.Configuration;
@@ -17,6 +18,7 @@ import io.holdfast.raft.membership.MembershipChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -36,6 +38,9 @@ final class MembershipRequests {
       Pattern.compile("([^:/\\s\\[\\]]+|\\[[0-9a-fA-F:.]+]):(?<port>[0-9]{1,5})");
 
   private static final int PORT_MAX = 65_535;
+
+  /** From this feature level on, a member that missed a move learns of it by an introduction. */
+  private static final int MOVE_LEVEL = 6;
 
   private final PeerContext context;
   private final CallSink sink;
@@ -69,7 +74,10 @@ final class MembershipRequests {
     } else if (request instanceof Request.Transfer transfer) {
       transfer(call, transfer.peer() == null ? mostUpToDate() : peer(transfer.peer()));
     } else if (request instanceof Request.AddMember add) {
-      add(call, add);
+      Member member = at(peer(add.peer()), add.peerAddress(), add.clientAddress());
+      change(call, it -> has(it, member), MembershipChange.addLearner(member));
+    } else if (request instanceof Request.MoveMember move) {
+      move(call, at(member(move.peer()), move.peerAddress(), move.clientAddress()));
     } else if (request instanceof Request.PromoteMember promote) {
       PeerId peer = member(promote.peer());
       change(call, it -> it.voters().contains(peer), MembershipChange.promote(peer));
@@ -85,16 +93,38 @@ final class MembershipRequests {
     }
   }
 
-  private void add(Call call, Request.AddMember add) {
-    Member member =
-        new Member(
-            peer(add.peer()),
-            address("peerAddress", add.peerAddress()),
-            address("clientAddress", add.clientAddress()));
-    change(
-        call,
-        it -> member.equals(it.members().get(member.id())),
-        MembershipChange.addLearner(member));
+  private static Member at(PeerId peer, String peerAddress, String clientAddress) {
+    return new Member(
+        peer, address("peerAddress", peerAddress), address("clientAddress", clientAddress));
+  }
+
+  private static boolean has(Configuration configuration, Member member) {
+    Member known = configuration.members().get(member.id());
+    return known != null && known.hasAddressesOf(member);
+  }
+
+  /** Whether the request would make the other peers send to an address where this one is not. */
+  static boolean cutsOff(PeerContext context, Request request) {
+    if (!(request instanceof Request.MoveMember move)) {
+      return false;
+    }
+    RaftCore core = context.node().core();
+    return parse(move.peer()).filter(context::isSelf).isPresent()
+        && !core.configuration().voters().equals(Set.of(context.self()))
+        && core.contacts().stream()
+            .anyMatch(
+                it -> context.isSelf(it.id()) && !it.peerAddress().equals(move.peerAddress()));
+  }
+
+  /** Followers answer a moved leader at its new address, so the leader leaves that to another. */
+  private void move(Call call, Member to) {
+    if (context.machine().level() < MOVE_LEVEL) {
+      finish(call, Op.MOVE_MEMBER.notInForce());
+    } else if (cutsOff(context, call.request())) {
+      handOver(call, mostUpToDate(), () -> offerAgain(call));
+    } else {
+      change(call, it -> has(it, to), MembershipChange.move(to));
+    }
   }
 
   /**
@@ -133,16 +163,25 @@ final class MembershipRequests {
     } else if (why instanceof ProposalFailure.Busy busy) {
       finish(call, refusal(null, busy.reason() + "; retry when it has finished"));
     } else {
-      call.setMayHaveEffect(false);
-      sink.notTaken(call, ErrorCode.NO_LEADER);
+      offerAgain(call);
     }
   }
 
+  private void offerAgain(Call call) {
+    call.setMayHaveEffect(false);
+    sink.notTaken(call, ErrorCode.NO_LEADER);
+  }
+
   private void transfer(Call call, PeerId to) {
+    Runnable done = () -> finish(call, new Reply.Transferred(to.toString()));
     if (context.isSelf(to)) {
-      finish(call, new Reply.Transferred(to.toString()));
-      return;
+      done.run();
+    } else {
+      handOver(call, to, done);
     }
+  }
+
+  private void handOver(Call call, PeerId to, Runnable then) {
     call.setMayHaveEffect(true);
     context.noteNodeAsked();
     context
@@ -152,7 +191,7 @@ final class MembershipRequests {
             new TransferCallback() {
               @Override
               public void handedOver() {
-                finish(call, new Reply.Transferred(to.toString()));
+                then.run();
               }
 
               @Override
@@ -230,10 +269,17 @@ final class MembershipRequests {
   }
 
   private static PeerId peer(String text) {
+    return parse(text)
+        .orElseThrow(
+            () -> wrong("peer", text, "is not a peer; write its number, such as 4 or peer-4"));
+  }
+
+  private static Optional<PeerId> parse(String text) {
     try {
-      return new PeerId(Integer.parseInt(text.startsWith("peer-") ? text.substring(5) : text));
+      return Optional.of(
+          new PeerId(Integer.parseInt(text.startsWith("peer-") ? text.substring(5) : text)));
     } catch (IllegalArgumentException notOne) {
-      throw wrong("peer", text, "is not a peer; write its number, such as 4 or peer-4");
+      return Optional.empty();
     }
   }
 

@@ -144,6 +144,11 @@ final class PeerContext {
     role = newRole;
     term = newTerm;
     leader = newLeader;
+    renewLeaderHint();
+  }
+
+  /** The leader, or its address, may have changed. */
+  void renewLeaderHint() {
     leaderHint = null;
     findLeaderHint();
   }

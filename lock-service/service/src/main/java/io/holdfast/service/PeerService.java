@@ -13,6 +13,7 @@ import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.SessionView;
+import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
@@ -557,6 +558,11 @@ public final class PeerService implements EventLoop {
     }
 
     @Override
+    public void membersChanged(Configuration newest) {
+      context.renewLeaderHint();
+    }
+
+    @Override
     public void applicationMessage(PeerId from, byte[] payload) {
       forwarder.received(from, payload);
     }
@@ -565,6 +571,7 @@ public final class PeerService implements EventLoop {
     public void restored(EntryId snapshotLast) {
       context.metrics().add(PeerCounter.SNAPSHOTS_RESTORED);
       context.setRestored(snapshotLast.index());
+      context.renewLeaderHint();
       context.machine().drainEvents();
       lookAgain(snapshotLast.index());
     }

@@ -64,6 +64,7 @@ final class Queries {
             ADD_MEMBER,
             PROMOTE_MEMBER,
             DEMOTE_MEMBER,
+            MOVE_MEMBER,
             REMOVE_MEMBER,
             TRANSFER ->
             throw new IllegalStateException(request.op() + " does not read the state");

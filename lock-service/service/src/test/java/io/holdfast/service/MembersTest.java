@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.LeaderHint;
+import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.message.Message.AppendEntries;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -89,6 +92,58 @@ class MembersTest {
       assertThat(errorOf(onLeader.call(acquire(session, 3, "y", 0))))
           .isEqualTo(ErrorCode.UNAVAILABLE);
     }
+  }
+
+  @Test
+  void aLeaderIsMovedByItsSuccessorAndKeepsItsVote() {
+    ServiceCluster cluster = new ServiceCluster(1);
+    cluster.world.runMillis(1_000);
+    ServicePeer moved = cluster.settledLeader();
+    Request move = new Request.MoveMember(moved.id().toString(), "new:7800", "new:7070");
+    assertThat(errorOf(cluster.client(moved).call(move))).isEqualTo(ErrorCode.UNAVAILABLE);
+    Reply.MemberList members = (Reply.MemberList) cluster.client(cluster.follower()).persist(move);
+    assertThat(rolesOf(members)).isEqualTo("peer-1 voter, peer-2 voter, peer-3 voter");
+    assertThat(members.members())
+        .filteredOn(row -> row.peer().equals(moved.id().toString()))
+        .singleElement()
+        .matches(row -> !row.leader() && row.peerAddress().equals("new:7800"));
+
+    moved.crash();
+    moved.relocate("new:7800");
+    moved.start();
+    cluster.world.runMillis(1_000);
+    assertThat(cluster.client(moved).call(move))
+        .as("asked again")
+        .isInstanceOf(Reply.MemberList.class);
+  }
+
+  @Test
+  void clientsLearnTheNewClientAddressOfTheLeader() {
+    ServiceCluster cluster = new ServiceCluster(1);
+    cluster.world.runMillis(1_000);
+    ServicePeer leader = cluster.settledLeader();
+    ServiceCluster.Client client = cluster.client(cluster.follower());
+    client.call(
+        Reply.MemberList.class,
+        new Request.MoveMember(leader.id().toString(), leader.member().peerAddress(), "new:7070"));
+    cluster.world.runMillis(200);
+    assertThat(client.call(Reply.Welcome.class, new Request.Hello(1, "t", null)).leader())
+        .isEqualTo(new LeaderHint(leader.id().toString(), "new:7070"));
+  }
+
+  /** An older member could not answer a peer whose move it has missed. */
+  @Test
+  void noMemberMovesWhileOneRunsAnOlderVersion() {
+    ServiceCluster cluster = new ServiceCluster(1);
+    ServicePeer older = cluster.peers().get(2);
+    older.crash();
+    older.configure(
+        RaftNodeSettings.defaults(older.id(), older.initialConfiguration()).withFeatureLevel(5));
+    older.start();
+    cluster.world.runMillis(2_000);
+    Reply reply =
+        cluster.client(cluster.settledLeader()).call(new Request.MoveMember("2", "new:1", "new:2"));
+    assertThat(reply).isEqualTo(Op.MOVE_MEMBER.notInForce());
   }
 
   /** An operator who is told of success shuts the peer down, which an election may still need. */

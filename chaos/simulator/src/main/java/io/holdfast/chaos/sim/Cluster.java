@@ -55,6 +55,7 @@ final class Cluster {
   private final ClientSide clientSide;
   private final ProtocolProbe protocolProbe;
   private final Operator operator;
+  private final Moves moves;
   private final StaleReadProbe staleReadProbe;
   private final WatchProbe watchProbe;
   private final List<LateKeepAliveProbe> lateKeepAliveProbes = new ArrayList<>();
@@ -72,6 +73,7 @@ final class Cluster {
     this.world = world;
     this.plan = plan;
     lastIdentity = plan.peers();
+    moves = new Moves(world, this);
     truth = new LockTruth(world);
     invariants =
         new RaftInvariants(
@@ -148,6 +150,7 @@ final class Cluster {
 
   private RaftNodeSettings settings(Member member, Configuration initial) {
     return RaftNodeSettings.defaults(member.id(), initial)
+        .withListed(moves.listed())
         .withTiming(plan.node().timing())
         .withSnapshots(plan.node().snapshots())
         .withReplication(plan.node().replication())
@@ -278,6 +281,10 @@ final class Cluster {
 
   Operator operator() {
     return operator;
+  }
+
+  Moves moves() {
+    return moves;
   }
 
   HistoryRecorder history() {
@@ -452,6 +459,7 @@ final class Cluster {
     healing = true;
 
     Random choices = new Random(world.random().of("heal", 0).nextLong());
+    moves.abandon();
     peers.forEach(this::restore);
     List<ServicePeer> order = new ArrayList<>(peers);
     Collections.shuffle(order, choices);

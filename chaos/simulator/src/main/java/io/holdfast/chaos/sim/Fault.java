@@ -101,11 +101,14 @@ public enum Fault {
   /** One more client sends unusual requests whose answers it knows. */
   CORNER_CASES,
   /** One disk gets so many large records that a segment of production size fills up. */
-  FULL_SEGMENT;
+  FULL_SEGMENT,
+  /** Members get other addresses, one by one or all at once, and a step of that is struck. */
+  MOVE;
 
   /** Faults that are drawn last, each with its own share. They come beside the others. */
   static final Set<Fault> RARE =
-      EnumSet.of(SIGTERM, CLIENT_CLOSE, CLIENT_SUSPEND, LONG_TURNS, CORNER_CASES, FULL_SEGMENT);
+      EnumSet.of(
+          SIGTERM, CLIENT_CLOSE, CLIENT_SUSPEND, LONG_TURNS, CORNER_CASES, FULL_SEGMENT, MOVE);
 
   /** Faults that happen once in a run. */
   static final Set<Fault> ONCE = EnumSet.of(LARGE_STATE, RESTORE, BOOTSTRAP, FOUND, CORNER_CASES);

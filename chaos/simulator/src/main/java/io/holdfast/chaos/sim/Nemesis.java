@@ -96,7 +96,8 @@ final class Nemesis {
       }
     }
     addOnce(draws.of("once", 0), plan, actions);
-    for (Fault fault : List.of(Fault.SIGTERM, Fault.CLIENT_CLOSE, Fault.CLIENT_SUSPEND)) {
+    for (Fault fault :
+        List.of(Fault.SIGTERM, Fault.CLIENT_CLOSE, Fault.CLIENT_SUSPEND, Fault.MOVE)) {
       if (plan.faults().contains(fault)) {
         addAimed(draws.of(fault.title(), 0), fault, plan, actions);
       }
@@ -198,6 +199,7 @@ final class Nemesis {
       case ELECTIONS -> elections(choices);
       case TRANSFER -> transfer(choices, lastsNanos);
       case MEMBERSHIP -> cluster.operator().change(choices, lastsNanos);
+      case MOVE -> cluster.moves().begin(choices, lastsNanos);
       case LOST_STORE -> mistakes.loseStore(target(choices), choices, lastsNanos);
       case OLD_DISK -> mistakes.rollBack(target(choices), choices, lastsNanos);
       case EDITED_PEERS -> mistakes.editPeers(choices, lastsNanos);

@@ -32,7 +32,7 @@ final class Operator implements AskingChannel {
   /** Members at most; more make the runs slow and show nothing new. */
   private static final int MEMBERS_MAX = 7;
 
-  private static final long PATIENCE_NANOS = 4_000_000_000L;
+  static final long PATIENCE_NANOS = 4_000_000_000L;
   private static final long ANSWER_NANOS_MAX = 1_000_000_000L;
   private static final int PAUSE_NANOS_MAX = 250_000_000;
 
@@ -240,7 +240,7 @@ final class Operator implements AskingChannel {
     return id;
   }
 
-  private void ask(Request request, Random choices, Runnable then) {
+  void ask(Request request, Random choices, Runnable then) {
     send(new Task(request, choices, world.now() + PATIENCE_NANOS, then));
   }
 

@@ -53,6 +53,7 @@ public final class PeerNetwork {
   private final List<Watcher> watchers = new ArrayList<>();
   private final Link[][] links;
   private final Map<PeerId, Port> ports = new TreeMap<>();
+  private final Map<PeerId, String> addresses = new TreeMap<>();
   private Conditions conditions;
   private BiPredicate<PeerId, Message> dropped = (to, message) -> false;
   private final List<Trigger> triggers = new ArrayList<>();
@@ -91,6 +92,11 @@ public final class PeerNetwork {
 
   private Link link(PeerId from, PeerId to) {
     return links[from.value()][to.value()];
+  }
+
+  /** From now on a peer gets only what is sent to this address. */
+  void place(Member peer) {
+    addresses.put(peer.id(), peer.peerAddress());
   }
 
   /** A transport for one life of a peer. The transport of its last life gets no more messages. */
@@ -232,7 +238,7 @@ public final class PeerNetwork {
     private boolean closed;
 
     /** As on a real network, a peer reaches only those whose address it has. */
-    private List<PeerId> contacts = List.of();
+    private final Map<PeerId, String> contacts = new TreeMap<>();
 
     private Port(PeerId self, FrameCodec codec) {
       this.self = self;
@@ -246,7 +252,8 @@ public final class PeerNetwork {
 
     @Override
     public void connect(Collection<Member> peers) {
-      contacts = peers.stream().map(Member::id).toList();
+      contacts.clear();
+      peers.forEach(peer -> contacts.put(peer.id(), peer.peerAddress()));
     }
 
     @Override
@@ -263,13 +270,19 @@ public final class PeerNetwork {
         carried = read.message();
       }
       for (PeerId to : receivers) {
-        if (contacts.contains(to)) {
+        String address = contacts.get(to);
+        if (address != null && address.equals(addresses.getOrDefault(to, address))) {
           transmit(this, sender, to, carried);
         } else {
           for (Watcher watcher : watchers) {
             watcher.leaving(self, to, carried);
           }
-          world.coverage().mark("network: no address of the receiver");
+          world
+              .coverage()
+              .mark(
+                  address == null
+                      ? "network: no address of the receiver"
+                      : "network: wrong address of the receiver");
         }
       }
     }

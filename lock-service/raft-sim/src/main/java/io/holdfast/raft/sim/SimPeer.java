@@ -7,6 +7,7 @@ import io.holdfast.raft.HardState;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
+import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.RaftCore;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.driver.EventLoop;
@@ -78,6 +79,7 @@ public abstract class SimPeer {
   private final Parts parts;
   private final RandomGenerator random;
   private RaftNodeSettings settings;
+  private Member member;
   private @Nullable Life life;
   private @Nullable String damaged;
   private long pausedUntilNanos;
@@ -141,6 +143,8 @@ public abstract class SimPeer {
     this.watcher = watcher;
     this.parts = parts;
     this.settings = parts.node();
+    this.member = parts.member();
+    network.place(member);
     this.random = world.random().of("peer", parts.member().id().value());
   }
 
@@ -360,7 +364,22 @@ public abstract class SimPeer {
   }
 
   public final Member member() {
-    return parts.member();
+    return member;
+  }
+
+  /** Takes a stopped peer, with its disk, to another address. */
+  public final void relocate(String peerAddress) {
+    if (life != null) {
+      throw new IllegalStateException(id() + " is up");
+    }
+    world.note(id(), () -> "is now at " + peerAddress);
+    member = member.withAddresses(peerAddress, member.clientAddress());
+    network.place(member);
+  }
+
+  /** Changes the addresses that the peer finds in its settings when it starts. */
+  public final void list(ListedAddresses listed) {
+    settings = settings.withListed(listed);
   }
 
   public final PeerClock clock() {

@@ -20,4 +20,25 @@ public record CoreSettings(
     ReplicationLimits limits,
     long retainedEntries,
     int featureLevel,
-    boolean foundsWithoutSilentOnes) {}
+    boolean foundsWithoutSilentOnes,
+    ListedAddresses listed) {
+  /** A peer that takes all addresses from its log. */
+  public CoreSettings(
+      PeerId self,
+      Configuration initialConfiguration,
+      Timing timing,
+      ReplicationLimits limits,
+      long retainedEntries,
+      int featureLevel,
+      boolean foundsWithoutSilentOnes) {
+    this(
+        self,
+        initialConfiguration,
+        timing,
+        limits,
+        retainedEntries,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        ListedAddresses.NONE);
+  }
+}

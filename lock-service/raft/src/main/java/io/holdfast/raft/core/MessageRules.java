@@ -117,7 +117,10 @@ final class MessageRules {
         hearLeader(from);
         follower.onInstallSnapshot(from, (InstallSnapshot) message);
       }
-      case PRE_VOTE_REQUEST -> voting.onPreVoteRequest(from, (PreVoteRequest) message);
+      case PRE_VOTE_REQUEST -> {
+        state.addresses.campaigned(from, ((PreVoteRequest) message).lastEntry());
+        voting.onPreVoteRequest(from, (PreVoteRequest) message);
+      }
       case VOTE_REQUEST -> {
         if (voting.onVoteRequest(from, (VoteRequest) message) && roles.role == Role.PRE_CANDIDATE) {
           roles.becomeFollower(state.currentTerm(), null);

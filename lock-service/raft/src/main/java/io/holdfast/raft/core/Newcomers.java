@@ -147,6 +147,7 @@ final class Newcomers {
       toldOfRemoval = true;
     } else {
       told.members().values().forEach(this::remember);
+      Optional.ofNullable(told.members().get(from)).ifPresent(state.addresses::introduced);
       tellIfRemoved(from);
     }
   }

@@ -468,7 +468,12 @@ public final class RaftCore {
     if (roles.leading != null) {
       contacts.addAll(roles.leading.removedPeers());
     }
-    return newcomers.with(contacts);
+    return newcomers.with(contacts).stream().map(state.addresses::reach).toList();
+  }
+
+  /** How the addresses in this peer's settings differ from those in its log; for people. */
+  public Optional<String> addressDifference() {
+    return state.addresses.listed().differenceFrom(state.configuration());
   }
 
   public ConfigurationHistory.Placed configurationAt(long index) {

@@ -25,6 +25,7 @@ final class RaftState {
   final ReplicationLimits limits;
   final Outbox outbox = new Outbox();
   final ElectionClock clock;
+  final Addresses addresses;
   private final RaftLog log;
   private final ConfigurationHistory configurations;
   private final PersistQueue persist;
@@ -59,6 +60,7 @@ final class RaftState {
     nowNanos = now;
     this.random = random;
     clock = new ElectionClock(timing, random);
+    addresses = new Addresses(this, settings.listed());
     currentTerm = recovered.hardState().currentTerm();
     vote = recovered.hardState().vote();
     snapshot = recovered.snapshot().orElse(null);

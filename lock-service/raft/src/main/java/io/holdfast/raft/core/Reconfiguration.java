@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  *       earlier leader may still win, and the two need not overlap;
  *   <li>while another one is under way;
  *   <li>when it makes a peer vote that has not caught up, or leaves a majority that does not answer
- *       or has no log. Such a change could not be completed, and would block everything after it.
+ *       or has no log. Such a change could not be completed, and would block everything after it;
+ *   <li>when it moves a voter that the majority needs. The leader connects to the new address at
+ *       once, and the voter may not be there yet.
  * </ul>
  */
 final class Reconfiguration {
@@ -89,6 +92,10 @@ final class Reconfiguration {
       }
       target = target.withStore(newcomer, tracker.store());
     }
+    String unmovable = whyNotMovable(current, target, trackers);
+    if (unmovable != null) {
+      return Plan.refuse(unmovable);
+    }
     if (target.voters().equals(current.voters())) {
       return target.equals(current)
           ? Plan.refuse("the change would have no effect")
@@ -101,6 +108,71 @@ final class Reconfiguration {
     return unreachable == null
         ? new Plan(current.jointWith(target), null)
         : Plan.refuse(unreachable);
+  }
+
+  /**
+   * Compares the addresses in use, so that members can swap theirs while settings override them.
+   */
+  private @Nullable String whyNotMovable(
+      Configuration current, Configuration target, SortedMap<PeerId, PeerTracker> trackers) {
+    SortedSet<PeerId> moved = new TreeSet<>();
+    for (Member member : target.members().values()) {
+      Member former = current.members().getOrDefault(member.id(), member);
+      if (former.peerAddress().equals(member.peerAddress())) {
+        continue;
+      }
+      for (Member other : target.members().values()) {
+        if (!other.id().equals(member.id()) && inUse(other).equals(member.peerAddress())) {
+          return "peer address " + member.peerAddress() + " belongs to " + other.id();
+        }
+      }
+      if (!inUse(member).equals(member.peerAddress())) {
+        return "the leader overrides the address of "
+            + member.id()
+            + " with "
+            + inUse(member)
+            + "; move it there, or restart the peers without cluster.override-addresses";
+      }
+      if (!inUse(former).equals(member.peerAddress())) {
+        moved.add(member.id());
+      }
+    }
+    return moved.isEmpty() ? null : whyNeeded(moved, current.voters(), trackers);
+  }
+
+  private String inUse(Member member) {
+    return state.addresses.reach(member).peerAddress();
+  }
+
+  /**
+   * A voter that was just moved may still count as heard, but it lacks the newest configuration.
+   */
+  private @Nullable String whyNeeded(
+      SortedSet<PeerId> moved, SortedSet<PeerId> voters, SortedMap<PeerId, PeerTracker> trackers) {
+    if (moved.contains(state.self) && voters.size() > 1) {
+      return state.self + " is the leader; transfer leadership, then move it";
+    }
+    long newest = state.configurations().newest().entry().index();
+    List<PeerId> staying = new ArrayList<>(List.of(state.self));
+    for (PeerId voter : voters) {
+      PeerTracker tracker = trackers.get(voter);
+      if (tracker != null
+          && !moved.contains(voter)
+          && isHeard(tracker)
+          && state.configuration().names(voter, tracker.store())
+          && tracker.matchIndex() >= newest) {
+        staying.add(voter);
+      }
+    }
+    return staying.size() > voters.size() / 2
+        ? null
+        : "no majority of the voters "
+            + voters
+            + " is responding and up to date without "
+            + moved
+            + ", only "
+            + staying
+            + "; start the others, or use cluster.override-addresses";
   }
 
   private @Nullable String whyNotCaughtUp(PeerId peer, @Nullable PeerTracker tracker) {

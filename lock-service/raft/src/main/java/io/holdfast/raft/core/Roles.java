@@ -59,6 +59,7 @@ final class Roles implements Transitions {
     candidate = null;
     role = Role.LEADER;
     state.leader(state.self);
+    state.addresses.elected();
     leading = new LeaderRole(state);
     leading.start();
   }

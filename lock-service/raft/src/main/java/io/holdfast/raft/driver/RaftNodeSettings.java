@@ -3,6 +3,7 @@ package io.holdfast.raft.driver;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.CoreSettings;
+import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.ReplicationLimits;
 import io.holdfast.raft.core.Timing;
 
@@ -24,7 +25,8 @@ public record RaftNodeSettings(
     NodeLimits limits,
     SnapshotPolicy snapshots,
     int featureLevel,
-    boolean foundsWithoutSilentOnes) {
+    boolean foundsWithoutSilentOnes,
+    ListedAddresses listed) {
   /**
    * The feature level of this program. A release that writes anything that the one before cannot
    * read, to the log, to snapshots or to other peers, raises it by one, and writes the new things
@@ -37,6 +39,28 @@ public record RaftNodeSettings(
       throw new IllegalArgumentException(
           "initialConfiguration is joint; a new cluster starts with one set of voters");
     }
+  }
+
+  /** A peer that takes all addresses from its log. */
+  public RaftNodeSettings(
+      PeerId self,
+      Configuration initialConfiguration,
+      Timing timing,
+      ReplicationLimits replication,
+      NodeLimits limits,
+      SnapshotPolicy snapshots,
+      int featureLevel,
+      boolean foundsWithoutSilentOnes) {
+    this(
+        self,
+        initialConfiguration,
+        timing,
+        replication,
+        limits,
+        snapshots,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        ListedAddresses.NONE);
   }
 
   public static RaftNodeSettings defaults(PeerId self, Configuration initialConfiguration) {
@@ -60,7 +84,8 @@ public record RaftNodeSettings(
         replication,
         snapshots.retainedEntries(),
         featureLevel,
-        foundsWithoutSilentOnes);
+        foundsWithoutSilentOnes,
+        listed);
   }
 
   public RaftNodeSettings withTiming(Timing value) {
@@ -89,6 +114,19 @@ public record RaftNodeSettings(
     return with(timing, replication, limits, snapshots, featureLevel, true);
   }
 
+  public RaftNodeSettings withListed(ListedAddresses value) {
+    return new RaftNodeSettings(
+        self,
+        initialConfiguration,
+        timing,
+        replication,
+        limits,
+        snapshots,
+        featureLevel,
+        foundsWithoutSilentOnes,
+        value);
+  }
+
   private RaftNodeSettings with(
       Timing times,
       ReplicationLimits sent,
@@ -96,6 +134,7 @@ public record RaftNodeSettings(
       SnapshotPolicy kept,
       int level,
       boolean alone) {
-    return new RaftNodeSettings(self, initialConfiguration, times, sent, loop, kept, level, alone);
+    return new RaftNodeSettings(
+        self, initialConfiguration, times, sent, loop, kept, level, alone, listed);
   }
 }

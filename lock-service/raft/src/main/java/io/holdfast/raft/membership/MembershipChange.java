@@ -39,6 +39,9 @@ public record MembershipChange(List<Step> steps) {
   /** A voter becomes a learner, and a voter again as soon as it has caught up. */
   public record Restage(PeerId peer) implements Step {}
 
+  /** A member gets the addresses of {@code to}, and keeps its role and its store. */
+  public record Move(Member to) implements Step {}
+
   /** A member leaves for good; its identity is retired. */
   public record Remove(PeerId peer) implements Step {}
 
@@ -67,6 +70,10 @@ public record MembershipChange(List<Step> steps) {
 
   public static MembershipChange restage(PeerId peer) {
     return new MembershipChange(List.of(new Restage(peer)));
+  }
+
+  public static MembershipChange move(Member to) {
+    return new MembershipChange(List.of(new Move(to)));
   }
 
   public static MembershipChange remove(PeerId peer) {
@@ -136,7 +143,17 @@ public record MembershipChange(List<Step> steps) {
         staged.add(restage.peer());
       } else if (step instanceof Remove remove) {
         remove(remove.peer());
+      } else if (step instanceof Move move) {
+        readdress(move.to());
       }
+    }
+
+    private void readdress(Member to) {
+      Member known = members.get(to.id());
+      if (known == null) {
+        throw new IllegalArgumentException(to.id() + " is not a member");
+      }
+      members.put(to.id(), known.withAddresses(to.peerAddress(), to.clientAddress()));
     }
 
     private void add(Member member) {

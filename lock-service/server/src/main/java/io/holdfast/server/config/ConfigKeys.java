@@ -61,6 +61,15 @@ public final class ConfigKeys {
               + " unreachable. Use it for one start only, and never if a missing peer may"
               + " hold data.");
 
+  public static final ConfigKey<Boolean> CLUSTER_OVERRIDE_ADDRESSES =
+      defaulted(
+          "cluster.override-addresses",
+          bool(),
+          false,
+          "Connect to the members at their addresses in `cluster.peers`, not at those in the log."
+              + " Set it on every peer if addresses changed while the cluster was down, until"
+              + " `holdfast member move` has stored them.");
+
   public static final ConfigKey<Integer> PEER_ID =
       required(
           "peer.id",

@@ -38,6 +38,7 @@ enum Endpoint {
   ADD_MEMBER(HttpMethod.POST, "/v1/members", Op.ADD_MEMBER, "reason"),
   PROMOTE_MEMBER(HttpMethod.POST, "/v1/members/{peer}/promote", Op.PROMOTE_MEMBER, "reason"),
   DEMOTE_MEMBER(HttpMethod.POST, "/v1/members/{peer}/demote", Op.DEMOTE_MEMBER, "reason"),
+  MOVE_MEMBER(HttpMethod.POST, "/v1/members/{peer}/move", Op.MOVE_MEMBER, "reason"),
   REMOVE_MEMBER(HttpMethod.DELETE, "/v1/members/{peer}", Op.REMOVE_MEMBER, "reason"),
   SNAPSHOT(HttpMethod.GET, "/v1/snapshot", null),
   DIGEST(HttpMethod.GET, "/v1/digest", null),

@@ -4,6 +4,7 @@ import io.holdfast.locks.CommandResult;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.ListedAddresses;
 import io.holdfast.raft.core.Role;
 import io.holdfast.raft.driver.ForwardingListener;
 import io.holdfast.raft.driver.NodeListener;
@@ -33,13 +34,20 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
   private final Set<PeerId> named;
 
   private Set<PeerId> comparedMembers = Set.of();
+  private final ListedAddresses addresses;
+  private Optional<String> loggedAdvice = Optional.empty();
 
   /**
    * @param listed the peers of cluster.peers
    */
-  LoggedEvents(PeerId self, Set<PeerId> listed, NodeListener<CommandResult> next) {
+  LoggedEvents(
+      PeerId self,
+      Set<PeerId> listed,
+      ListedAddresses addresses,
+      NodeListener<CommandResult> next) {
     super(next);
     this.self = self;
+    this.addresses = addresses;
     this.named = new TreeSet<>(listed);
     named.add(self);
   }
@@ -67,6 +75,31 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
           named,
           nextStep(named, newest));
     }
+    Optional<String> advice = adviceOn(addresses, newest);
+    if (!advice.equals(loggedAdvice)) {
+      loggedAdvice = advice;
+      advice.ifPresent(LOG::warn);
+    }
+  }
+
+  /** What to do about the addresses in cluster.peers; empty if nothing. */
+  static Optional<String> adviceOn(ListedAddresses addresses, Configuration newest) {
+    Optional<String> difference = addresses.differenceFrom(newest);
+    if (!addresses.overrideStored()) {
+      return difference.map(
+          it ->
+              it
+                  + ". Peers listen on their configured address but connect to the stored ones."
+                  + " Next step: correct cluster.peers, or store the new addresses with 'holdfast"
+                  + " member move'; if there is no leader, first restart every peer with"
+                  + " cluster.override-addresses = true");
+    }
+    return Optional.of(
+        difference
+            .map(it -> it + ". Next step: store the new addresses with 'holdfast member move'")
+            .orElse(
+                "the stored addresses match cluster.peers. Next step: remove"
+                    + " cluster.override-addresses and restart the peers one at a time"));
   }
 
   /** What to do about a list of peers that differs from the members. */

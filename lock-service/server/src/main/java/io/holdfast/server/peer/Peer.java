@@ -70,6 +70,7 @@ public final class Peer implements PeerPort, AutoCloseable {
         new LoggedEvents(
             settings.node().self(),
             settings.node().initialConfiguration().members().keySet(),
+            settings.node().listed(),
             service.listener());
     this.node =
         new RaftNode<>(settings.node(), storage, transport, machine, random.split(), events);

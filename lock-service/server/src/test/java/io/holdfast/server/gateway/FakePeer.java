@@ -292,7 +292,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
           new Reply.Resized(
               ((Request.Resize) request).lock(), ((Request.Resize) request).limit(), 3, 1, true);
       case FORGET -> new Reply.Forgotten(((Request.Forget) request).lock(), 7);
-      case MEMBERS, ADD_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, REMOVE_MEMBER ->
+      case MEMBERS, ADD_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, MOVE_MEMBER, REMOVE_MEMBER ->
           new Reply.MemberList(
               List.of(
                   new MemberRow(

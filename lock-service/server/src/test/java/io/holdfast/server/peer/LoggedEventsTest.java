@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
+import io.holdfast.raft.core.ListedAddresses;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -31,6 +33,19 @@ class LoggedEventsTest {
   @Test
   void aShortListIsToNameAllMembers() {
     assertThat(LoggedEvents.nextStep(peers(1, 2), MEMBERS)).isEqualTo("list all members there");
+  }
+
+  @Test
+  void differingAddressesAreNamedWithTheirRemedy() {
+    List<Member> same = List.copyOf(MEMBERS.members().values());
+    List<Member> moved = List.of(same.get(0), same.get(1).withAddresses("q:1", "q:2"));
+    assertThat(LoggedEvents.adviceOn(new ListedAddresses(same, false), MEMBERS)).isEmpty();
+    assertThat(LoggedEvents.adviceOn(new ListedAddresses(moved, false), MEMBERS).orElseThrow())
+        .startsWith(
+            "peer-2 is configured at q:1 (clients q:2) but stored at p2:7800 (clients p2:7070).")
+        .contains("member move", "cluster.override-addresses = true");
+    assertThat(LoggedEvents.adviceOn(new ListedAddresses(same, true), MEMBERS).orElseThrow())
+        .contains("remove cluster.override-addresses");
   }
 
   private static Set<PeerId> peers(int... ids) {
