@@ -28,7 +28,8 @@ public interface Authority {
         }
 
         @Override
-        public void lockTaken(LockName lock, Holder holder, String principal) {}
+        public void lockTaken(
+            LockName lock, Holder holder, String principal, long index, boolean replayed) {}
       };
 
   /** Why the principal may not do it, or null when it may. */
@@ -41,6 +42,8 @@ public interface Authority {
    * An administrator took a lock from a holder. Every peer reports this from its own log.
    *
    * @param principal whose session held it; empty if clients need no credentials
+   * @param index of the log entry
+   * @param replayed whether it happened before this peer started, which may have reported it then
    */
-  void lockTaken(LockName lock, Holder holder, String principal);
+  void lockTaken(LockName lock, Holder holder, String principal, long index, boolean replayed);
 }

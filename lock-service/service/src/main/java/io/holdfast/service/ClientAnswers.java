@@ -41,7 +41,7 @@ final class ClientAnswers {
         reply instanceof Reply.Attached attached
             ? attach(channel, attached, index)
             : redaction.of(call, replies.asOfNow(reply));
-    channel.reply(client.id(), told);
+    channel.reply(client.id(), told, index);
     connections.toFlush(channel);
     if (reply instanceof Reply.Attached attached) {
       subscriptions.attachedAsOf(attached.session(), index);

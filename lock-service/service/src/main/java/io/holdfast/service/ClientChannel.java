@@ -16,6 +16,15 @@ public interface ClientChannel {
    */
   void reply(long id, Reply reply);
 
+  /**
+   * As {@link #reply(long, Reply)}.
+   *
+   * @param index of the request's log entry, or of the last applied entry if it has none
+   */
+  default void reply(long id, Reply reply, long index) {
+    reply(id, reply);
+  }
+
   /** An event. The peer never drops one. */
   void event(Event event);
 

@@ -534,7 +534,7 @@ public final class PeerService implements EventLoop {
         if (event instanceof LockEvent.EventsLost) {
           lookAgain(id.index());
         } else {
-          happened(event);
+          happened(event, id);
         }
       }
     }
@@ -591,13 +591,17 @@ public final class PeerService implements EventLoop {
       calls.tries().reviewAll();
     }
 
-    private void happened(LockEvent event) {
+    private void happened(LockEvent event, EntryId entry) {
       EventCounts.count(event, context.metrics());
       if (event instanceof LockEvent.Freed freed && freed.cause() == LockEvent.FreeCause.FORCED) {
         Holder holder = freed.holder();
         String principal =
             context.machine().session(holder.session()).map(SessionView::principal).orElse("");
-        context.settings().authority().lockTaken(freed.lock(), holder, principal);
+        boolean replayed = context.node().core().isReplayed(entry);
+        context
+            .settings()
+            .authority()
+            .lockTaken(freed.lock(), holder, principal, entry.index(), replayed);
       }
       timers.event(event);
       if (context.isReady()) {

@@ -32,6 +32,8 @@ class AuthorityTest {
                   .withBounds(new PeerServiceSettings.Bounds(100, 100, 100, 4, 100, 4, 4))
                   .withAuthority(new NamedAdministrator(), 50));
 
+  private final List<Long> takenAt = new ArrayList<>();
+
   /** "ops" may do everything; a client without a name may do nothing. */
   private final class NamedAdministrator implements Authority {
     @Override
@@ -49,8 +51,10 @@ class AuthorityTest {
     }
 
     @Override
-    public void lockTaken(LockName lock, Holder holder, String principal) {
-      taken.add(lock + " from " + principal);
+    public void lockTaken(
+        LockName lock, Holder holder, String principal, long index, boolean replayed) {
+      taken.add(lock + " from " + principal + (replayed ? ", replayed" : ""));
+      takenAt.add(index);
     }
   }
 
@@ -222,6 +226,37 @@ class AuthorityTest {
     assertThat(callAs(client, "ops", force)).isEqualTo(new Reply.ForceReleased("x", 1, false));
     assertThat(cluster.world.runUntil(() -> taken.size() == 3, 10_000)).isTrue();
     assertThat(taken).containsOnly("x from alice");
+  }
+
+  @Test
+  void aRevocationIsNewOnceOnEachPeerThatWasRunning() {
+    ServiceCluster.Client client = cluster.client(cluster.settledLeader());
+    callAs(client, "alice", ServiceCluster.acquire(openAs(client, "alice", "a"), 1, "x", 0));
+    callAs(client, "ops", new Request.ForceRelease("x", RequestId.of("force")));
+    assertTaken(3, "x from alice");
+
+    ServicePeer wiped = cluster.follower();
+    wiped.crash();
+    wiped.loseStore();
+    wiped.start();
+    assertTaken(1, "x from alice, replayed");
+
+    cluster.world.runMillis(2_000);
+    cluster.peers().forEach(ServicePeer::crash);
+    cluster.peers().forEach(ServicePeer::start);
+    assertTaken(3, "x from alice, replayed");
+    assertThat(takenAt).containsOnly(takenAt.get(0)).doesNotContain(0L);
+
+    client = cluster.client(cluster.settledLeader());
+    callAs(client, "bob", ServiceCluster.acquire(openAs(client, "bob", "b"), 1, "x", 0));
+    callAs(client, "ops", new Request.ForceRelease("x", RequestId.of("again")));
+    assertTaken(3, "x from bob");
+  }
+
+  private void assertTaken(int peers, String record) {
+    assertThat(cluster.world.runUntil(() -> taken.size() == peers, 10_000)).isTrue();
+    assertThat(taken).containsOnly(record);
+    taken.clear();
   }
 
   @Test

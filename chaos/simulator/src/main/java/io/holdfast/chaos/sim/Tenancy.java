@@ -112,7 +112,8 @@ record Tenancy(
     }
 
     @Override
-    public void lockTaken(LockName lock, Holder holder, String principal) {
+    public void lockTaken(
+        LockName lock, Holder holder, String principal, long index, boolean replayed) {
       // The simulation has no audit log.
     }
   }

@@ -30,6 +30,7 @@ final class FollowerRole {
 
   /** AppendEntries as the receiver implements it (figure 2); the term was compared before. */
   void onAppendEntries(PeerId from, AppendEntries request) {
+    state.metLeader(request.leaderCommit());
     if (request.previous().index() < state.commitIndex()) {
       // The request is late, or the leader does not know this peer's log yet. Up to the commit
       // index all logs agree.

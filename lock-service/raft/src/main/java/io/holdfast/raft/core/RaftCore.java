@@ -418,6 +418,14 @@ public final class RaftCore {
     return state.appliedIndex();
   }
 
+  /**
+   * Whether a committed entry is older than this process's part in the cluster: it was stored
+   * before the start, or fetched to catch up after it.
+   */
+  public boolean isReplayed(EntryId entry) {
+    return state.isReplayed(entry);
+  }
+
   /** What may be applied now: committed, durable here, and after any pending restore. */
   public long applicableIndex() {
     return state.applicableIndex();

@@ -50,6 +50,9 @@ final class RaftState {
   private long restoreAfterBatch;
   private long lastFetchTicket;
 
+  /** Where the cluster's log stood when this process met its first leader; null until then. */
+  private @Nullable EntryId joinedAt;
+
   RaftState(
       CoreSettings settings, LogStorage.Recovered recovered, RandomGenerator random, long now) {
     self = settings.self();
@@ -241,6 +244,18 @@ final class RaftState {
   /** Whether this peer knows of no cluster that it belongs to. */
   boolean isUnfounded() {
     return isRestored() || (isEmpty() && !configuration().names(self, store));
+  }
+
+  /** This term has a leader, which has committed up to the index. */
+  void metLeader(long leaderCommit) {
+    if (joinedAt == null) {
+      EntryId committed = new EntryId(currentTerm, leaderCommit);
+      joinedAt = log.last().isAtLeastAsUpToDateAs(committed) ? log.last() : committed;
+    }
+  }
+
+  boolean isReplayed(EntryId entry) {
+    return joinedAt == null || joinedAt.isAtLeastAsUpToDateAs(entry);
   }
 
   /** How far the log is known to agree with that of this term's leader. */

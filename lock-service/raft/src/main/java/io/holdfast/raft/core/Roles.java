@@ -60,6 +60,7 @@ final class Roles implements Transitions {
     role = Role.LEADER;
     state.leader(state.self);
     state.addresses.elected();
+    state.metLeader(state.commitIndex());
     leading = new LeaderRole(state);
     leading.start();
   }

@@ -41,9 +41,13 @@ public final class AuditLog {
    */
   record Actor(String principal, String from, String reason) {}
 
-  /** An administrative request was answered. */
-  static void answered(Actor actor, Request request, Reply reply) {
-    LoggingEventBuilder line = line(actor);
+  /**
+   * An administrative request was answered.
+   *
+   * @param index of its log entry, or of the last applied entry if it got none
+   */
+  static void answered(Actor actor, Request request, Reply reply, long index) {
+    LoggingEventBuilder line = line(actor).addKeyValue("index", index);
     if (request instanceof Request.ForceRelease force) {
       line = line.addKeyValue("lock", force.lock());
     } else if (request instanceof Request.Forget forget) {
@@ -63,12 +67,16 @@ public final class AuditLog {
   }
 
   /** Records what is no request of the protocol: a backup, or the end of a principal's sessions. */
-  static void did(Actor actor, String what, String detail) {
-    line(actor).addKeyValue("detail", detail).log(what);
+  static void did(Actor actor, String what, String detail, long index) {
+    line(actor).addKeyValue("detail", detail).addKeyValue("index", index).log(what);
   }
 
-  /** An administrator took a lock. Every peer writes this when it applies its log. */
-  static void lockTaken(LockName lock, Holder holder, String principal) {
+  /**
+   * An administrator took a lock. Every peer writes this when it applies its log. A replayed entry
+   * gets another name, but is not left out: a crash may have prevented its record.
+   */
+  static void lockTaken(
+      LockName lock, Holder holder, String principal, long index, boolean replayed) {
     TRAIL
         .atInfo()
         .addKeyValue("lock", lock.value())
@@ -76,7 +84,8 @@ public final class AuditLog {
         .addKeyValue("owner", holder.owner())
         .addKeyValue("principal", principal)
         .addKeyValue("token", holder.token().value())
-        .log("lockTaken");
+        .addKeyValue("index", index)
+        .log(replayed ? "revocationReplayed" : "lockTaken");
   }
 
   /** A client without valid credentials; written once in ten seconds. */

@@ -86,7 +86,8 @@ final class EndSessions implements HttpCall.Responder {
       ask(call, List.of(new Request.ListSessions(after, PAGE, false)));
       return;
     }
-    AuditLog.did(call.actor(), "endSessions", ended + " sessions of " + principal);
+    AuditLog.did(
+        call.actor(), "endSessions", ended + " sessions of " + principal, call.answeredIndex());
     if (failure != null) {
       call.end(failure);
     } else {

@@ -80,8 +80,9 @@ public final class Gatekeeper implements Authority {
   }
 
   @Override
-  public void lockTaken(LockName lock, Holder holder, String principal) {
-    AuditLog.lockTaken(lock, holder, principal);
+  public void lockTaken(
+      LockName lock, Holder holder, String principal, long index, boolean replayed) {
+    AuditLog.lockTaken(lock, holder, principal, index, replayed);
   }
 
   private @Nullable Principal named(String principal) {

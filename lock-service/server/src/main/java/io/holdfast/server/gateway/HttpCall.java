@@ -81,6 +81,10 @@ final class HttpCall extends LoopClient {
   private boolean unanswered;
   private boolean remembered;
   private @Nullable Request audited;
+
+  /** Written by the peer before an answer crosses, so the outbox publishes it. */
+  private long answeredIndex;
+
   private String reason = "";
   private long bodyBytes;
 
@@ -151,6 +155,16 @@ final class HttpCall extends LoopClient {
       throw HttpProblem.invalid(Parameters.REASON, given, "field 'reason' " + problem);
     }
     reason = given == null ? "" : given;
+  }
+
+  @Override
+  void answeredAt(long id, long index) {
+    answeredIndex = Math.max(answeredIndex, index);
+  }
+
+  /** The highest log index of the answers so far. */
+  long answeredIndex() {
+    return answeredIndex;
   }
 
   /** Who makes this call, for the audit trail. */
@@ -271,7 +285,7 @@ final class HttpCall extends LoopClient {
     if (message instanceof ServerMessage.Answer answer) {
       unanswered = false;
       if (audited != null) {
-        AuditLog.answered(actor(), audited, answer.reply());
+        AuditLog.answered(actor(), audited, answer.reply(), answeredIndex);
         audited = null;
       }
       responder.answer(this, answer.reply());

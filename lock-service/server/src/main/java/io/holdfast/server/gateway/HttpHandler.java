@@ -71,7 +71,6 @@ final class HttpHandler {
         if (call.isHead()) {
           call.endHead(SnapshotDownload.CONTENT_TYPE);
         } else {
-          AuditLog.did(call.actor(), "snapshot", "begun");
           SnapshotDownload.begin(call, vertx.getOrCreateContext());
         }
       }

@@ -44,6 +44,17 @@ abstract class LoopClient implements ClientChannel {
   }
 
   @Override
+  public final void reply(long id, Reply reply, long index) {
+    answeredAt(id, index);
+    reply(id, reply);
+  }
+
+  /**
+   * The log index of an answer that is about to cross, for the audit trail. On the peer's thread.
+   */
+  abstract void answeredAt(long id, long index);
+
+  @Override
   public final void event(Event event) {
     crossing.incrementAndGet();
     outbox.add(this, event);

@@ -61,6 +61,7 @@ final class SnapshotDownload implements BackupSink, HttpCall.Responder {
       return;
     }
     begun = true;
+    AuditLog.did(call.actor(), "snapshot", "begun", header.last().index());
     HttpServerResponse response = call.response();
     response.setChunked(true);
     response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE);

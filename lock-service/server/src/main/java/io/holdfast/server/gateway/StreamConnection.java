@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,9 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
   /** How many requests each of those without an answer counts for. */
   private final Map<Long, Integer> unanswered = new HashMap<>();
 
-  private final Map<Long, Request> audited = new HashMap<>();
+  /** Null until the first audited request, which most connections never send. */
+  private volatile @Nullable Map<Long, Audited> audited;
+
   private State state = State.EXPECTING_HELLO;
   private @Nullable Principal permitted;
   private int watches;
@@ -163,7 +166,9 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
     }
     unanswered.put(id, weight);
     if (parts.isAudited(principal(), request)) {
-      audited.put(id, request);
+      Map<Long, Audited> open = audited == null ? new ConcurrentHashMap<>() : audited;
+      open.put(id, new Audited(request, 0));
+      audited = open;
     }
     return null;
   }
@@ -254,10 +259,25 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
     }
   }
 
+  private record Audited(Request request, long index) {}
+
+  @Override
+  void answeredAt(long id, long index) {
+    Map<Long, Audited> open = audited;
+    if (open != null) {
+      open.computeIfPresent(id, (unused, asked) -> new Audited(asked.request(), index));
+    }
+  }
+
   private void answer(long id, Reply reply) {
-    Request asked = audited.isEmpty() ? null : audited.remove(id);
+    Map<Long, Audited> open = audited;
+    Audited asked = open == null ? null : open.remove(id);
     if (asked != null) {
-      AuditLog.answered(new AuditLog.Actor(principal(), socket.remote(), ""), asked, reply);
+      AuditLog.answered(
+          new AuditLog.Actor(principal(), socket.remote(), ""),
+          asked.request(),
+          reply,
+          asked.index());
     }
     Integer weight = unanswered.remove(id);
     if (weight != null) {

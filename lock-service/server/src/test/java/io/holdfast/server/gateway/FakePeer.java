@@ -155,7 +155,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
     for (RequestMessage message : requests) {
       Reply reply = script.apply(message.request());
       if (reply != null) {
-        client.reply(message.id(), reply);
+        client.reply(message.id(), reply, 41);
       }
       asked.add(new Asked(client, principal, message.id(), message.request()));
     }

@@ -140,13 +140,25 @@ class OperatedSecurityTest {
       assertThat(as(harness, "ops", "POST", why).statusCode()).isEqualTo(200);
       assertThat(line("forceRelease"))
           .contains("principal=\"ops\"", "from=\"127.0.0.1:", "lock=\"jobs/1\"", "result=")
-          .contains("reason=\"stuck since noon\"")
+          .contains("reason=\"stuck since noon\"", "index=\"41\"")
           .contains("{\"result\":\"forceReleased\",\"lock\":\"jobs/1\",\"released\":");
       assertThat(as(harness, "ops", "POST", path + "?reason=a%0Ab").statusCode()).isEqualTo(400);
       assertThat(as(harness, "worker", "POST", path).statusCode()).isEqualTo(403);
       assertThat(line("forbidden")).contains("principal=\"worker\"", "no admin permission");
       assertThat(as(harness, "S3cr3t", "GET", "/v1/cluster").statusCode()).isEqualTo(401);
       assertThat(line("unauthorized")).contains("from=\"127.0.0.1:").doesNotContain("S3cr3t");
+    }
+  }
+
+  @Test
+  void theTrailHasTheLogIndexOfARequestOnAStream() throws Exception {
+    principals("ops");
+    try (GatewayHarness harness = new GatewayHarness(settings.build());
+        RawStream stream = harness.stream()) {
+      hello(stream, "ops");
+      stream.send("{\"id\":2,\"op\":\"forget\",\"lock\":\"jobs/1\"}");
+      stream.next();
+      assertThat(line("forget")).contains("index=\"41\"");
     }
   }
 

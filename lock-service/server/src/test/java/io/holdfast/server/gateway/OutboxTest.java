@@ -47,6 +47,9 @@ class OutboxTest {
     }
 
     @Override
+    void answeredAt(long id, long index) {}
+
+    @Override
     void deliverEnd() {}
   }
 
