@@ -17,7 +17,7 @@
     <integration.tests>
       ClusterTest, ConsoleTest, DemoTest, DocumentedCommandsTest, FrozenPeerTest, GeneratedClientTest,
       InMemoryContractTest, JobGuardTest, LoadTest, LockSignalsTest, MembershipTest, OperatedPeerTest, ReachTest,
-      SmallHeapTest, SnapshotTest, TlsOptionsTest
+      RepairTest, SmallHeapTest, SnapshotTest, TlsOptionsTest
     </integration.tests>
     <integration.forks>2</integration.forks>
   </properties>

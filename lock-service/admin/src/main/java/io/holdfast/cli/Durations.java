@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.StringJoiner;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -48,6 +49,22 @@ public final class Durations implements ITypeConverter<Duration> {
       return time.toMinutes() + " min";
     }
     return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
+  }
+
+  /** Writes a duration for people, exactly: {@code 24 h}, {@code 1 min 30 s}, {@code 500 ms}. */
+  static String exact(long millis) {
+    Duration time = Duration.ofMillis(millis);
+    long[] parts = {
+      time.toHours(), time.toMinutesPart(), time.toSecondsPart(), time.toMillisPart()
+    };
+    String[] units = {"h", "min", "s", "ms"};
+    StringJoiner text = new StringJoiner(" ").setEmptyValue("0 s");
+    for (int i = 0; i < parts.length; i++) {
+      if (parts[i] != 0) {
+        text.add(parts[i] + " " + units[i]);
+      }
+    }
+    return text.toString();
   }
 
   /** The value of {@code waitMillis} in a request. */

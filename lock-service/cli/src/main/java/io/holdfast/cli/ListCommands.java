@@ -129,7 +129,7 @@ final class ListCommands {
             }
             table.row(
                 row.path("session").asLong(),
-                row.path("ttlMillis").asLong() + " ms",
+                Durations.exact(row.path("ttlMillis").asLong()),
                 row.path("holds").asInt(),
                 row.path("waits").asInt(),
                 row.path("principal").asText("-"),

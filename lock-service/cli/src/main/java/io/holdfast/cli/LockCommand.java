@@ -112,6 +112,7 @@ final class LockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    warnOfOwnOptions();
     HoldfastClient client = connection.client(ttl).ownerName(describeProcess()).build();
     OrderlyExit exit = new OrderlyExit(client);
     try (JobSignals signals = new JobSignals();
@@ -119,7 +120,7 @@ final class LockCommand implements Callable<Integer> {
       exit.install();
       Optional<Lease> lease = acquire(client);
       if (lease.isEmpty()) {
-        say(lock + " was not granted within " + wait.toMillis() + " ms");
+        say(lock + " was not granted within " + Durations.exact(wait.toMillis()));
         return ExitCodes.LOCK_NOT_GRANTED;
       }
       return run(lease.get(), exit, signals);
@@ -138,6 +139,26 @@ final class LockCommand implements Callable<Integer> {
       }
       command.setValue(rest);
     }
+  }
+
+  /** Earlier releases took their options from anywhere before {@code --}. */
+  private void warnOfOwnOptions() {
+    List<String> line = spec.commandLine().getParseResult().expandedArgs();
+    if (line.subList(0, line.size() - command.size()).contains("--")) {
+      return;
+    }
+    command.stream()
+        .takeWhile(word -> !word.equals("--"))
+        .map(word -> word.split("=", 2)[0])
+        .filter(spec.optionsMap()::containsKey)
+        .distinct()
+        .forEach(
+            option ->
+                say(
+                    "warning: "
+                        + option
+                        + " is passed to the command. Put it before the command if it is"
+                        + " meant for 'holdfast lock', or else put -- before the command"));
   }
 
   private static String describeProcess() {

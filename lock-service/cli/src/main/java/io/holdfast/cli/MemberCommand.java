@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
       MemberCommand.Promote.class,
       MemberCommand.Demote.class,
       MemberCommand.Remove.class,
+      MemberReplaceCommand.class,
       MemberCommand.Move.class,
       MemberCommand.Transfer.class
     },
@@ -49,13 +50,20 @@ final class MemberCommand {
             member.path("peerAddress").asText(),
             member.path("clientAddress").asText(),
             ClusterStatus.lagOf(member),
-            silentMillis < 0 ? "never heard" : silentMillis + " ms");
+            silence(silentMillis));
       }
       table.print(out);
       if (answer.path("changing").asBoolean()) {
         out.println("a change of voters is in progress");
       }
     }
+  }
+
+  private static String silence(long millis) {
+    if (millis < 0) {
+      return "never heard";
+    }
+    return millis < 2_000 ? millis + " ms" : Durations.rounded(Duration.ofMillis(millis));
   }
 
   static JsonNode post(HttpApi http, String path, ObjectNode body) throws InterruptedException {

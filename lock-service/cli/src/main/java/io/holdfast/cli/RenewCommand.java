@@ -29,6 +29,7 @@ final class RenewCommand extends OneCallCommand {
 
   @Override
   void print(PrintWriter out, JsonNode answer) {
-    out.printf("renewed session %d for %d ms%n", session, answer.path("ttlMillis").asLong());
+    out.printf(
+        "renewed session %d for %s%n", session, Durations.exact(answer.path("ttlMillis").asLong()));
   }
 }

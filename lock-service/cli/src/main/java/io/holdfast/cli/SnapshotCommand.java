@@ -8,6 +8,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.server.OfflineRestore;
 import io.holdfast.server.backup.BackupFile;
 import io.holdfast.server.backup.BackupRestore;
+import io.holdfast.server.backup.DirectoryBackup;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
 import io.holdfast.server.config.ConfigKeys;
@@ -18,6 +19,7 @@ import io.holdfast.service.backup.BackupReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,15 +66,29 @@ final class SnapshotCommand {
         "Save the state of a running cluster to a file. The backup contains"
             + " everything acknowledged before the command started. The file gets its"
             + " final name only after a trial restore succeeds, and no existing file is"
-            + " overwritten."
+            + " overwritten.",
+        "",
+        "With --data-dir, read the data directory of a stopped peer instead, without changing it."
+            + " That peer may lack the latest changes. Use this if the other disks are lost."
       },
-      footer = {"", "Example:", "  holdfast snapshot save monday.backup"})
+      footer = {
+        "",
+        "Example:",
+        "  holdfast snapshot save monday.backup",
+        "  holdfast snapshot save rescued.backup --data-dir /var/lib/holdfast"
+      })
   static final class Save implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private Connection connection;
 
     @Parameters(paramLabel = "FILE", description = "Destination file; must not exist.")
     private Path file;
+
+    @Option(
+        names = "--data-dir",
+        paramLabel = "DIR",
+        description = "Read this data directory of a stopped peer, and contact no cluster.")
+    private @Nullable Path dataDirectory;
 
     @Option(names = "--json", description = "Print a summary of the backup as JSON.")
     private boolean json;
@@ -88,8 +104,9 @@ final class SnapshotCommand {
       }
       Path partial = absolute.resolveSibling(absolute.getFileName() + ".partial");
       Content content;
+      Optional<PeerId> survivor;
       try {
-        connection.http().download("/v1/snapshot", partial);
+        survivor = fetch(partial);
         try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
           written.force(true);
         }
@@ -99,7 +116,36 @@ final class SnapshotCommand {
         Files.deleteIfExists(partial);
       }
       print(spec, file, content, json);
+      survivor.ifPresent(peer -> warnOfGaps(peer, content.header()));
       return ExitCodes.OK;
+    }
+
+    /** Returns the stopped peer that the backup comes from, if any. */
+    private Optional<PeerId> fetch(Path target)
+        throws InterruptedException, IOException, BackupException {
+      if (dataDirectory == null) {
+        connection.http().download("/v1/snapshot", target);
+        return Optional.empty();
+      }
+      try {
+        return Optional.of(DirectoryBackup.save(dataDirectory, target));
+      } catch (AccessDeniedException denied) {
+        throw new IOException("permission denied: " + denied.getFile(), denied);
+      } catch (OutOfMemoryError full) {
+        throw heapTooSmall(full);
+      }
+    }
+
+    private void warnOfGaps(PeerId peer, BackupHeader header) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "holdfast: the log of %s ends at index %d, term %d. Later changes that other peers"
+                  + " acknowledged may be missing: grants, semaphore limits, or a higher"
+                  + " session.ttl-max-millis. The last entries may never have been committed."
+                  + " Tokens do not repeat after a restore. If several directories survive, use the"
+                  + " one with the highest term, then the highest index.%n",
+              peer, header.last().index(), header.last().term());
     }
   }
 
@@ -207,7 +253,7 @@ final class SnapshotCommand {
       out.printf(
           "restored %s%n  log continues after index %d%n  tokens continue above"
               + " %d%n  %d session(s) ended%n  the data directory belongs to user"
-              + " %s%nClients may trust their leases for up to %d ms after the old"
+              + " %s%nClients may trust their leases for up to %s after the old"
               + " cluster stopped. When that time has passed or%nthose clients have"
               + " stopped, start this peer, and the others with empty data directories.%n",
           file,
@@ -215,7 +261,7 @@ final class SnapshotCommand {
           outcome.tokenFloor(),
           outcome.sessionsEnded(),
           Files.getOwner(config.get(ConfigKeys.DATA_DIR)).getName(),
-          outcome.leaseMillisMax());
+          Durations.exact(outcome.leaseMillisMax()));
       if (outcome.locksKept() > 0) {
         out.printf(
             "%d lock(s) that were released with keepFor stay locked for that time,"
@@ -293,8 +339,8 @@ final class SnapshotCommand {
     } else {
       out.printf(
           "%s is intact%n  cluster %s, index %d, term %d, peers %s%n  %d lock(s),"
-              + " %d hold(s), %d session(s), longest TTL %d ms%n  trial restore"
-              + " succeeded; a lease may outlive the cluster by up to %d ms%n",
+              + " %d hold(s), %d session(s), longest TTL %s%n  trial restore"
+              + " succeeded; a lease may outlive the cluster by up to %s%n",
           file,
           backup.header().clusterId(),
           backup.header().last().index(),
@@ -303,8 +349,8 @@ final class SnapshotCommand {
           counts.locks(),
           counts.holds(),
           counts.sessions(),
-          backup.longestTtlMillis(),
-          backup.leaseMillisMax());
+          Durations.exact(backup.longestTtlMillis()),
+          Durations.exact(backup.leaseMillisMax()));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,31 @@ class CommandLineTest {
     assertThat(run("renew", "--session=1", "--endpoints=127.0.0.1:1", "--timeout=100ms"))
         .isEqualTo(ExitCodes.UNAVAILABLE);
     assertThat(err.toString()).contains("cannot connect to 127.0.0.1:1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,0 s", "500,500 ms", "90000,1 min 30 s", "86400000,24 h"})
+  void durationsArePrintedInUnitsThatPeopleRead(long millis, String text) {
+    assertThat(Durations.exact(millis)).isEqualTo(text);
+  }
+
+  /** The endpoint is no address, so nothing is sent. */
+  @ParameterizedTest
+  @CsvSource({
+    "a true --wait 0s,--wait",
+    "a true --ttl=5s,--ttl",
+    "a --wait 0s true --full,",
+    "a -- true --wait 0s,",
+    "a true -- --wait 0s,"
+  })
+  void lockWarnsOfItsOwnOptionAfterTheCommand(String line, String option) {
+    run(("lock --endpoints=nowhere " + line).split(" "));
+    assertThat(
+            err.toString()
+                .lines()
+                .filter(it -> it.contains("is passed to the command"))
+                .map(it -> it.split(" ")[2]))
+        .containsExactlyElementsOf(option == null ? List.of() : List.of(option));
   }
 
   @Test

@@ -102,6 +102,8 @@ final class StoredData {
     Facts facts = new Facts();
     PeerPlan reopened = Peer.configure(CLUSTER, scratch.resolve("reopened"), 1).get(0);
     Files.move(stored.resolve(DATA), reopened.dataDirectory());
+    Commands.run("snapshot save --data-dir", reopened.dataDirectory(), scratch.resolve("rescued"))
+        .succeeded();
     PeerPlan restored = Peer.configure("restored", scratch.resolve("restored"), 1).get(0);
     Path backup = stored.resolve(BACKUP);
     Commands.run("snapshot restore --config", restored.configurationFile(), backup).succeeded();

@@ -38,7 +38,8 @@ class ClusterFilesTest {
     assertThat(make("--add", "orders", "lock-4.example"))
         .containsSubsequence(
             "holdfast member add 4 lock-4.example:7800 lock-4.example:7070",
-            "holdfast member promote 4");
+            "holdfast member promote 4",
+            "holdfast member replace OLD 4 lock-4.example:7800 lock-4.example:7070");
 
     assertThat(folder.resolve("orders/client/operator.sh"))
         .content()
@@ -59,6 +60,20 @@ class ClusterFilesTest {
         .extractingByKey("peer-tls.allowed-subjects")
         .asString()
         .contains(";4=CN=peer-4,O=orders;");
+
+    make("--add", "orders", "lock-2.example");
+    assertThat(properties("orders/peer-5/holdfast.properties").getProperty("cluster.peers"))
+        .as("it takes the address of peer 2")
+        .doesNotContain("2=")
+        .endsWith(",4=lock-4.example:7800:7070,5=lock-2.example:7800:7070");
+
+    make("--certificate", "orders", "moved.example");
+    try (InputStream pem =
+        Files.newInputStream(folder.resolve("orders/hosts/moved.example/server.pem"))) {
+      X509Certificate moved =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
+      assertThat(moved.getSubjectAlternativeNames()).contains(List.of(2, "moved.example"));
+    }
   }
 
   /** OpenSSL 3 adds them by default, so the test also reads what the script asks for. */

@@ -20,6 +20,7 @@ public final class Problem extends RuntimeException {
   }
 
   private final Kind kind;
+  private final String code;
   private final String detail;
 
   public Problem(Kind kind, String message) {
@@ -29,6 +30,7 @@ public final class Problem extends RuntimeException {
   private Problem(Kind kind, String code, String detail) {
     super(code.isEmpty() ? detail : code + ": " + detail);
     this.kind = kind;
+    this.code = code;
     this.detail = detail;
   }
 
@@ -44,6 +46,11 @@ public final class Problem extends RuntimeException {
         };
     String cause = status == 405 ? "the peer runs an older version without this command: " : "";
     return new Problem(kind, code, cause + detail);
+  }
+
+  /** The service's error code, such as {@code not-found}; empty if it gave none. */
+  public String code() {
+    return code;
   }
 
   /** The message without the error's code. */

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -26,8 +27,20 @@ final class LocalDiskFiles implements DiskFiles {
 
   private final Path directory;
 
+  private final Set<StandardOpenOption> access;
+
   LocalDiskFiles(Path directory) {
+    this(directory, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
+  }
+
+  private LocalDiskFiles(Path directory, Set<StandardOpenOption> access) {
     this.directory = directory;
+    this.access = access;
+  }
+
+  /** Opens its files without write access. */
+  static LocalDiskFiles readOnly(Path directory) {
+    return new LocalDiskFiles(directory, Set.of(StandardOpenOption.READ));
   }
 
   /** Creates the directory, durably, if it is missing. */
@@ -94,7 +107,7 @@ final class LocalDiskFiles implements DiskFiles {
     Path file = directory.resolve(LOCK_FILE);
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    FileLock lock = tryLock(channel);
+    FileLock lock = tryLock(channel, false);
     if (lock == null) {
       channel.close();
       throw new StorageException(
@@ -107,9 +120,24 @@ final class LocalDiskFiles implements DiskFiles {
     return channel;
   }
 
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+  /** As {@link #lock}, for a reader. A copied directory may have no lock file, and gets none. */
+  Closeable lockShared() throws IOException {
+    Path file = directory.resolve(LOCK_FILE);
+    if (!Files.exists(file)) {
+      return () -> {};
+    }
+    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+    if (tryLock(channel, true) == null) {
+      channel.close();
+      throw new StorageException("data directory " + directory + " is in use; stop its peer first");
+    }
+    return channel;
+  }
+
+  private static @Nullable FileLock tryLock(FileChannel channel, boolean shared)
+      throws IOException {
     try {
-      return channel.tryLock();
+      return channel.tryLock(0, Long.MAX_VALUE, shared);
     } catch (OverlappingFileLockException e) {
       return null;
     }
@@ -138,9 +166,7 @@ final class LocalDiskFiles implements DiskFiles {
 
   @Override
   public DiskFile open(String name) throws IOException {
-    return new LocalFile(
-        FileChannel.open(
-            directory.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
+    return new LocalFile(FileChannel.open(directory.resolve(name), access));
   }
 
   @Override

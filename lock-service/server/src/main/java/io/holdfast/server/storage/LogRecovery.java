@@ -205,7 +205,21 @@ final class LogRecovery {
     }
   }
 
+  /** Whose data a segment holds. */
+  static StorageIdentity ownerOf(DiskFiles disk, long number) throws IOException {
+    String name = FileNames.segment(number);
+    try (StoreFile file = StoreFile.open(disk, name, number)) {
+      return anyStartOf(file, disk.describe(name)).identity();
+    }
+  }
+
   private SegmentStart startOf(StoreFile file, String description) {
+    SegmentStart found = anyStartOf(file, description);
+    requireOwn(description, found.identity(), identity);
+    return found;
+  }
+
+  private static SegmentStart anyStartOf(StoreFile file, String description) {
     ByteBuffer body = file.get(1);
     if (body == null) {
       throw StoreFile.damaged(description, "record 1, which begins the file, is unreadable", null);
@@ -214,7 +228,6 @@ final class LogRecovery {
     if (operations.size() != 1 || !(operations.get(0) instanceof SegmentStart found)) {
       throw StoreFile.damaged(description, "record 1 does not begin a segment", null);
     }
-    requireOwn(description, found.identity(), identity);
     return found;
   }
 

@@ -1,0 +1,154 @@
+package io.holdfast.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.cli.http.HttpApi;
+import io.holdfast.cli.http.Problem;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code holdfast member replace}: takes the steps of a {@link Replacement}. */
+@Command(
+    name = "replace",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Replace a member with a new voter: add the new peer, wait until it has caught up, promote"
+          + " it and remove the old one. An old peer that does not respond is removed before the"
+          + " promotion. Start the new peer with 'holdfast server --join' and an empty data"
+          + " directory. Progress goes to standard error. After an interruption, run the same"
+          + " command again."
+    },
+    footer = {"", "Example:", "  holdfast member replace 3 4 10.0.0.4:7800 10.0.0.4:7070"})
+final class MemberReplaceCommand extends MemberCommand.Base {
+  private static final long POLL_MILLIS = 200;
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+  @Parameters(index = "0", paramLabel = "OLD", description = "Number of the peer to remove.")
+  private String oldPeer;
+
+  @Parameters(index = "1", paramLabel = "NEW", description = "Number of the new peer.")
+  private String newPeer;
+
+  @Parameters(
+      index = "2",
+      paramLabel = "PEER-ADDRESS",
+      description = "The new peer's address (host:port) for the other peers; may be the old one's.")
+  private String peerAddress;
+
+  @Parameters(
+      index = "3",
+      paramLabel = "CLIENT-ADDRESS",
+      description = "The new peer's address (host:port) for clients.")
+  private String clientAddress;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "10m",
+      description = "How long the replacement may take (default: ${DEFAULT-VALUE}).")
+  private Duration wait;
+
+  @Override
+  JsonNode ask(HttpApi http) throws InterruptedException {
+    Replacement replacement =
+        new Replacement(name(oldPeer), name(newPeer), peerAddress, clientAddress);
+    if (replacement.oldPeer().equals(replacement.newPeer())) {
+      throw new ParameterException(
+          spec.commandLine(), "the new peer needs an ID that has never been used, not " + oldPeer);
+    }
+    JsonNode members = list(http);
+    if (!replacement.hasOld(members)) {
+      members = remove(http, replacement); // succeeds for a removed peer, but not for a wrong ID
+    }
+    long begun = System.nanoTime();
+    Duration reportAgain = Duration.ZERO;
+    Replacement.Step reported = Replacement.Step.DONE;
+    while (true) {
+      Replacement.Step step = replacement.next(members);
+      if (step == Replacement.Step.DONE) {
+        report(replacement.describe(step, members));
+        return members;
+      }
+      Duration spent = Duration.ofNanos(System.nanoTime() - begun);
+      boolean isDue = spent.compareTo(reportAgain) >= 0;
+      String state = replacement.describe(step, members);
+      if (step != reported || isDue) {
+        report(state);
+        reported = step;
+        reportAgain = spent.plus(PROGRESS_INTERVAL);
+      }
+      try {
+        members = take(step, http, replacement);
+      } catch (Problem refused) {
+        // The leader refuses these for the time being; a refused addition needs other arguments.
+        if (step == Replacement.Step.ADD
+            || !refused.code().equals(ErrorCode.MEMBERSHIP_REFUSED.wireName())) {
+          throw refused;
+        }
+        state += ": " + refused.detail();
+        if (isDue) {
+          report(state);
+        }
+        members = listLater(http);
+      }
+      if (spent.compareTo(wait) >= 0 && replacement.next(members) == step) {
+        throw new Problem(
+            Problem.Kind.REFUSED,
+            "still "
+                + state
+                + " after "
+                + Durations.exact(wait.toMillis())
+                + "; run the command again to continue");
+      }
+    }
+  }
+
+  private JsonNode take(Replacement.Step step, HttpApi http, Replacement replacement)
+      throws InterruptedException {
+    String peer = replacement.newPeer();
+    return switch (step) {
+      case ADD ->
+          MemberCommand.post(
+              http,
+              "/v1/members",
+              MemberCommand.addresses(peerAddress, clientAddress).put("peer", peer));
+      case PROMOTE ->
+          MemberCommand.post(http, MemberCommand.memberPath(peer) + "/promote", HttpApi.object());
+      case REMOVE -> remove(http, replacement);
+      case AWAIT_CHANGE, AWAIT_STOP, AWAIT_CATCH_UP, DONE -> listLater(http);
+    };
+  }
+
+  private static JsonNode remove(HttpApi http, Replacement replacement)
+      throws InterruptedException {
+    return http.call(
+        "DELETE", MemberCommand.memberPath(replacement.oldPeer()), null, Duration.ZERO);
+  }
+
+  private static JsonNode listLater(HttpApi http) throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    return list(http);
+  }
+
+  private static JsonNode list(HttpApi http) throws InterruptedException {
+    return http.call("GET", "/v1/members", null, Duration.ZERO);
+  }
+
+  /** As the service writes it. */
+  private String name(String peer) {
+    if (!peer.matches("(peer-)?\\d{1,5}")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "'" + peer + "' is not a peer; write its number, such as 4 or peer-4");
+    }
+    return "peer-" + Integer.parseInt(peer.replace("peer-", ""));
+  }
+
+  private void report(String progress) {
+    spec.commandLine().getErr().println(progress);
+  }
+}
