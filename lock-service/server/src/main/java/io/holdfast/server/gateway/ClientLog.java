@@ -1,5 +1,6 @@
 package io.holdfast.server.gateway;
 
+import com.google.common.base.Throwables;
 import io.holdfast.server.log.RepeatedEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,17 @@ final class ClientLog {
   /** An error of the gateway itself. */
   void broken(String where, Throwable fault) {
     broken.happened(more -> LOG.error("unexpected error {}{}", where, others(more), fault));
+  }
+
+  /**
+   * A connection or a write failed. An exception is the client's doing and may quote its bytes; an
+   * {@link Error} is this process's, such as a library of the wrong version.
+   */
+  void connectionFailed(Throwable fault) {
+    Throwables.getCausalChain(fault).stream()
+        .filter(Error.class::isInstance)
+        .findFirst()
+        .ifPresent(error -> broken("on a client connection", error));
   }
 
   private static String others(long more) {

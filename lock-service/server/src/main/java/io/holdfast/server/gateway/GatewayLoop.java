@@ -60,7 +60,7 @@ final class GatewayLoop extends VerticleBase {
             .createHttpServer(options)
             .connectionHandler(this::connected)
             .invalidRequestHandler(this::malformed)
-            .exceptionHandler(fault -> parts.metrics().add(GatewayCounter.MALFORMED))
+            .exceptionHandler(parts::connectionFailed)
             .requestHandler(this::requested);
     return server.listen();
   }
@@ -84,7 +84,7 @@ final class GatewayLoop extends VerticleBase {
             () -> connections.remove(connection));
     connections.put(connection, state);
     connection.closeHandler(unused -> state.gone());
-    connection.exceptionHandler(unused -> parts.metrics().add(GatewayCounter.MALFORMED));
+    connection.exceptionHandler(parts::connectionFailed);
     if (connection.protocolVersion() == HttpVersion.HTTP_2) {
       connection.pingHandler(unused -> parts.pinged(state));
     }

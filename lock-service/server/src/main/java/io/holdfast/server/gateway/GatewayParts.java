@@ -78,4 +78,9 @@ record GatewayParts(
     metrics.add(GatewayCounter.OVERLOADED);
     clientLog.overloaded("limit.requests-in-flight is reached, or one client's share of it");
   }
+
+  void connectionFailed(Throwable fault) {
+    metrics.add(GatewayCounter.MALFORMED);
+    clientLog.connectionFailed(fault);
+  }
 }

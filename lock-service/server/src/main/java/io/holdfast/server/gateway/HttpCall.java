@@ -92,7 +92,8 @@ final class HttpCall extends LoopClient {
       GatewayParts parts, Outbox outbox, HttpServerRequest request, ConnectionState connection) {
     super(
         outbox,
-        new UnreadBytes(parts.settings().bounds().unreadBytes(), connection::unread),
+        new UnreadBytes(
+            parts.settings().bounds().unreadBytes(), connection::unread, parts.clientLog()),
         parts.peer());
     this.parts = parts;
     this.request = request;
@@ -100,7 +101,13 @@ final class HttpCall extends LoopClient {
     this.beganNanos = System.nanoTime();
     connection.callBegan(this);
     request.response().closeHandler(unused -> closed());
-    request.response().exceptionHandler(unused -> closed());
+    request
+        .response()
+        .exceptionHandler(
+            fault -> {
+              parts.clientLog().connectionFailed(fault);
+              closed();
+            });
   }
 
   @Override

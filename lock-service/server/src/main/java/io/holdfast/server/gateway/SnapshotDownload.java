@@ -81,6 +81,7 @@ final class SnapshotDownload implements BackupSink, HttpCall.Responder {
     }
     call.response()
         .write(Buffer.buffer(bytes))
+        .onFailure(call.parts().clientLog()::connectionFailed)
         .onComplete(
             unused -> {
               boolean wasFull = !isReady();

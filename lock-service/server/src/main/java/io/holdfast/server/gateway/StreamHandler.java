@@ -72,7 +72,11 @@ final class StreamHandler {
     call.request()
         .toNetSocket()
         .onSuccess(socket -> openFrames(socket, origin))
-        .onFailure(fault -> parts.clientLog().malformed(call.remote(), ClientLog.Fault.UPGRADE));
+        .onFailure(
+            fault -> {
+              parts.clientLog().connectionFailed(fault);
+              parts.clientLog().malformed(call.remote(), ClientLog.Fault.UPGRADE);
+            });
   }
 
   private void openFrames(NetSocket socket, StreamConnection.Origin origin) {
@@ -81,7 +85,11 @@ final class StreamHandler {
     Frames frames = new Frames();
     socket.handler(bytes -> feed(stream, frames, bytes));
     socket.closeHandler(unused -> stream.close());
-    socket.exceptionHandler(unused -> stream.close());
+    socket.exceptionHandler(
+        fault -> {
+          parts.clientLog().connectionFailed(fault);
+          stream.close();
+        });
   }
 
   private static void feed(StreamConnection stream, Frames frames, Buffer bytes) {
@@ -101,7 +109,7 @@ final class StreamHandler {
         .onSuccess(socket -> openWebSocket(socket, origin))
         .onFailure(
             fault -> {
-              parts.metrics().add(GatewayCounter.MALFORMED);
+              parts.connectionFailed(fault);
               parts.clientLog().malformed(call.remote(), ClientLog.Fault.UPGRADE);
             });
   }
@@ -127,14 +135,15 @@ final class StreamHandler {
     socket.closeHandler(unused -> stream.close());
     socket.exceptionHandler(
         fault -> {
-          parts.metrics().add(GatewayCounter.MALFORMED);
+          parts.connectionFailed(fault);
           parts.clientLog().malformed(stream.remote(), ClientLog.Fault.WEB_SOCKET);
           stream.close();
         });
   }
 
   private UnreadBytes unread(StreamConnection.Origin origin) {
-    return new UnreadBytes(parts.settings().bounds().unreadBytes(), origin.connection()::unread);
+    return new UnreadBytes(
+        parts.settings().bounds().unreadBytes(), origin.connection()::unread, parts.clientLog());
   }
 
   private StreamConnection register(StreamSocket socket, StreamConnection.Origin origin) {

@@ -13,15 +13,17 @@ final class UnreadBytes {
 
   private final int bytesMax;
   private final LongConsumer keeper;
+  private final ClientLog log;
   private volatile long bytes;
   private Runnable whenTaken = () -> {};
 
   /**
    * @param keeper is told of each change
    */
-  UnreadBytes(int bytesMax, LongConsumer keeper) {
+  UnreadBytes(int bytesMax, LongConsumer keeper, ClientLog log) {
     this.bytesMax = bytesMax;
     this.keeper = keeper;
+    this.log = log;
   }
 
   /** Sets the action for when the client has read something. */
@@ -33,7 +35,10 @@ final class UnreadBytes {
   void track(int count, Future<?> write) {
     add(count);
     write.onComplete(
-        unused -> {
+        written -> {
+          if (written.failed()) {
+            log.connectionFailed(written.cause());
+          }
           add(-count);
           whenTaken.run();
         });

@@ -66,11 +66,21 @@ final class ConnectionLog implements Log {
 
   @Override
   public void fatal(String format, Object... args) {
+    noteErrors(args);
     fatal(text(format, args));
+  }
+
+  private void noteErrors(Object... arguments) {
+    for (Object argument : arguments) {
+      if (argument instanceof Error error) {
+        refusals.error(error);
+      }
+    }
   }
 
   @Override
   public void fatal(String msg, Throwable throwable) {
+    noteErrors(throwable);
     fatal(msg + ": " + throwable);
   }
 

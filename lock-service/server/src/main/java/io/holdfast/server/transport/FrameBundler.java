@@ -17,7 +17,10 @@ final class FrameBundler extends PerDestinationBundler {
   /** Bytes of small frames that leave as one packet. */
   private static final int PACKET_BYTES = 64 << 10;
 
-  FrameBundler() {
+  private final Refusals refusals;
+
+  FrameBundler(Refusals refusals) {
+    this.refusals = refusals;
     capacity = PeerLink.FRAMES_IN_FLIGHT_MAX;
     max_size = PACKET_BYTES;
     use_single_sender_thread = false;
@@ -45,6 +48,9 @@ final class FrameBundler extends PerDestinationBundler {
       } else {
         link.countStale();
       }
+    } catch (Error error) {
+      refusals.error(error);
+      throw error;
     } finally {
       link.release(frame.getLength(), 1);
     }
@@ -73,6 +79,9 @@ final class FrameBundler extends PerDestinationBundler {
       if (link != null) {
         link.write(out.buffer(), 0, out.position(), fresh);
       }
+    } catch (Error error) {
+      refusals.error(error);
+      throw error;
     } finally {
       for (Message msg : list) {
         ((FrameMessage) msg).link().release(((FrameMessage) msg).getLength(), 1);

@@ -63,6 +63,15 @@ final class FrameInbox {
    * @param source the other end of the connection: a network address, which names no peer
    */
   void packet(Address source, byte[] bytes, int offset, int length) {
+    try {
+      frames(source, bytes, offset, length);
+    } catch (Error error) {
+      refusals.error(error);
+      throw error;
+    }
+  }
+
+  private void frames(Address source, byte[] bytes, int offset, int length) {
     long now = System.nanoTime();
     int at = offset;
     int end = offset + length;

@@ -31,13 +31,21 @@ interface FrameStack {
         .setSockConnTimeout(CONNECT_TIMEOUT_MILLIS)
         .setMaxLength(FrameCodec.FRAME_BYTES_MAX)
         .logDetails(false);
-    protocol.setBindAddr(InetAddress.getByName(listen.getHost()));
-    protocol.setBindPort(listen.getPort());
+    setAddresses(protocol, listen);
     protocol.setPortRange(0);
     protocol.useVirtualThreads(false);
     protocol.setMessageProcessingPolicy("all-direct");
     protocol.getThreadPool().setMinThreads(0).setMaxThreads(POOL_THREADS_MAX);
     protocol.setBundler(bundler);
+  }
+
+  /** Needed again once the channel exists: it overwrites these with jgroups.* system properties. */
+  static void setAddresses(BasicTCP protocol, HostAndPort listen) throws IOException {
+    protocol.setBindAddr(InetAddress.getByName(listen.getHost()));
+    protocol.setBindPort(listen.getPort());
+    protocol.setExternalAddr(null);
+    protocol.setExternalPort(0);
+    protocol.setClientBindAddr(null);
   }
 
   int CONNECT_TIMEOUT_MILLIS = 300;

@@ -41,7 +41,7 @@ public final class JGroupsTransport implements Transport {
   private final PeerId self;
   private final FrameCodec codec;
   private final Refusals refusals = new Refusals();
-  private final FrameBundler bundler = new FrameBundler();
+  private final FrameBundler bundler = new FrameBundler(refusals);
   private final ExecutorService closer =
       Executors.newSingleThreadExecutor(
           task -> {
@@ -95,6 +95,7 @@ public final class JGroupsTransport implements Transport {
               : new TlsStack(certificates, events, refusals);
       FrameStack.configure(stack.protocol(), settings.listen(), bundler);
       JChannel channel = new JChannel(stack.protocol());
+      FrameStack.setAddresses(stack.protocol(), settings.listen());
       channel.addAddressGenerator(() -> PeerLink.addressOf(self)).setName(self.toString());
       running = new Running(stack, inbox, channel, certificates);
       channel.connect(settings.identity().clusterId());

@@ -23,6 +23,7 @@ final class Refusals {
   private final Trouble impostors = new Trouble();
   private final Trouble unencodable = new Trouble();
   private final Trouble strangers = new Trouble();
+  private final Trouble errors = new Trouble();
   private final Trouble listenerFailures = new Trouble();
 
   /** One kind of refusal: its count, and when it was last logged. */
@@ -93,6 +94,14 @@ final class Refusals {
     long silent = listenerFailures.happened();
     if (silent >= 0) {
       log.error("the message handler threw an exception; {} more were not logged", silent, failure);
+    }
+  }
+
+  /** For an error on a thread of JGroups, which would drop it or log it as a broken connection. */
+  void error(Error error) {
+    long silent = errors.happened();
+    if (silent >= 0) {
+      log.error("unexpected error on a peer connection; {} more were not logged", silent, error);
     }
   }
 

@@ -26,7 +26,7 @@ class OutboxTest {
     private final String address;
 
     Connection(Outbox outbox, FakePeer peer, String address) {
-      super(outbox, new UnreadBytes(1 << 20, unused -> {}), peer);
+      super(outbox, new UnreadBytes(1 << 20, unused -> {}, new ClientLog()), peer);
       this.address = address;
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.raft.message.Message.ApplicationMessage;
 import io.holdfast.raft.message.Message.TimeoutNow;
 import io.holdfast.raft.message.MessageCodec;
 import io.holdfast.raft.message.Sender;
+import io.holdfast.server.log.LoggedLines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -197,6 +199,40 @@ class JGroupsTransportTest {
       filter.heal();
       one.ping(two.id, 5);
       assertThat(TestPeer.number(two.next().message())).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void anErrorOnTheSelectorThreadIsLogged() {
+    CompletableFuture<Boolean> thrown = new CompletableFuture<>();
+    LinkFilter broken =
+        new LinkFilter() {
+          @Override
+          public boolean dropsFrom(PeerId sender) {
+            if (thrown.complete(true)) {
+              throw new NoSuchMethodError("planted");
+            }
+            return false;
+          }
+
+          @Override
+          public boolean dropsTo(PeerId receiver) {
+            return false;
+          }
+        };
+    try (TestPeer one = TestPeer.start(1, 0, settings -> settings.withFilter(broken));
+        TestPeer two = TestPeer.start(2)) {
+      TestPeer.connect(one, two);
+      Runnable pingUntilHeard =
+          () ->
+              Await.until(
+                  "a ping after the error",
+                  () -> {
+                    two.ping(one.id, 1);
+                    return !one.received.isEmpty();
+                  });
+      assertThat(LoggedLines.during(JGroupsTransport.class.getName(), pingUntilHeard))
+          .anyMatch(line -> line.startsWith("unexpected error on a peer connection"));
     }
   }
 
