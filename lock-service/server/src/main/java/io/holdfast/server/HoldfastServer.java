@@ -10,6 +10,7 @@ import io.holdfast.server.gateway.GatewayException;
 import io.holdfast.server.gateway.GatewaySettings;
 import io.holdfast.server.log.Logging;
 import io.holdfast.server.metrics.ServerMetrics;
+import io.holdfast.server.peer.Cleanup;
 import io.holdfast.server.peer.Peer;
 import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.PrincipalsException;
@@ -137,11 +138,9 @@ public final class HoldfastServer implements AutoCloseable {
       Secrets secrets = new Secrets(config, principals, gateway, peer, reopenAudit);
       Upkeep upkeep = new Upkeep(secrets, new Shortages(config, ownsProcess), peer);
       return new HoldfastServer(peer, gateway, metrics, failure, secrets, upkeep, spans);
-    } catch (GatewayException | RuntimeException e) {
+    } catch (GatewayException | RuntimeException | Error e) {
       opened.completeExceptionally(e);
-      peer.close();
-      metrics.close();
-      spans.ifPresent(PeerSpans::close);
+      Cleanup.run(peer::close, metrics::close, () -> spans.ifPresent(PeerSpans::close));
       throw e;
     }
   }
@@ -204,11 +203,12 @@ public final class HoldfastServer implements AutoCloseable {
    */
   @Override
   public void close() {
-    upkeep.close();
-    gateway.beginStop();
-    peer.close();
-    gateway.close();
-    metrics.close();
-    spans.ifPresent(PeerSpans::close);
+    Cleanup.run(
+        upkeep::close,
+        gateway::beginStop,
+        peer::close,
+        gateway::close,
+        metrics::close,
+        () -> spans.ifPresent(PeerSpans::close));
   }
 }

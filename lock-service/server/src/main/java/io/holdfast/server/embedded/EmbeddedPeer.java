@@ -4,6 +4,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
+import io.holdfast.server.peer.Cleanup;
 import io.holdfast.service.PeerState;
 import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
@@ -158,6 +159,19 @@ public final class EmbeddedPeer implements AutoCloseable {
   }
 
   /**
+   * False once this peer is closed or has stopped participating, as its {@code /health/live}
+   * reports. A new peer on the same directory may then recover.
+   */
+  public boolean isLive() {
+    return !closed && server.state().live();
+  }
+
+  /** What this peer is doing, or why it is not ready or not live. For people; do not parse it. */
+  public String status() {
+    return closed ? "is closed" : server.state().detail();
+  }
+
+  /**
    * The client of this peer's cluster, the same on every call. It fails over among all peers, and
    * is closed with this peer.
    */
@@ -173,7 +187,7 @@ public final class EmbeddedPeer implements AutoCloseable {
   /**
    * Completes with the reason if an internal error stops the peer, where a peer's own process would
    * exit. Close the peer and start a new one, or restart the application. After a storage error the
-   * peer stays up instead and is not ready.
+   * peer stays up instead and is not {@linkplain #isLive live}.
    */
   public CompletableFuture<String> failure() {
     // Asynchronous, because the peer's event loop reports the failure and cannot close the peer.
@@ -182,8 +196,9 @@ public final class EmbeddedPeer implements AutoCloseable {
 
   /**
    * Closes the client, which releases its locks, and then the peer, which hands leadership over.
-   * Returns when the ports and the directory are free and the peer's threads have ended. May be
-   * called again.
+   * Returns when the ports and the directory are free and the peer's threads have ended, also on an
+   * interrupted thread. If a step fails, the others still run before its exception is thrown. May
+   * be called again.
    */
   @Override
   public synchronized void close() {
@@ -191,9 +206,10 @@ public final class EmbeddedPeer implements AutoCloseable {
       return;
     }
     closed = true;
-    client.close();
-    server.close();
-    threads.awaitTermination();
-    DIRECTORIES_IN_USE.remove(directory);
+    Cleanup.run(
+        client::close,
+        () -> threads.stop(server::close),
+        threads::awaitTermination,
+        () -> DIRECTORIES_IN_USE.remove(directory));
   }
 }

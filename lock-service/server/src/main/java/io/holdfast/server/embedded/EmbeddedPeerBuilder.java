@@ -1,5 +1,6 @@
 package io.holdfast.server.embedded;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.net.InetAddresses;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.HoldfastClient;
@@ -33,9 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedPeerBuilder {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.server");
   private static final String LOOPBACK = "127.0.0.1";
-
-  /** Exists from Netty 4.2 on. */
-  private static final String NETTY_CLASS = "io.netty.channel.IoHandlerFactory";
+  private static final CharMatcher SEPARATORS = CharMatcher.anyOf("-._");
 
   /** Keys that configure the logging of a whole process. */
   private static final List<ConfigKey<?>> LOGGING_KEYS =
@@ -86,11 +85,21 @@ public final class EmbeddedPeerBuilder {
   /**
    * Sets a configuration key as in a peer's configuration file; {@link #start()} checks it. {@code
    * log.level}, {@code log.format} and {@code audit.file} are refused, because the application
-   * configures logging.
+   * configures logging. Case and separators in the key are ignored, because the names of
+   * environment variables cannot have hyphens.
    */
   public EmbeddedPeerBuilder set(String key, String value) {
-    settings.put(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, key));
+    settings.put(keyNamed(Objects.requireNonNull(key, "key")), Objects.requireNonNull(value, key));
     return this;
+  }
+
+  static String keyNamed(String name) {
+    String wanted = SEPARATORS.removeFrom(name);
+    return ConfigKeys.ALL.stream()
+        .map(ConfigKey::name)
+        .filter(key -> SEPARATORS.removeFrom(key).equalsIgnoreCase(wanted))
+        .findFirst()
+        .orElse(name);
   }
 
   /** Sets options of {@link EmbeddedPeer#client()}, such as its session TTL, TLS or token. */
@@ -108,7 +117,7 @@ public final class EmbeddedPeerBuilder {
    *     damaged or another peer's
    */
   public EmbeddedPeer start() {
-    requireNetty();
+    NettyVersion.require(EmbeddedPeerBuilder.class.getClassLoader());
     Config config = config();
     Map<Integer, PeerAddress> peers = config.get(ConfigKeys.CLUSTER_PEERS).byId();
     ClientBuilder options =
@@ -123,17 +132,6 @@ public final class EmbeddedPeerBuilder {
     } catch (RuntimeException | Error failed) {
       client.close();
       throw failed;
-    }
-  }
-
-  private static void requireNetty() {
-    try {
-      Class.forName(NETTY_CLASS, false, EmbeddedPeerBuilder.class.getClassLoader());
-    } catch (ClassNotFoundException e) {
-      throw new IllegalStateException(
-          "an embedded peer needs Netty 4.2, and the class path has an older version or none;"
-              + " with Spring Boot 3.5, set the build property netty.version",
-          e);
     }
   }
 

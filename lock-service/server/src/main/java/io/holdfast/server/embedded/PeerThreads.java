@@ -1,11 +1,15 @@
 package io.holdfast.server.embedded;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,10 +24,8 @@ final class PeerThreads {
   /** Bounded, because a library may have created a thread here that the application also uses. */
   private static final long TERMINATION_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /**
-   * The trace exporter's HTTP client ends its daemon thread only when collected, before Java 21.
-   */
-  private static final String HTTP_CLIENT_THREADS = "HttpClient-";
+  /** The trace exporter's HTTP client, the JDK's or OkHttp, ends its daemon threads only later. */
+  private static final Pattern HTTP_CLIENT_THREADS = Pattern.compile("HttpClient-|OkHttp|Okio");
 
   private final ThreadGroup group;
 
@@ -37,31 +39,43 @@ final class PeerThreads {
    * @throws IllegalStateException if the start throws an exception
    */
   <T> T start(Callable<T> start) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    Runnable task =
-        () -> {
-          try {
-            result.complete(start.call());
-          } catch (Throwable failed) {
-            result.completeExceptionally(new CompletionException(failed));
-          }
-        };
-    Thread starter = new Thread(group, task, group.getName(), 0, false);
-    starter.setDaemon(false);
-    starter.start();
     try {
-      return result.join();
-    } catch (CompletionException wrapped) {
-      Throwable failed = wrapped.getCause() == null ? wrapped : wrapped.getCause();
-      if (failed instanceof Error error) {
-        throw error;
-      }
+      return call(start);
+    } catch (ExecutionException wrapped) {
+      Throwable failed = Objects.requireNonNull(wrapped.getCause());
       throw new IllegalStateException(
           "the embedded peer cannot start: " + failed.getMessage(), failed);
     }
   }
 
-  /** Waits until the group's threads have ended, or the caller is interrupted. */
+  /**
+   * Runs the peer's stop in the group and waits for it, also if interrupted. On the caller's thread
+   * an interrupt would close the files before their last write.
+   */
+  void stop(Runnable stop) {
+    try {
+      Object unused = call(Executors.callable(stop));
+    } catch (ExecutionException wrapped) {
+      throw (RuntimeException) Objects.requireNonNull(wrapped.getCause());
+    }
+  }
+
+  private <T> T call(Callable<T> work) throws ExecutionException {
+    FutureTask<T> task = new FutureTask<>(work);
+    Thread thread = new Thread(group, task, group.getName(), 0, false);
+    thread.setDaemon(false);
+    thread.start();
+    try {
+      return Uninterruptibles.getUninterruptibly(task);
+    } catch (ExecutionException wrapped) {
+      if (wrapped.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw wrapped;
+    }
+  }
+
+  /** Waits until the group's threads have ended, also if interrupted. */
   void awaitTermination() {
     long deadline = System.nanoTime() + TERMINATION_NANOS_MAX;
     for (List<Thread> live = live(); !live.isEmpty(); live = live()) {
@@ -70,12 +84,7 @@ final class PeerThreads {
         LOG.warn("threads that the embedded peer created are still running: {}", live);
         return;
       }
-      try {
-        TimeUnit.NANOSECONDS.timedJoin(live.get(0), remaining);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
+      Uninterruptibles.joinUninterruptibly(live.get(0), remaining, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -83,7 +92,7 @@ final class PeerThreads {
     Thread[] threads = new Thread[group.activeCount() + 1];
     return Arrays.stream(threads, 0, group.enumerate(threads))
         .filter(thread -> !thread.equals(Thread.currentThread()))
-        .filter(thread -> !thread.getName().startsWith(HTTP_CLIENT_THREADS))
+        .filter(thread -> !HTTP_CLIENT_THREADS.matcher(thread.getName()).lookingAt())
         .toList();
   }
 }

@@ -274,9 +274,8 @@ public final class Peer implements PeerPort, AutoCloseable {
           settings.node().self(),
           settings.stopMillisMax());
     }
-    runner.close();
-    node.close();
-    service.abandonCalls("the peer stopped");
+    Cleanup.run(
+        runner::close, node::close, storage::close, () -> service.abandonCalls("the peer stopped"));
     LOG.info("{} stopped", settings.node().self());
   }
 

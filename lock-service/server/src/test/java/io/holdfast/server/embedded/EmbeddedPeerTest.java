@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.net.InetAddresses;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import io.holdfast.server.config.ConfigKey;
+import io.holdfast.server.config.ConfigKeys;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -88,6 +90,53 @@ class EmbeddedPeerTest {
       assertThat(other.lock("a").tryAcquire().map(Lease::token)).contains(2L);
       assertThat(second.client().lock("a").tryAcquire()).isEmpty();
     }
+  }
+
+  @Test
+  void anInterruptedThreadClosesThePeerCompletelyAndKeepsItsInterrupt() throws Exception {
+    EmbeddedPeer peer = start(singleNode());
+    peer.awaitReady();
+    Lease unused = peer.client().lock("a").acquire();
+    assertThat(peer.isLive()).isTrue();
+    assertThat(peer.status()).isEqualTo("leads");
+    Thread.currentThread().interrupt();
+    try {
+      peer.close();
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+    assertThat(peer.isLive()).isFalse();
+    assertThat(Thread.getAllStackTraces().keySet())
+        .map(Thread::getThreadGroup)
+        .noneMatch(group -> group != null && group.getName().equals("holdfast-embedded-1"));
+
+    EmbeddedPeer next = start(singleNode());
+    next.awaitReady();
+    assertThat(next.client().lock("a").tryAcquire().map(Lease::token)).contains(2L);
+  }
+
+  @Test
+  void noTwoKeysDifferOnlyInTheirSeparators() {
+    for (ConfigKey<?> key : ConfigKeys.ALL) {
+      assertThat(EmbeddedPeerBuilder.keyNamed(key.name().replace('-', '.'))).isEqualTo(key.name());
+    }
+  }
+
+  @Test
+  void aNettyThatLacksWhatVertxUsesIsRefusedByName() {
+    ClassLoader older =
+        new ClassLoader(getClass().getClassLoader()) {
+          @Override
+          protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (name.endsWith(".IoHandlerFactory")) {
+              throw new ClassNotFoundException(name);
+            }
+            return super.loadClass(name, resolve);
+          }
+        };
+    assertThatIllegalStateException()
+        .isThrownBy(() -> NettyVersion.require(older))
+        .withMessageContainingAll("needs Netty 4.2.16", "has Netty 4.", "holdfast-embedded");
   }
 
   @Test
