@@ -26,7 +26,9 @@
 
   <properties>
     <coroutines.version>1.10.2</coroutines.version>
+    <hibernate-validator.version>9.1.6.Final</hibernate-validator.version>
     <reactor.version>3.9.0</reactor.version>
+    <spring-security.version>7.2.0</spring-security.version>
   </properties>
 
   <dependencyManagement>
@@ -55,6 +57,26 @@
         <groupId>org.jetbrains.kotlinx</groupId>
         <artifactId>kotlinx-coroutines-reactor</artifactId>
         <version>${coroutines.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.aspectj</groupId>
+        <artifactId>aspectjweaver</artifactId>
+        <version>1.9.27</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hibernate.validator</groupId>
+        <artifactId>hibernate-validator</artifactId>
+        <version>${hibernate-validator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.retry</groupId>
+        <artifactId>spring-retry</artifactId>
+        <version>2.0.13</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.security</groupId>
+        <artifactId>spring-security-config</artifactId>
+        <version>${spring-security.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

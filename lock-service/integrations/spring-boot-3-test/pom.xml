@@ -18,6 +18,8 @@
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring.version>6.2.19</spring.version>
     <reactor.version>3.7.19</reactor.version>
+    <spring-security.version>6.5.6</spring-security.version>
+    <hibernate-validator.version>8.0.3.Final</hibernate-validator.version>
   </properties>
 
   <dependencies>
@@ -60,6 +62,27 @@
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-compiler-embeddable</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- The other advice in the contract test. -->
+    <dependency>
+      <groupId>org.aspectj</groupId>
+      <artifactId>aspectjweaver</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.validator</groupId>
+      <artifactId>hibernate-validator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-config</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

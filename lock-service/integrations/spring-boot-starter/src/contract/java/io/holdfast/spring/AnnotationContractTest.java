@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.reactivestreams.Publisher;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -50,6 +51,7 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Both annotations on every return type. In each cell a rival tries the lock and the election
  * during the work and during the commit, and gets both afterwards. Runs on Spring Boot 3.5 and 4.
+ * {@link AdviceContractTest} has the rows for other advice.
  */
 @Timeout(120)
 class AnnotationContractTest {
@@ -63,7 +65,8 @@ class AnnotationContractTest {
     FLUX,
     JDK_FLOW,
     SUSPEND,
-    KOTLIN_FLOW
+    KOTLIN_FLOW,
+    SUSPENDED_FLOW
   }
 
   enum End {
@@ -246,10 +249,9 @@ class AnnotationContractTest {
     return future.join();
   }
 
-  private Publisher<?> publisher(Returns returns) {
+  private Publisher<?> publisher(Returns returns, Runnable cleanUp) {
     Work work = context.getBean(Work.class);
     Object bean = context.getBean(kotlin);
-    Runnable cleanUp = () -> probe("a finally block");
     return switch (returns) {
       case VALUE, FUTURE -> throw new IllegalArgumentException(returns.name());
       case MONO -> work.mono(reactiveWork());
@@ -258,8 +260,12 @@ class AnnotationContractTest {
       case SUSPEND ->
           CoroutinesUtils.invokeSuspendingFunction(
               kotlinMethod("suspended"), bean, reactiveWork(), cleanUp, null);
+      case SUSPENDED_FLOW ->
+          CoroutinesUtils.invokeSuspendingFunction(
+              kotlinMethod("suspendedFlow"), bean, reactiveWork(), cleanUp, null);
       case KOTLIN_FLOW -> {
-        Object flow = ReflectionUtils.invokeMethod(kotlinMethod("flow"), bean, reactiveWork());
+        Object flow =
+            ReflectionUtils.invokeMethod(kotlinMethod("flow"), bean, reactiveWork(), cleanUp);
         yield ReactiveAdapterRegistry.getSharedInstance()
             .getAdapter(flow.getClass())
             .toPublisher(flow);
@@ -282,7 +288,7 @@ class AnnotationContractTest {
               .execute(status -> callBlocking(returns))
           : callBlocking(returns);
     }
-    Flux<?> work = Flux.from(publisher(returns));
+    Flux<?> work = Flux.from(publisher(returns, () -> probe("a finally block")));
     CompletableFuture<?> result =
         (outer ? reactiveTransaction().transactional(work) : work).last().toFuture();
     cancellation.complete(() -> result.cancel(true));
@@ -356,6 +362,28 @@ class AnnotationContractTest {
     }
     rival.locks("lock", "election").acquire(Duration.ofSeconds(30)).release();
     assertThat(unprotected).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SUSPEND", "KOTLIN_FLOW", "SUSPENDED_FLOW"})
+  void aCancelledCoroutineKeepsBothLocksThroughItsFinallyBlock(Returns returns) throws Exception {
+    start();
+    CompletableFuture<Boolean> cleaning = new CompletableFuture<>();
+    Runnable cleanUp =
+        () -> {
+          cleaning.complete(true);
+          gate.join();
+        };
+    var subscription = Flux.from(publisher(returns, cleanUp)).subscribe();
+    started.get();
+    context.getBean(HoldfastElections.class).stop();
+    subscription.dispose();
+    cleaning.get();
+    for (String name : NAMES) {
+      assertThat(rival.lock(name).tryAcquire(Duration.ofMillis(100))).as(name).isEmpty();
+    }
+    gate.complete("done");
+    rival.locks("lock", "election").acquire(Duration.ofSeconds(30)).release();
   }
 
   @Test

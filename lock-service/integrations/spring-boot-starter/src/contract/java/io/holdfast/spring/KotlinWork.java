@@ -18,7 +18,8 @@ final class KotlinWork {
       import io.holdfast.spring.LeaderOnly
       import kotlinx.coroutines.Dispatchers
       import kotlinx.coroutines.flow.Flow
-      import kotlinx.coroutines.reactive.asFlow
+      import kotlinx.coroutines.flow.flow
+      import kotlinx.coroutines.flow.flowOn
       import kotlinx.coroutines.reactor.awaitSingle
       import kotlinx.coroutines.withContext
       import org.springframework.transaction.annotation.Transactional
@@ -30,7 +31,14 @@ final class KotlinWork {
           withContext(Dispatchers.IO) { try { work.awaitSingle() } finally { cleanUp.run() } }
 
         @LeaderOnly("election") @HoldfastLock("lock") @Transactional("reactive")
-        open fun flow(work: Mono<String>): Flow<String> = work.asFlow()
+        open fun flow(work: Mono<String>, cleanUp: Runnable): Flow<String> = rows(work, cleanUp)
+
+        @LeaderOnly("election") @HoldfastLock("lock") @Transactional("reactive")
+        open suspend fun suspendedFlow(work: Mono<String>, cleanUp: Runnable): Flow<String> =
+          withContext(Dispatchers.IO) { rows(work, cleanUp) }
+
+        private fun rows(work: Mono<String>, cleanUp: Runnable): Flow<String> =
+          flow { try { emit(work.awaitSingle()) } finally { cleanUp.run() } }.flowOn(Dispatchers.IO)
       }
       """;
 

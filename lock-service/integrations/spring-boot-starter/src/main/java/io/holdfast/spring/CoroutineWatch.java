@@ -11,9 +11,9 @@ import kotlinx.coroutines.ThreadContextElement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns when the coroutine of a suspend function has ended. A cancelled coroutine runs on to its
- * next suspension and through its finally blocks, which the publisher that Spring makes of it does
- * not show. Needs Kotlin's coroutines.
+ * Learns when the coroutine of a suspend function or a flow has ended. A cancelled coroutine runs
+ * on to its next suspension and through its finally blocks, which the publisher that Spring makes
+ * of it does not show. Needs Kotlin's coroutines.
  */
 final class CoroutineWatch extends AbstractCoroutineContextElement
     implements ThreadContextElement<Unit> {
@@ -21,7 +21,7 @@ final class CoroutineWatch extends AbstractCoroutineContextElement
   private final BooleanSupplier begin;
   private final Runnable end;
 
-  private CoroutineWatch(BooleanSupplier begin, Runnable end) {
+  CoroutineWatch(BooleanSupplier begin, Runnable end) {
     // A key of its own, so that the watch of another guard stays in the context.
     super(new CoroutineContext.Key<CoroutineWatch>() {});
     this.begin = begin;

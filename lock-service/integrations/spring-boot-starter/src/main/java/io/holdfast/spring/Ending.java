@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,17 @@ import org.springframework.util.ClassUtils;
 
 /** When the work of a method ends, by its return type. */
 enum Ending {
+  /** On return, after the futures that the value turns out to contain. */
   RETURN,
+  /** On return, whatever the value contains. */
+  RETURN_ONLY,
   FUTURE,
   PUBLISHER,
   SUSPENDED;
 
   static final String KOTLIN_FLOW = "kotlinx.coroutines.flow.Flow";
   private static final String KOTLIN_JOB = "kotlinx.coroutines.Job";
+  private static final String PUBLISHER_TYPE = "org.reactivestreams.Publisher";
   private static final int NESTING_MAX = 4;
 
   /**
@@ -40,7 +45,7 @@ enum Ending {
           Future.class.getName(),
           CompletionStage.class.getName(),
           Flow.Publisher.class.getName(),
-          "org.reactivestreams.Publisher",
+          PUBLISHER_TYPE,
           KOTLIN_FLOW,
           KOTLIN_JOB,
           "kotlinx.coroutines.channels.ReceiveChannel",
@@ -107,11 +112,21 @@ enum Ending {
     return ClassUtils.isPresent(type, Ending.class.getClassLoader());
   }
 
+  static boolean isStage(Class<?> type) {
+    return type == CompletableFuture.class || type == CompletionStage.class;
+  }
+
   /**
    * @param async whether the method has a thread of its own, which can wait for a plain future
-   * @param refusal makes the exception for a method whose end cannot be observed
+   * @param risk receives why a method is guarded only until it returns
+   * @param refusal makes the exception for a method that cannot be guarded
    */
-  static Ending of(Method method, boolean async, Function<String, RuntimeException> refusal) {
+  static Ending of(
+      Method method,
+      boolean async,
+      boolean releaseOnReturn,
+      Consumer<String> risk,
+      Function<String, RuntimeException> refusal) {
     boolean suspends = KotlinDetector.isSuspendingFunction(method);
     if (suspends
         && !(isPresent("kotlinx.coroutines.reactor.MonoKt")
@@ -121,30 +136,55 @@ enum Ending {
     }
     ResolvableType result = ResolvableType.forMethodParameter(new MethodParameter(method, -1));
     Class<?> type = result.toClass();
-    if (!containsLate(result, 0) && type != Callable.class && !isAny(type, Set.of(KOTLIN_JOB))) {
-      if (suspends) {
-        if (!isLate(type) || type.getName().equals(KOTLIN_FLOW)) {
-          return SUSPENDED;
-        }
-      } else if (type == CompletableFuture.class || type == CompletionStage.class) {
-        return FUTURE;
-      } else if (!isLate(type) || (async && Future.class.isAssignableFrom(type))) {
-        return RETURN;
-      } else {
-        ReactiveAdapter adapter = adapter(type);
-        if (adapter != null
-            && adapter.getReactiveType() == type
-            && isPresent("reactor.core.publisher.Flux")) {
-          return PUBLISHER;
-        }
+    boolean lazy = suspends || isAny(type, Set.of(PUBLISHER_TYPE));
+    Optional<Ending> observed = observed(result, suspends, async);
+    if (releaseOnReturn) {
+      if (lazy || observed.equals(Optional.of(PUBLISHER))) {
+        throw refusal.apply("releaseOnReturn is not for publishers and suspend functions");
       }
+      return RETURN_ONLY;
     }
-    throw refusal.apply(
+    if (observed.isPresent()) {
+      return observed.get();
+    }
+    String problem =
         "it returns a "
             + result
-            + " before its work is done, and the lock would be free. Move the"
+            + " before its work is done, and that work would run without the lock. Move the"
             + " annotation to the method that does the work, make it a suspend function, or return"
             + " CompletableFuture, Mono, Flux, Flow.Publisher (with reactor-core) or Kotlin's Flow"
-            + " (with kotlinx-coroutines-reactor)");
+            + " (with kotlinx-coroutines-reactor). If it needs no lock, set releaseOnReturn";
+    boolean pending =
+        Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
+    if (suspends || (!async && (lazy || pending))) {
+      throw refusal.apply(problem);
+    }
+    risk.accept(problem);
+    return RETURN_ONLY;
+  }
+
+  /** Empty if the end of the work cannot be observed. */
+  private static Optional<Ending> observed(ResolvableType result, boolean suspends, boolean async) {
+    Class<?> type = result.toClass();
+    if (containsLate(result, 0) || type == Callable.class || isAny(type, Set.of(KOTLIN_JOB))) {
+      return Optional.empty();
+    }
+    if (suspends) {
+      return !isLate(type) || type.getName().equals(KOTLIN_FLOW)
+          ? Optional.of(SUSPENDED)
+          : Optional.empty();
+    }
+    if (isStage(type)) {
+      return Optional.of(FUTURE);
+    }
+    if (!isLate(type) || (async && Future.class.isAssignableFrom(type))) {
+      return Optional.of(RETURN);
+    }
+    ReactiveAdapter adapter = adapter(type);
+    return adapter != null
+            && adapter.getReactiveType() == type
+            && isPresent("reactor.core.publisher.Flux")
+        ? Optional.of(PUBLISHER)
+        : Optional.empty();
   }
 }

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +17,10 @@ interface Guard<A extends Annotation> {
   /**
    * Reads the annotation of a method when its bean is made.
    *
+   * @param risk receives what is doubtful about the annotation, and may throw
    * @throws IllegalArgumentException if a value of the annotation is wrong
    */
-  Plan prepare(Method method, A wish);
+  Plan prepare(Method method, A wish, Consumer<String> risk);
 
   /** Admits the calls of one method. An empty result means that the call is skipped. */
   interface Plan {
@@ -30,6 +32,8 @@ interface Guard<A extends Annotation> {
     CompletableFuture<Optional<Hold>> admitAsync(@Nullable Object[] arguments, Enclosing enclosing);
 
     boolean interruptOnLoss();
+
+    boolean releaseOnReturn();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.spring.GuardAdvisor.Side;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -26,7 +27,6 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.Pointcuts;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
@@ -49,7 +49,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Puts a guard before the annotated methods of beans: outside of transactions and caches, inside of
- * {@code @Async}.
+ * {@code @Async}. {@link AdviceOrder} then moves it inside of security.
  *
  * @param <A> the annotation
  */
@@ -76,6 +76,7 @@ public final class GuardPostProcessor<A extends Annotation>
   private final Class<A> annotation;
   private final transient Guard<A> guard;
   private final transient Supplier<RunningCalls> running;
+  private final transient Risks risks;
   private final transient Pointcut annotated;
   private final transient Map<Method, GuardedMethod> methods = new ConcurrentHashMap<>();
   private final transient MethodInterceptor outside =
@@ -88,12 +89,13 @@ public final class GuardPostProcessor<A extends Annotation>
    * @param order a higher one is further outside
    */
   GuardPostProcessor(
-      Class<A> annotation, Guard<A> guard, Supplier<RunningCalls> running, int order) {
+      Class<A> annotation, Guard<A> guard, Supplier<RunningCalls> running, Risks risks, int order) {
+    this.risks = risks;
     this.annotation = annotation;
     this.guard = guard;
     this.running = running;
     this.annotated = new AnnotationMatchingPointcut(null, annotation, true);
-    this.advisor = new DefaultPointcutAdvisor(annotated, outside);
+    this.advisor = new GuardAdvisor(Side.OUTSIDE, annotated, outside);
     // The annotation may be that of an interface, and other beans may ask for the class.
     setProxyTargetClass(true);
     setBeforeExistingAdvisors(true);
@@ -131,16 +133,16 @@ public final class GuardPostProcessor<A extends Annotation>
         : Map.of();
   }
 
-  /** Refuses injection methods before they run. */
+  /** Reports injection methods before they run. */
   @Override
   public boolean postProcessAfterInstantiation(Object bean, String beanName) {
     for (Method method : annotatedMethods(bean).keySet()) {
       if (INJECTION.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
           || isAwareCallback(method, bean.getClass())) {
-        throw GuardedMethod.refusal(
+        risks.report(
             method,
             annotation,
-            "Spring calls injection methods without the proxy. Move the work to an @EventListener"
+            "Spring calls injection methods without the proxy, so without the lock. Move the work to an @EventListener"
                 + " of ContextRefreshedEvent, or call a guarded method of another bean");
       }
     }
@@ -159,7 +161,7 @@ public final class GuardPostProcessor<A extends Annotation>
                     && it.getName().startsWith("org.springframework."));
   }
 
-  /** Refuses lifecycle methods before they run. */
+  /** Reports lifecycle methods before they run. */
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
     if (GuardedMethod.TRANSACTIONS) {
@@ -169,11 +171,12 @@ public final class GuardPostProcessor<A extends Annotation>
       if (LIFECYCLE.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
           || (method.getParameterCount() == 0
               && lifecycleNames(bean, beanName).contains(method.getName()))) {
-        throw GuardedMethod.refusal(
+        risks.report(
             method,
             annotation,
-            "Spring calls lifecycle methods without the proxy. Use @EventListener with"
-                + " ContextRefreshedEvent or ContextClosedEvent, or call a guarded method of another bean");
+            "Spring calls lifecycle methods without the proxy, so only the application's own calls"
+                + " take the lock. Use @EventListener with ContextRefreshedEvent or"
+                + " ContextClosedEvent, or call a guarded method of another bean");
       }
     }
     return bean;
@@ -227,7 +230,7 @@ public final class GuardPostProcessor<A extends Annotation>
     }
     Object advised = super.postProcessAfterInitialization(bean, beanName);
     if (!guarded.isEmpty() && advised instanceof Advised proxy && proxy.indexOf(outside) >= 0) {
-      proxy.addAdvisor(new DefaultPointcutAdvisor(moveInsideAsync(proxy), inside));
+      proxy.addAdvisor(new GuardAdvisor(Side.INSIDE, moveInsideAsync(proxy), inside));
     }
     return advised;
   }
@@ -237,14 +240,19 @@ public final class GuardPostProcessor<A extends Annotation>
         && beans.containsBeanDefinition(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)
         && method.getReturnType() == void.class
         && GuardedMethod.isAsync(method)) {
-      throw GuardedMethod.refusal(
+      risks.report(
           method,
           annotation,
-          "AspectJ moves it to another thread behind the proxy. Return a CompletableFuture");
+          "AspectJ moves it to another thread behind the proxy, without the lock. Return a CompletableFuture");
     }
     methods.put(
         method,
-        new GuardedMethod(method, annotation, () -> guard.prepare(method, wish), running.get()));
+        new GuardedMethod(
+            method,
+            annotation,
+            () -> guard.prepare(method, wish, risk -> risks.report(method, annotation, risk)),
+            running.get(),
+            risks));
   }
 
   /**
@@ -262,10 +270,10 @@ public final class GuardPostProcessor<A extends Annotation>
             && async.getAdvice() instanceof AsyncExecutionInterceptor) {
           Pointcut moved = new GuardedAsync(annotated, async.getPointcut(), true);
           Pointcut others = new GuardedAsync(annotated, async.getPointcut(), false);
-          proxy.addAdvisor(at + 1, new DefaultPointcutAdvisor(moved, outside));
-          proxy.addAdvisor(new DefaultPointcutAdvisor(moved, inside));
+          proxy.addAdvisor(at + 1, new GuardAdvisor(Side.OUTSIDE, moved, outside));
+          proxy.addAdvisor(new GuardAdvisor(Side.INSIDE, moved, inside));
           outermost.replaceAdvisor(
-              outermost.getAdvisors()[0], new DefaultPointcutAdvisor(others, outside));
+              outermost.getAdvisors()[0], new GuardAdvisor(Side.OUTSIDE, others, outside));
           return others;
         }
       }

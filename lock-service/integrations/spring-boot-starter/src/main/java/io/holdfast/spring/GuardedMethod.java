@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.client.CurrentLease;
 import io.holdfast.client.Lease;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
 
 /**
@@ -26,6 +29,9 @@ final class GuardedMethod {
   static final boolean TRANSACTIONS =
       Ending.isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
 
+  /** Spring's own retry advice, which is outside the guard. */
+  private static final String RETRYABLE = "org.springframework.resilience.annotation.Retryable";
+
   private final Method method;
   private final Class<? extends Annotation> annotation;
   private final Ending ending;
@@ -33,6 +39,9 @@ final class GuardedMethod {
   private final boolean openResult;
   private final Guard.Plan plan;
   private final RunningCalls running;
+  private final Risks risks;
+  private final boolean retried;
+  private final String attemptsKey;
 
   /**
    * @throws IllegalStateException if calls cannot be guarded
@@ -41,7 +50,9 @@ final class GuardedMethod {
       Method method,
       Class<? extends Annotation> annotation,
       Supplier<Guard.Plan> plan,
-      RunningCalls running) {
+      RunningCalls running,
+      Risks risks) {
+    this.risks = risks;
     this.method = method;
     this.annotation = annotation;
     int modifiers = method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL);
@@ -53,11 +64,24 @@ final class GuardedMethod {
               + Modifier.toString(modifiers)
               + " methods. Make it a public instance method that is not final, and call it from another bean");
     }
-    this.ending = Ending.of(method, isAsync(method), why -> refusal(method, annotation, why));
+    this.plan = plan.get();
+    this.ending =
+        Ending.of(
+            method,
+            isAsync(method),
+            this.plan.releaseOnReturn(),
+            risk -> risks.report(method, annotation, risk),
+            why -> refusal(method, annotation, why));
     this.resultType = new MethodParameter(method, -1).getParameterType();
     this.openResult = Ending.isOpen(ResolvableType.forMethodReturnType(method));
-    this.plan = plan.get();
     this.running = running;
+    this.retried =
+        hasAnnotation(method, RETRYABLE) || hasAnnotation(method.getDeclaringClass(), RETRYABLE);
+    this.attemptsKey = annotation.getName() + ".attempts";
+  }
+
+  private static boolean hasAnnotation(AnnotatedElement element, String name) {
+    return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).isPresent(name);
   }
 
   static boolean isAsync(Method method) {
@@ -102,6 +126,26 @@ final class GuardedMethod {
     return running;
   }
 
+  Attempts attempts(ProxyMethodInvocation invocation) {
+    return Attempts.of(invocation, attemptsKey);
+  }
+
+  /** Nothing is kept for a call that other advice rejected, or whose retry needs the lock. */
+  void failed(Attempts attempts, Hold hold, Throwable failure) {
+    if (attempts.hasEntered() && !retried) {
+      hold.keepAfter(failure);
+    } else {
+      hold.keepNothing();
+    }
+  }
+
+  /**
+   * @throws IllegalStateException if {@code holdfast.strict} is set
+   */
+  void report(String risk) {
+    risks.report(method, annotation, risk);
+  }
+
   private boolean isReactive() {
     return ending == Ending.PUBLISHER || ending == Ending.SUSPENDED;
   }
@@ -144,6 +188,9 @@ final class GuardedMethod {
   }
 
   @Nullable Object inside(ProxyMethodInvocation invocation) throws Throwable {
+    Attempts attempts = attempts(invocation);
+    boolean again = attempts.hasEntered();
+    attempts.enter();
     if (isReactive()) {
       return ReactiveCall.enlisted(this, invocation.proceed());
     }
@@ -151,6 +198,9 @@ final class GuardedMethod {
         || !hold.isInUse()) {
       throw refusal(
           "other advice ran it after the release. Move the annotation to a method that it calls");
+    }
+    if (again) { // Retry advice inside the guard.
+      ThreadHolds.requireNoLoss();
     }
     if (TRANSACTIONS) {
       ThreadTransaction.enlist(hold);

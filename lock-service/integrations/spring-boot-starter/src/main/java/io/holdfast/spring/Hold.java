@@ -27,6 +27,8 @@ final class Hold {
   private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
   private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
   private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+  private final CompletableFuture<Throwable> keptFailure = new CompletableFuture<>();
+  private volatile boolean keeps = true;
   private int users = 1;
 
   /**
@@ -43,6 +45,25 @@ final class Hold {
 
   List<Lease> leases() {
     return parts.stream().map(Part::lease).toList();
+  }
+
+  /** How long the lock of a part stays taken after the release. */
+  Duration keepFor(Part part) {
+    return keeps ? part.keepFor : Duration.ZERO;
+  }
+
+  /** The locks are free at once after the release, whatever {@code keepFor} says. */
+  void keepNothing() {
+    keeps = false;
+  }
+
+  /** The work has failed, and {@code keepFor} applies all the same. */
+  void keepAfter(Throwable failure) {
+    keptFailure.complete(failure);
+  }
+
+  void onKeptFailure(Consumer<Throwable> listener) {
+    CompletableFuture<Void> unused = keptFailure.thenAccept(listener);
   }
 
   void requireValid() {
@@ -114,7 +135,7 @@ final class Hold {
     } else if (parts.size() == 1) {
       Part part = parts.get(0);
       try {
-        part.lease.release(part.keepFor);
+        part.lease.release(keepFor(part));
       } catch (RuntimeException failure) {
         notReleased(part.lease, failure);
       } finally {
@@ -142,13 +163,13 @@ final class Hold {
 
   private CompletableFuture<Void> releaseAll() {
     return CompletableFuture.allOf(
-            parts.stream().map(Hold::release).toArray(CompletableFuture<?>[]::new))
+            parts.stream().map(this::release).toArray(CompletableFuture<?>[]::new))
         .whenComplete((done, failure) -> released.complete(true));
   }
 
-  private static CompletableFuture<Boolean> release(Part part) {
+  private CompletableFuture<Boolean> release(Part part) {
     return part.lease
-        .releaseAsync(part.keepFor)
+        .releaseAsync(keepFor(part))
         .handle(
             (done, failure) -> {
               if (failure != null) {

@@ -50,11 +50,13 @@ public class HoldfastGuards {
   static GuardPostProcessor<HoldfastLock> holdfastLockGuard(
       ObjectProvider<HoldfastClient> client,
       ObjectProvider<RunningCalls> running,
-      ConfigurableBeanFactory beans) {
+      ConfigurableBeanFactory beans,
+      Environment environment) {
     return new GuardPostProcessor<>(
         HoldfastLock.class,
         new LockGuard(client::getObject, placeholders(beans)),
         running::getObject,
+        risks(environment),
         ORDER);
   }
 
@@ -63,12 +65,24 @@ public class HoldfastGuards {
   static GuardPostProcessor<LeaderOnly> holdfastLeaderGuard(
       ObjectProvider<HoldfastElections> elections,
       ObjectProvider<RunningCalls> running,
-      ConfigurableBeanFactory beans) {
+      ConfigurableBeanFactory beans,
+      Environment environment) {
     return new GuardPostProcessor<>(
         LeaderOnly.class,
         new LeaderGuard(elections::getObject, placeholders(beans)),
         running::getObject,
+        risks(environment),
         ORDER + 1);
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static AdviceOrder holdfastAdviceOrder() {
+    return new AdviceOrder();
+  }
+
+  private static Risks risks(Environment environment) {
+    return new Risks(environment.getProperty("holdfast.strict", Boolean.class, false));
   }
 
   private static UnaryOperator<String> placeholders(ConfigurableBeanFactory beans) {

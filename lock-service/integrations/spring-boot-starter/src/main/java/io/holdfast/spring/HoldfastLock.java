@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  * <p>If the lease is lost while the method runs, its work may overlap with that of another holder.
  * Then the caller gets a {@link io.holdfast.client.LeaseLostException} when the method returns.
  *
- * <p>Works through Spring's proxies: not for private, static, final and lifecycle methods, which
- * are refused at the start, and not for calls within one object.
+ * <p>Works through Spring's proxies: not for private, static and final methods, which are refused
+ * at the start, and not for calls within one object or Spring's own calls of lifecycle methods.
  */
 @Documented
 @Target(ElementType.METHOD)
@@ -46,10 +46,17 @@ public @interface HoldfastLock {
 
   /**
    * How long the lock stays taken after the method has returned, from {@code "0s"} to one day. For
-   * scheduled methods: an instance whose clock is late then does not run the method again.
+   * scheduled methods: an instance whose clock is late then does not run the method again. It also
+   * applies if the method throws, unless it is {@code @Retryable}.
    */
   String keepFor() default "0s";
 
   /** Whether the thread is interrupted if the lease is lost while the method runs. */
   boolean interruptOnLoss() default false;
+
+  /**
+   * Whether the guard ends when the method returns, although the result is or contains a future or
+   * other later work. That work is then not guarded. Not for publishers and suspend functions.
+   */
+  boolean releaseOnReturn() default false;
 }

@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class LeaderGuard implements Guard<LeaderOnly> {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
-  private record LeaderPlan(HoldfastElections elections, String election, boolean interruptOnLoss)
+  private record LeaderPlan(
+      HoldfastElections elections,
+      String election,
+      boolean interruptOnLoss,
+      boolean releaseOnReturn)
       implements Plan {
     @Override
     public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing) {
@@ -35,10 +40,14 @@ final class LeaderGuard implements Guard<LeaderOnly> {
   }
 
   @Override
-  public Plan prepare(Method method, LeaderOnly wish) {
+  public Plan prepare(Method method, LeaderOnly wish, Consumer<String> risk) {
     GuardedMethod.requireSkippable(method);
     LeaderPlan plan =
-        new LeaderPlan(elections.get(), placeholders.apply(wish.value()), wish.interruptOnLoss());
+        new LeaderPlan(
+            elections.get(),
+            placeholders.apply(wish.value()),
+            wish.interruptOnLoss(),
+            wish.releaseOnReturn());
     if (plan.election.contains("{") || LockName.hasVariable(plan.election)) {
       LOG.log(
           Level.WARNING,

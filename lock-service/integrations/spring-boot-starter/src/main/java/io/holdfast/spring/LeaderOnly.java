@@ -22,4 +22,10 @@ public @interface LeaderOnly {
 
   /** Whether the thread is interrupted if leadership is lost while the method runs. */
   boolean interruptOnLoss() default false;
+
+  /**
+   * Whether the guard ends when the method returns, although the result is or contains a future or
+   * other later work. That work is then not guarded. Not for publishers and suspend functions.
+   */
+  boolean releaseOnReturn() default false;
 }

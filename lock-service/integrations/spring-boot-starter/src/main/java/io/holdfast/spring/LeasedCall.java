@@ -41,11 +41,21 @@ final class LeasedCall {
     } catch (ExecutionException failed) {
       return CompletableFuture.failedFuture(Objects.requireNonNullElse(failed.getCause(), failed));
     }
+    Attempts attempts = method.attempts(invocation);
     if (admitted.isEmpty()) {
-      return future ? CompletableFuture.<@Nullable Object>completedFuture(null) : null;
+      attempts.requireSkippable(method);
+      return Ending.isStage(method.resultType())
+          ? CompletableFuture.<@Nullable Object>completedFuture(null)
+          : null;
     }
     method.running().admit(admitted.get(), future ? null : Thread.currentThread());
-    return run(method, invocation, admitted.get());
+    attempts.begin();
+    try {
+      return run(method, invocation, admitted.get(), attempts);
+    } catch (Throwable thrown) {
+      attempts.failed(thrown);
+      throw thrown;
+    }
   }
 
   private static Optional<Hold> await(CompletableFuture<Optional<Hold>> admission)
@@ -65,7 +75,8 @@ final class LeasedCall {
   }
 
   private static @Nullable Object run(
-      GuardedMethod method, ProxyMethodInvocation invocation, Hold hold) throws Throwable {
+      GuardedMethod method, ProxyMethodInvocation invocation, Hold hold, Attempts attempts)
+      throws Throwable {
     Interruption interruption = new Interruption(Thread.currentThread());
     if (method.plan().interruptOnLoss()) {
       hold.onLost(interruption::begin);
@@ -73,14 +84,17 @@ final class LeasedCall {
     Object result;
     try {
       result = method.proceed(invocation, hold);
-      if (result instanceof CompletionStage<?> stage && method.canReturnFuture()) {
-        interruption.end();
-        return after(method, stage, hold);
-      }
-      if (method.hasOpenResult() || (result != null && Ending.isLate(result.getClass()))) {
-        returned(method, hold).await(result);
+      if (method.ending() != Ending.RETURN_ONLY) {
+        if (result instanceof CompletionStage<?> stage && method.canReturnFuture()) {
+          interruption.end();
+          return after(method, stage, hold, attempts);
+        }
+        if (method.hasOpenResult() || (result != null && Ending.isLate(result.getClass()))) {
+          awaitReturned(method, hold, result);
+        }
       }
     } catch (Throwable thrown) {
+      method.failed(attempts, hold, thrown);
       interruption.end();
       try {
         hold.finish();
@@ -94,15 +108,47 @@ final class LeasedCall {
     return result;
   }
 
-  private static ReturnedWork returned(GuardedMethod method, Hold hold) {
+  private static void awaitReturned(GuardedMethod method, Hold hold, @Nullable Object result) {
+    try {
+      returned(hold).await(result);
+    } catch (LateWork late) {
+      method.report(late.risk);
+    }
+  }
+
+  private static CompletableFuture<@Nullable Object> afterReturned(
+      GuardedMethod method, Hold hold, @Nullable Object result) {
+    return returned(hold)
+        .<@Nullable Object>after(result)
+        .exceptionallyCompose(
+            failure -> {
+              if (!(Hold.cause(failure) instanceof LateWork late)) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              method.report(late.risk);
+              return CompletableFuture.completedFuture(result);
+            });
+  }
+
+  /** A result contains work whose end cannot be observed. */
+  private static final class LateWork extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String risk;
+
+    LateWork(Object value) {
+      this.risk =
+          "it returned a "
+              + value.getClass().getName()
+              + ", whose work would run after the release. Declare the return type, move the"
+              + " annotation to the method that does the work, or set releaseOnReturn";
+    }
+  }
+
+  private static ReturnedWork returned(Hold hold) {
     return new ReturnedWork(
         value -> value instanceof Callable<?> || Ending.isLate(value.getClass()),
-        value ->
-            method.refusal(
-                "it returned a "
-                    + value.getClass().getName()
-                    + ", whose work would run after the release. Declare the return type, or move"
-                    + " the annotation to the method that does the work"),
+        LateWork::new,
         future -> hold.onLost(() -> future.cancel(true)));
   }
 
@@ -111,7 +157,7 @@ final class LeasedCall {
    * would complete the method's future without stopping the work behind it.
    */
   private static CompletableFuture<@Nullable Object> after(
-      GuardedMethod method, CompletionStage<?> stage, Hold hold) {
+      GuardedMethod method, CompletionStage<?> stage, Hold hold, Attempts attempts) {
     CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
     CompletableFuture<?> work = stage.toCompletableFuture();
     AtomicBoolean lost = new AtomicBoolean();
@@ -121,10 +167,15 @@ final class LeasedCall {
           work.cancel(true);
         });
     CompletableFuture<?> all =
-        method.hasOpenResult() ? work.thenCompose(returned(method, hold)::after) : work;
+        method.hasOpenResult()
+            ? work.thenCompose(value -> afterReturned(method, hold, value))
+            : work;
     CompletableFuture<?> unused =
         all.whenComplete(
             (value, failure) -> {
+              if (failure != null) {
+                method.failed(attempts, hold, Hold.cause(failure));
+              }
               CompletableFuture<?> unusedRelease =
                   hold.finishAsync()
                       .whenComplete(

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,8 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /** Gets the leases for methods with {@link HoldfastLock}. */
 final class LockGuard implements Guard<HoldfastLock> {
+  private static final Duration KEEP_MAX = Duration.ofMillis(Limits.KEEP_MILLIS_MAX);
+
   private final Supplier<HoldfastClient> client;
   private final UnaryOperator<String> placeholders;
 
@@ -40,7 +43,7 @@ final class LockGuard implements Guard<HoldfastLock> {
   }
 
   @Override
-  public Plan prepare(Method method, HoldfastLock wish) {
+  public Plan prepare(Method method, HoldfastLock wish, Consumer<String> risk) {
     boolean skip = wish.whenBusy() == WhenBusy.SKIP;
     if (skip) {
       GuardedMethod.requireSkippable(method);
@@ -48,21 +51,24 @@ final class LockGuard implements Guard<HoldfastLock> {
     Duration waitFor = duration(wish.waitFor());
     Duration keepFor = duration(wish.keepFor());
     if (waitFor.isNegative()) {
-      throw new IllegalArgumentException(
-          "waitFor of @HoldfastLock on " + method + " must not be negative; it is " + waitFor);
+      risk.accept("waitFor must not be negative; " + waitFor + " counts as 0s");
+      waitFor = Duration.ZERO;
     }
-    if (keepFor.isNegative() || keepFor.compareTo(Duration.ofMillis(Limits.KEEP_MILLIS_MAX)) > 0) {
-      throw new IllegalArgumentException(
-          "keepFor of @HoldfastLock on " + method + " must be from 0s to 1d; it is " + keepFor);
+    if (keepFor.isNegative() || keepFor.compareTo(KEEP_MAX) > 0) {
+      Duration nearest = keepFor.isNegative() ? Duration.ZERO : KEEP_MAX;
+      risk.accept("keepFor must be from 0s to 1d; " + keepFor + " counts as " + nearest);
+      keepFor = nearest;
     }
     return new LockPlan(
         client,
         asynchronous,
-        new LockName(placeholders.apply(wish.value()), method),
+        new LockName(placeholders.apply(wish.value()), method, risk),
         waitFor,
         skip,
         keepFor,
-        wish.interruptOnLoss());
+        new KeptFailures(keepFor),
+        wish.interruptOnLoss(),
+        wish.releaseOnReturn());
   }
 
   private Duration duration(String text) {
@@ -76,7 +82,9 @@ final class LockGuard implements Guard<HoldfastLock> {
       Duration waitFor,
       boolean skip,
       Duration keepFor,
-      boolean interruptOnLoss)
+      KeptFailures failures,
+      boolean interruptOnLoss,
+      boolean releaseOnReturn)
       implements Plan {
     @Override
     public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing)
@@ -167,6 +175,10 @@ final class LockGuard implements Guard<HoldfastLock> {
 
     Optional<Hold> settle(Optional<List<Lease>> acquired) {
       if (acquired.isEmpty()) {
+        Optional<IllegalStateException> refusal = plan.failures.refusal(names);
+        if (refusal.isPresent()) {
+          throw refusal.get();
+        }
         giveUp();
         return Optional.empty();
       }
@@ -176,6 +188,9 @@ final class LockGuard implements Guard<HoldfastLock> {
               names.stream().map(name -> Objects.requireNonNull(parts.get(name))).toList(),
               it -> it.leases().forEach(lease -> lease.onLost(why -> it.lose())));
       hold.onFinished(() -> borrowed.forEach(enclosing.transaction()::giveBack));
+      List<String> granted = acquired.get().stream().map(Lease::lock).toList();
+      granted.forEach(plan.failures::remove);
+      hold.onKeptFailure(failure -> granted.forEach(lock -> plan.failures.add(lock, failure)));
       return Optional.of(hold);
     }
 
@@ -197,7 +212,11 @@ final class LockGuard implements Guard<HoldfastLock> {
                 }
                 giveUp();
                 if (plan.skip && Hold.cause(failure) instanceof AcquireTimeoutException) {
-                  admission.complete(Optional.empty());
+                  plan.failures
+                      .refusal(names)
+                      .ifPresentOrElse(
+                          admission::completeExceptionally,
+                          () -> admission.complete(Optional.empty()));
                 } else {
                   explain(Hold.cause(failure));
                   admission.completeExceptionally(Hold.cause(failure));

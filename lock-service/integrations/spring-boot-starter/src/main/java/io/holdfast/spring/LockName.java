@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.DefaultParameterNameDiscoverer;
@@ -53,12 +54,12 @@ final class LockName {
    * @throws IllegalArgumentException if the template is no expression, or the parameters' names are
    *     not known
    */
-  LockName(String template, Method method) {
+  LockName(String template, Method method, Consumer<String> risk) {
     this.template = template;
     this.method = method;
     this.parts = parts(template, method);
     this.parameters = parameters();
-    parts.forEach(this::requireParameter);
+    parts.forEach(part -> checkParameter(part, risk));
     if (parts.stream()
         .anyMatch(
             part -> part instanceof LiteralExpression && hasVariable(part.getExpressionString()))) {
@@ -86,8 +87,8 @@ final class LockName {
     return VARIABLE.matcher(text).find();
   }
 
-  /** Refuses an expression that begins with an unknown name, which would fail each call. */
-  private void requireParameter(Expression part) {
+  /** Reports an expression that begins with an unknown name, which would fail each call. */
+  private void checkParameter(Expression part, Consumer<String> risk) {
     if (part instanceof SpelExpression expression) {
       SpelNode first = expression.getAST();
       while (first instanceof CompoundExpression) {
@@ -97,7 +98,7 @@ final class LockName {
       if ((first instanceof PropertyOrFieldReference || first instanceof VariableReference)
           && !List.of(parameters).contains(name)
           && !List.of("#root", "#this").contains(first.toStringAST())) {
-        throw new IllegalArgumentException(problem(part, "there is no parameter " + name));
+        risk.accept(problem(part, "there is no parameter " + name + ", so every call fails"));
       }
     }
   }

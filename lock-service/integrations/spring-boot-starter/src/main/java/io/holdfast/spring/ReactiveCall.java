@@ -19,10 +19,24 @@ import reactor.util.context.ContextView;
 
 /** One subscription to the result of a reactive method or a suspend function. Needs Reactor. */
 final class ReactiveCall {
-  private record OuterCalls(List<Hold> holds) {}
+  private static final String GUARDED = ReactiveCall.class.getName();
+
+  /** A subscription that has its leases. */
+  record Admitted(ReactiveCall call, Hold hold) {
+    boolean enter() {
+      return call.enter();
+    }
+
+    void leave() {
+      call.leave(hold);
+    }
+  }
+
+  private record OuterCalls(List<Admitted> calls) {}
 
   private final GuardedMethod method;
   private final ProxyMethodInvocation invocation;
+  private final Attempts attempts;
 
   /** What a cancellation waits for: the subscriber, the call of subscribe, a coroutine. */
   private final AtomicInteger active = new AtomicInteger(1);
@@ -30,13 +44,28 @@ final class ReactiveCall {
   private ReactiveCall(GuardedMethod method, ProxyMethodInvocation invocation) {
     this.method = method;
     this.invocation = invocation;
+    this.attempts = method.attempts(invocation);
   }
 
   /** Each subscription acquires, calls the method, and releases before it terminates. */
   static Object run(GuardedMethod method, ProxyMethodInvocation invocation) {
+    invocation.setUserAttribute(GUARDED, true);
     return convert(
         method,
         Flux.deferContextual(context -> new ReactiveCall(method, invocation).subscribe(context)));
+  }
+
+  /** Whether the invocation has passed a guard that subscribes to its result. */
+  static boolean guards(ProxyMethodInvocation invocation) {
+    return invocation.getUserAttribute(GUARDED) != null;
+  }
+
+  /** The guarded calls that a subscriber is part of, the outermost first. */
+  static List<Admitted> admitted(ContextView context) {
+    return context
+        .<OuterCalls>getOrEmpty(OuterCalls.class)
+        .map(OuterCalls::calls)
+        .orElse(List.of());
   }
 
   /** Ties the hold to the transaction in which the method's own publisher runs. */
@@ -54,18 +83,26 @@ final class ReactiveCall {
   }
 
   private Flux<Object> subscribe(ContextView context) {
-    List<Hold> outer =
-        context.<OuterCalls>getOrEmpty(OuterCalls.class).map(OuterCalls::holds).orElse(List.of());
+    List<Admitted> outer = admitted(context);
     TransactionHolds kept =
         GuardedMethod.TRANSACTIONS ? ReactiveTransaction.holds(context) : new TransactionHolds();
     CompletableFuture<Optional<Hold>> admission =
-        method.plan().admitAsync(invocation.getArguments(), new Guard.Enclosing(outer, kept));
+        method
+            .plan()
+            .admitAsync(
+                invocation.getArguments(),
+                new Guard.Enclosing(outer.stream().map(Admitted::hold).toList(), kept));
     return Mono.fromFuture(admission, true)
         .onErrorComplete(withdrawn -> admission.isCancelled())
         // The method may block, which the client's callback threads must not.
         .publishOn(Schedulers.boundedElastic())
-        .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElse(Flux.empty()))
+        .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElseGet(this::skip))
         .doFinally(signal -> LeasedCall.withdraw(admission, this::leave));
+  }
+
+  private Flux<Object> skip() {
+    attempts.requireSkippable(method);
+    return Flux.empty();
   }
 
   private boolean enter() {
@@ -78,8 +115,9 @@ final class ReactiveCall {
     }
   }
 
-  private Flux<Object> work(Hold hold, List<Hold> outer) {
+  private Flux<Object> work(Hold hold, List<Admitted> outer) {
     method.running().admit(hold, null);
+    attempts.begin();
     Flux<Object> body = Flux.defer(() -> proceed(hold));
     Publisher<Object> counted =
         subscriber -> {
@@ -92,16 +130,19 @@ final class ReactiveCall {
           }
         };
     Mono<Object> release = Mono.fromFuture(hold::finishAsync, true).cast(Object.class);
-    OuterCalls calls = new OuterCalls(Stream.concat(outer.stream(), Stream.of(hold)).toList());
+    OuterCalls calls =
+        new OuterCalls(Stream.concat(outer.stream(), Stream.of(new Admitted(this, hold))).toList());
     return Flux.from(counted)
         .contextWrite(context -> context.put(OuterCalls.class, calls).put(method, hold))
         .takeUntilOther(Mono.<Boolean>create(lost -> hold.onLost(() -> lost.success(true))))
+        .doOnError(own -> method.failed(attempts, hold, own))
         .onErrorResume(
             own ->
                 release
                     .onErrorMap(notReleased -> Exceptions.addSuppressed(own, notReleased))
                     .then(Mono.error(own)))
-        .concatWith(release);
+        .concatWith(release)
+        .doOnError(attempts::failed);
   }
 
   private Flux<Object> proceed(Hold hold) {

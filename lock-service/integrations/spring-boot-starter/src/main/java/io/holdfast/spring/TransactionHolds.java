@@ -35,7 +35,7 @@ final class TransactionHolds {
     Idle idle = byLock.get(lock);
     boolean lent =
         idle != null
-            && idle.part.keepFor().compareTo(waitFor) <= 0
+            && idle.hold.keepFor(idle.part).compareTo(waitFor) <= 0
             && byLock.remove(lock, idle)
             && idle.hold.isInUse();
     return lent ? Optional.ofNullable(idle) : Optional.empty();

@@ -50,7 +50,7 @@ class GuardCoverageTest {
   private final DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
-          .withPropertyValues("holdfast.endpoints=in-memory")
+          .withPropertyValues("holdfast.endpoints=in-memory", "holdfast.strict=true")
           .withBean(DataSourceTransactionManager.class, () -> manager)
           .withConfiguration(
               AutoConfigurations.of(

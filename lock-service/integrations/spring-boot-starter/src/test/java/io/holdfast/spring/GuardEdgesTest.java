@@ -49,7 +49,7 @@ class GuardEdgesTest {
 
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
-          .withPropertyValues("holdfast.endpoints=in-memory")
+          .withPropertyValues("holdfast.endpoints=in-memory", "holdfast.strict=true")
           .withConfiguration(
               AutoConfigurations.of(
                   HoldfastAutoConfiguration.class,

@@ -1,13 +1,13 @@
 package io.holdfast.spring.boot;
 
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.server.config.ConfigKey;
-import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.embedded.EmbeddedPeer;
 import io.holdfast.server.embedded.EmbeddedPeerBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,7 +20,10 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** Runs a peer inside the application, as {@code holdfast.embedded.*} describes it. */
+/**
+ * Runs a peer inside the application, as {@code holdfast.embedded.*} describes it. Of the server it
+ * may use only the public package: holdfast-embedded relocates the others.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(EmbeddedPeer.class)
 @Conditional(OnEmbeddedProperties.class)
@@ -69,10 +72,10 @@ class EmbeddedPeerConfiguration {
 
   private static EmbeddedPeerBuilder builder(HoldfastEmbeddedProperties embedded) {
     EmbeddedPeerBuilder builder = EmbeddedPeer.builder();
-    // Spring lists the sources by precedence, so the first spelling of a key wins.
-    Map<String, String> settings = new LinkedHashMap<>();
-    embedded.settings().forEach((name, value) -> settings.putIfAbsent(key(name), value));
-    settings.forEach(builder::set);
+    // Spring lists the sources by precedence, so the first spelling of a key is set last.
+    List<Map.Entry<String, String>> settings = new ArrayList<>(embedded.settings().entrySet());
+    Collections.reverse(settings);
+    settings.forEach(setting -> builder.set(setting.getKey(), setting.getValue()));
     if (embedded.directory() != null) {
       builder.directory(Path.of(embedded.directory()));
     }
@@ -83,19 +86,6 @@ class EmbeddedPeerConfiguration {
       builder.peers(String.join(",", embedded.peers()));
     }
     return builder;
-  }
-
-  /** In the name of an environment variable, a hyphen is dropped or becomes a dot. */
-  static String key(String name) {
-    return ConfigKeys.ALL.stream()
-        .map(ConfigKey::name)
-        .filter(key -> withoutSeparators(key).equalsIgnoreCase(withoutSeparators(name)))
-        .findFirst()
-        .orElse(name);
-  }
-
-  private static String withoutSeparators(String name) {
-    return name.replaceAll("[-._]", "");
   }
 
   private static void awaitReady(EmbeddedPeer peer, Duration timeout) {

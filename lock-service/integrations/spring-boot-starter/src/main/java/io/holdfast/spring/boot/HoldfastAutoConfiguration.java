@@ -30,6 +30,11 @@ import org.springframework.core.env.Environment;
 public class HoldfastAutoConfiguration {
   static final String IN_MEMORY = "in-memory";
 
+  @Bean
+  static StartupWaits holdfastStartupWaits() {
+    return new StartupWaits();
+  }
+
   /** Without sockets, for the tests of applications. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(InMemoryHoldfast.class)
@@ -63,8 +68,8 @@ public class HoldfastAutoConfiguration {
     HoldfastConnectionDetails details = connection.getIfAvailable();
     if (details == null && OnEmbeddedProperties.matches(environment)) {
       throw new HoldfastStartException(
-          "holdfast.embedded needs holdfast-server on the class path.",
-          "Add io.holdfast:holdfast-server, or remove the properties holdfast.embedded.*.",
+          "holdfast.embedded needs holdfast-embedded on the class path.",
+          "Add io.holdfast:holdfast-embedded, or remove the properties holdfast.embedded.*.",
           null);
     }
     List<String> endpoints = details == null ? properties.endpoints() : details.getEndpoints();

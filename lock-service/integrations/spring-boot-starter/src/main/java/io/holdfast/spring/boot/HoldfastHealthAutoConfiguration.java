@@ -1,6 +1,7 @@
 package io.holdfast.spring.boot;
 
 import io.holdfast.client.HoldfastClient;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -17,7 +18,8 @@ import org.springframework.context.annotation.Bean;
 public class HoldfastHealthAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(name = "holdfastHealthIndicator")
-  HoldfastHealthIndicator holdfastHealthIndicator(HoldfastClient client) {
-    return new HoldfastHealthIndicator(client);
+  HoldfastHealthIndicator holdfastHealthIndicator(
+      HoldfastClient client, ObjectProvider<LocalPeer> peer) {
+    return new HoldfastHealthIndicator(client, peer.getIfAvailable());
   }
 }

@@ -1,12 +1,14 @@
 package io.holdfast.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.boot.availability.LivenessState.BROKEN;
+import static org.springframework.boot.availability.LivenessState.CORRECT;
+import static org.springframework.boot.availability.ReadinessState.ACCEPTING_TRAFFIC;
+import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAFFIC;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
-import io.holdfast.server.config.ConfigKey;
-import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.embedded.EmbeddedPeer;
 import io.holdfast.testing.InMemoryHoldfast;
 import java.io.IOException;
@@ -16,11 +18,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class EmbeddedPeerConfigurationTest {
@@ -57,17 +66,22 @@ class EmbeddedPeerConfigurationTest {
     }
   }
 
-  @Test
-  void missingPeersFailTheStartUnlessTheCheckIsOff() throws IOException {
+  /** One of three peers. */
+  private ApplicationContextRunner alone() throws IOException {
     String peers =
         ClusterPlan.onFreePorts("unused", directory, 3).peers().stream()
             .map(it -> it.id() + "=127.0.0.1:" + it.peerPort() + ":" + it.clientPort())
             .collect(Collectors.joining(","));
+    return application(
+        "holdfast.embedded.directory=" + directory.resolve("alone"),
+        "holdfast.embedded.id=2",
+        "holdfast.embedded.peers=" + peers);
+  }
+
+  @Test
+  void missingPeersFailTheStartUnlessTheCheckIsOff() throws IOException {
     ApplicationContextRunner alone =
-        application(
-            "holdfast.embedded.id=2",
-            "holdfast.embedded.peers=" + peers,
-            "holdfast.embedded.ready-timeout=50ms");
+        alone().withPropertyValues("holdfast.embedded.ready-timeout=50ms");
     assertFails(alone, "not ready after 50 ms");
     alone
         .withPropertyValues("holdfast.check-at-start=false")
@@ -83,7 +97,7 @@ class EmbeddedPeerConfigurationTest {
     assertFails(application("holdfast.endpoints=localhost:1"), "Both holdfast.endpoints and");
     assertFails(
         application().withClassLoader(new FilteredClassLoader(EmbeddedPeer.class)),
-        "needs holdfast-server on the class path");
+        "needs holdfast-embedded on the class path");
     assertThat(directory).isEmptyDirectory();
   }
 
@@ -100,11 +114,71 @@ class EmbeddedPeerConfigurationTest {
     }
   }
 
+  private ApplicationContextRunner probed(ApplicationContextRunner application) {
+    return application.withConfiguration(
+        AutoConfigurations.of(
+            ApplicationAvailabilityAutoConfiguration.class,
+            HoldfastAvailabilityAutoConfiguration.class,
+            HoldfastHealthAutoConfiguration.class));
+  }
+
+  private static List<Object> probes(ApplicationContext context) {
+    ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+    return List.of(
+        availability.getLivenessState(),
+        availability.getReadinessState(),
+        context.getBean(HealthIndicator.class).health().getStatus());
+  }
+
+  private static void announceStart(ApplicationContext context) {
+    AvailabilityChangeEvent.publish(context, CORRECT);
+    AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
+  }
+
   @Test
-  void noTwoKeysDifferOnlyInTheirSeparators() {
-    for (ConfigKey<?> key : ConfigKeys.ALL) {
-      assertThat(EmbeddedPeerConfiguration.key(key.name().replace('-', '.'))).isEqualTo(key.name());
-    }
+  void theProbesCombineThePeersStateWithTheApplications() throws IOException {
+    probed(application())
+        .run(
+            context -> {
+              announceStart(context);
+              assertThat(probes(context)).containsExactly(CORRECT, ACCEPTING_TRAFFIC, Status.UP);
+              AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
+              assertThat(probes(context)).containsExactly(CORRECT, REFUSING_TRAFFIC, Status.UP);
+              announceStart(context);
+              context.getBean(EmbeddedPeer.class).close();
+              assertThat(probes(context)).containsExactly(BROKEN, REFUSING_TRAFFIC, Status.DOWN);
+            });
+    probed(alone().withPropertyValues("holdfast.check-at-start=false"))
+        .run(
+            context -> {
+              announceStart(context);
+              assertThat(probes(context)).containsExactly(CORRECT, REFUSING_TRAFFIC, Status.DOWN);
+              assertThat(context.getBean(HealthIndicator.class).health().getDetails())
+                  .containsKey("embeddedPeer");
+            });
+  }
+
+  @Test
+  @Timeout(120)
+  void aShutdownEndsTheWaitForTheCluster() throws IOException {
+    assertFails(
+        alone()
+            .withPropertyValues("holdfast.embedded.ready-timeout=1h")
+            .withInitializer(
+                context ->
+                    context
+                        .getBeanFactory()
+                        .registerSingleton(
+                            "sigterm",
+                            (HoldfastClientCustomizer)
+                                options -> {
+                                  Thread hook = context.getBean(StartupWaits.class).hook();
+                                  assertThat(Runtime.getRuntime().removeShutdownHook(hook))
+                                      .isTrue();
+                                  hook.start();
+                                })),
+        "Startup was interrupted");
+    assertThat(Thread.interrupted()).isTrue();
   }
 
   @Test
