@@ -23,6 +23,7 @@
     <module>service</module>
     <module>testing</module>
     <module>server</module>
+    <module>embedded</module>
     <module>admin</module>
     <module>cli</module>
     <module>dist</module>

@@ -208,6 +208,31 @@ jobs:
           cache: maven
       - run: mvn -B -ntp -DskipTests -pl lock-service/integrations/shedlock -am install
       - run: mvn -B -ntp -pl lock-service/integrations/shedlock failsafe:integration-test failsafe:verify -Dit.test=ShedLockFailOverIT
+  embedded:
+    name: an embedded peer in ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: Spring Boot 4.0.0
+            host: 4.0.0
+          - name: the newest Spring Boot 4
+            host: "[4,4.99)"
+          - name: an application with Fabric8, gRPC and JGroups
+            host: neighbours
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - run: mvn -B -ntp -DskipTests -pl lock-service/bom,lock-service/embedded,lock-service/integrations/spring-boot-starter -am install
+      - env:
+          HOST: ${{ matrix.host }}
+        run: lock-service/embedded/hosts/check "$HOST"
   release:
     name: a release, without publishing it
     runs-on: ubuntu-24.04

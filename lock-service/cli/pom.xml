@@ -30,6 +30,18 @@
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-server</artifactId>
+      <exclusions>
+        <!-- The sender below needs nothing but the JDK. -->
+        <exclusion>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>

@@ -10,7 +10,7 @@
 
   <artifactId>holdfast-server</artifactId>
   <name>Holdfast :: server</name>
-  <description>A Holdfast peer, for embedding in an application. The public package is io.holdfast.server.embedded.</description>
+  <description>A Holdfast peer with its libraries as ordinary dependencies; see also holdfast-embedded. The public package is io.holdfast.server.embedded.</description>
 
   <properties>
     <module.name>io.holdfast.server</module.name>
@@ -19,6 +19,8 @@
       NoDescriptorsTest, PowerCutTest, ShellExampleTest, StreamTest
     </integration.tests>
     <integration.forks>2</integration.forks>
+    <!-- The tests use the sender that the command line and holdfast-embedded ship. -->
+    <maven.test.dependency.excludes>io.opentelemetry:opentelemetry-exporter-sender-okhttp</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>
@@ -109,6 +111,7 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-trace</artifactId>
     </dependency>
+    <!-- No exclusions here: they would also apply to an application's own exporter. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
@@ -116,7 +119,7 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
-      <scope>runtime</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>

@@ -41,7 +41,7 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-server</artifactId>
+      <artifactId>holdfast-embedded</artifactId>
     </dependency>
   </dependencies>
 

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -47,19 +48,21 @@ final class Peer implements AutoCloseable {
 
   /** Starts a peer that {@link #configure} has prepared. */
   Peer(PeerPlan plan, String classPath) throws IOException {
+    this(plan, List.of("-cp", classPath, "io.holdfast.cli.Main", "server", "--config"));
+  }
+
+  /**
+   * @param arguments those of {@code java}, to which the configuration file is added
+   */
+  Peer(PeerPlan plan, List<String> arguments) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(arguments);
+    command.add(plan.configurationFile().toString());
     this.plan = plan;
     this.process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath,
-                "io.holdfast.cli.Main",
-                "server",
-                "--config",
-                plan.configurationFile().toString())
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(plan.logFile().toFile()))
             .start();
@@ -83,6 +86,17 @@ final class Peer implements AutoCloseable {
 
   void awaitReady() throws Exception {
     await("it is ready", () -> get("/health/ready").status() == 200);
+  }
+
+  /** Transfers leadership to this peer. */
+  void lead() throws Exception {
+    String name = "peer-" + plan.id();
+    await(
+        "it leads",
+        () -> {
+          post("/v1/cluster/transfer", "{'peer':'" + name + "'}");
+          return get("/v1/cluster").json().at("/leader/peer").asText().equals(name);
+        });
   }
 
   /** Polls until the condition holds; fails with the peer's log if it ends or time runs out. */
@@ -115,9 +129,10 @@ final class Peer implements AutoCloseable {
   /**
    * @param body JSON with single quotes
    */
-  Answer post(String path, String body) throws IOException, InterruptedException {
+  Answer post(String path, String body, String... headers)
+      throws IOException, InterruptedException {
     return send(
-        request(path)
+        (headers.length == 0 ? request(path) : request(path).headers(headers))
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(body.replace('\'', '"'))));
   }

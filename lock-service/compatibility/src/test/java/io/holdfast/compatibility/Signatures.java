@@ -53,7 +53,10 @@ final class Signatures {
 
   private Signatures() {}
 
-  /** The class folders of the jars that a checkout publishes, by the name of their module. */
+  /**
+   * The class folders of the jars that a checkout publishes, by the name of their module. That of
+   * holdfast-embedded is empty; {@link EmbeddedJarIT} compares its jar with holdfast-server.
+   */
   static Map<String, Path> published(Path checkout) throws IOException {
     Map<String, Path> jars = new TreeMap<>();
     for (String part : List.of("checker", "lock-service", "chaos")) {

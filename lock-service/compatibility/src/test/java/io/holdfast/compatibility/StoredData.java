@@ -100,8 +100,7 @@ final class StoredData {
   /** Opens all three, and changes them on the way. */
   static Facts read(Path stored, Path scratch) throws Exception {
     Facts facts = new Facts();
-    PeerPlan reopened = Peer.configure(CLUSTER, scratch.resolve("reopened"), 1).get(0);
-    Files.move(stored.resolve(DATA), reopened.dataDirectory());
+    PeerPlan reopened = reopen(stored, scratch);
     Commands.run("snapshot save --data-dir", reopened.dataDirectory(), scratch.resolve("rescued"))
         .succeeded();
     PeerPlan restored = Peer.configure("restored", scratch.resolve("restored"), 1).get(0);
@@ -118,7 +117,14 @@ final class StoredData {
     return facts;
   }
 
-  private static void readDirectory(Peer peer, Facts facts) throws Exception {
+  /** Prepares a peer for the stored data directory. */
+  static PeerPlan reopen(Path stored, Path scratch) throws IOException {
+    PeerPlan plan = Peer.configure(CLUSTER, scratch.resolve("reopened"), 1).get(0);
+    Files.move(stored.resolve(DATA), plan.dataDirectory());
+    return plan;
+  }
+
+  static void readDirectory(Peer peer, Facts facts) throws Exception {
     peer.awaitReady();
     facts.addValues("sessions", peer.get("/v1/sessions").json().required("sessions"));
     for (JsonNode row : peer.get("/v1/locks").json().required("locks")) {

@@ -70,11 +70,11 @@ class UpgradeIT {
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(1);
 
       upgrade(1);
-      lead(1);
+      peers.get(0).lead();
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(2);
 
-      lead(3);
+      peers.get(2).lead();
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(2);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(3);
 
@@ -151,17 +151,6 @@ class UpgradeIT {
     peers.get(id - 1).stop();
     peers.set(id - 1, new Peer(plans.get(id - 1), Peer.OWN_CLASS_PATH));
     peers.get(id - 1).awaitReady();
-  }
-
-  private void lead(int id) throws Exception {
-    Peer peer = peers.get(id - 1);
-    String name = "peer-" + id;
-    peer.await(
-        "it leads",
-        () -> {
-          peer.post("/v1/cluster/transfer", "{'peer':'" + name + "'}");
-          return peer.get("/v1/cluster").json().at("/leader/peer").asText().equals(name);
-        });
   }
 
   private boolean digestsAreEqual() throws Exception {
