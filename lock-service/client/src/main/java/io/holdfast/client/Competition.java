@@ -40,6 +40,9 @@ final class Competition<L> {
 
   /** The result for the application; empty if the lock was not granted in time. */
   private Optional<L> joined(List<? extends Holding> cores) {
+    if (cores.size() == 1) { // Spares the usual case a stream.
+      return Optional.of(join.apply(List.of(lease(cores.get(0)))));
+    }
     return cores.isEmpty()
         ? Optional.empty()
         : Optional.of(join.apply(cores.stream().map(this::lease).toList()));

@@ -399,7 +399,7 @@ public final class Acquisition {
     long holdMillis = wish.terms().holdMillis();
     long spentNanos = holdMillis == 0 ? 0 : spentNanos(report.index());
     boolean isOver = holdMillis != 0 && spentNanos >= holdMillis * 1_000_000;
-    if (!hasCaller() || !stands || isOver || grants.stream().anyMatch(this::hasEnded)) {
+    if (!hasCaller() || !stands || isOver || anyHasEnded(grants)) {
       for (Grant grant : grants) {
         session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
       }
@@ -421,8 +421,13 @@ public final class Acquisition {
     finish(leases);
   }
 
-  private boolean hasEnded(Grant hold) {
-    return revoked.contains(hold) || session.holds().isReleasing(hold);
+  private boolean anyHasEnded(List<Grant> holds) {
+    for (Grant hold : holds) {
+      if (revoked.contains(hold) || session.holds().isReleasing(hold)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
