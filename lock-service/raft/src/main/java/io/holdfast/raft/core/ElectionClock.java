@@ -75,7 +75,8 @@ final class ElectionClock {
     hasten(nowNanos + random.nextLong(timing.disconnectDelayMaxNanos()));
   }
 
-  private void hasten(long atNanos) {
+  /** Campaigns at this time at the latest. */
+  void hasten(long atNanos) {
     if (atNanos - deadlineNanos < 0) {
       deadlineNanos = atNanos;
     }

@@ -24,6 +24,9 @@ final class Gathering {
   /** A few clients gain little from a batch, whatever delays their commits. */
   private static final long NANOS_PER_ENTRY_MAX = 300_000;
 
+  /** No commit waits for a spare follower, so its entries may wait this many times as long. */
+  private static final int SPARE_TIMES = 5;
+
   private final long nanosMax;
   private final CommitTime commitTime;
 
@@ -31,6 +34,11 @@ final class Gathering {
   private long batchLastIndex;
   private long batchLeftNanos;
   private boolean batchCommitted = true;
+
+  private long knownCommitIndex;
+
+  /** The last commit, or the end of the leader's own wait after it. */
+  private long progressNanos;
 
   private long expectedEntries;
   private boolean waiting;
@@ -48,6 +56,10 @@ final class Gathering {
   /** Ends a turn. Unless this {@link #isWaiting} afterwards, the caller lets all entries leave. */
   void decide(long lastIndex, long commitIndex, long nowNanos) {
     commitTime.committed(commitIndex, nowNanos);
+    if (commitIndex > knownCommitIndex || (waiting && batchCommitted)) {
+      knownCommitIndex = commitIndex;
+      progressNanos = nowNanos;
+    }
     if (!batchCommitted) {
       expectedEntries = Math.min(lastIndex - beforeBatchIndex, ENTRIES_MAX);
       batchCommitted = commitIndex >= batchLastIndex;
@@ -67,6 +79,18 @@ final class Gathering {
   private long patienceNanos() {
     long byWork = (long) (WORK_TIMES_MAX * commitTime.workNanos() * commitTime.workShare());
     return Math.min(nanosMax, Math.min(byWork, NANOS_PER_ENTRY_MAX * expectedEntries));
+  }
+
+  /**
+   * When a follower that the majority did without must get its next batch. That is at once when
+   * commits pause, because the leader is idle or because one of the majority stalls.
+   *
+   * @param sentNanos when it got the last batch
+   */
+  long spareDeadlineNanos(long sentNanos) {
+    long pausedNanos = progressNanos + nanosMax;
+    long fullNanos = sentNanos + SPARE_TIMES * nanosMax;
+    return pausedNanos - fullNanos < 0 ? pausedNanos : fullNanos;
   }
 
   /** Whether new entries wait for more. */

@@ -60,8 +60,8 @@ final class LeaderRole {
 
   LeaderRole(RaftState state) {
     this.state = state;
-    this.replicator = new Replicator(state);
     this.gathering = new Gathering(state.timing.gatherNanosMax(), state.log().lastIndex());
+    this.replicator = new Replicator(state, gathering);
     this.reads = new ReadIndexTracker(state.outbox);
     this.transfer = new LeadershipTransfer(state);
     this.reconfiguration = new Reconfiguration(state);
@@ -158,6 +158,7 @@ final class LeaderRole {
     Entry entry = reconfiguration.entry(next);
     state.append(entry);
     for (PeerTracker tracker : trackers.values()) {
+      tracker.spare(false);
       Member member = former.members().get(tracker.peer());
       if (member != null && !next.members().containsKey(tracker.peer())) {
         reconfiguration.removed(member);
@@ -386,11 +387,38 @@ final class LeaderRole {
     if (reached > state.commitIndex()
         && state.log().termAt(reached) == state.currentTerm()
         && state.commitTo(reached)) {
-      trackers.values().forEach(this::noteCommitToTell);
+      for (PeerTracker tracker : trackers.values()) {
+        tracker.spare(isSpare(tracker));
+        noteCommitToTell(tracker);
+      }
       Configuration next = reconfiguration.toFollow();
       if (next != null) {
         reconfigure(next);
       }
+    }
+  }
+
+  /**
+   * Whether the commit did without this voter, and nobody else waits for it: neither its clients
+   * nor a leader that looks for a successor.
+   */
+  private boolean isSpare(PeerTracker tracker) {
+    return tracker.matchIndex() < state.commitIndex()
+        && state.configuration().isVoter(tracker.peer())
+        && state.now() - tracker.askedNanos() > state.timing.heartbeatNanos()
+        && strainedHeartbeats == 0
+        && transfer.target() == null;
+  }
+
+  void sendToSpares() {
+    trackers.values().forEach(tracker -> tracker.spare(false));
+    replicator.replicate(trackers.values(), reads.round());
+  }
+
+  void servesClients(PeerId from) {
+    PeerTracker tracker = trackers.get(from);
+    if (tracker != null) {
+      tracker.asked(state.now());
     }
   }
 
@@ -422,8 +450,10 @@ final class LeaderRole {
     return false;
   }
 
+  /** Entries that are being gathered for the peer will carry the commit index. */
   private boolean knowsLess(PeerTracker tracker) {
-    return Math.min(tracker.matchIndex(), state.commitIndex()) > tracker.toldCommit();
+    return Math.min(tracker.matchIndex(), state.commitIndex()) > tracker.toldCommit()
+        && !replicator.gathersFor(tracker);
   }
 
   /**
@@ -546,6 +576,13 @@ final class LeaderRole {
     long next = nextHeartbeatNanos;
     if (isGathering() && gathering.deadlineNanos() - next < 0) {
       next = gathering.deadlineNanos();
+    }
+    for (PeerTracker tracker : trackers.values()) {
+      if (!isGathering()
+          && replicator.gathersFor(tracker)
+          && replicator.dueNanos(tracker) - next < 0) {
+        next = replicator.dueNanos(tracker);
+      }
     }
     if (owesCommitNotice() && commitNotifyNanos - next < 0) {
       next = commitNotifyNanos;

@@ -130,6 +130,13 @@ public final class RaftCore {
     }
   }
 
+  /** A peer passed on a request, so its clients wait for what it applies. */
+  public void servesClients(PeerId peer) {
+    if (roles.leading != null) {
+      roles.leading.servesClients(peer);
+    }
+  }
+
   /**
    * A peer that should send something does not. It may have missed that this one became a member,
    * or have lost its store, so it is told this peer's address.
@@ -248,6 +255,9 @@ public final class RaftCore {
    * @param retainedMax no more entries before it stay in the log, whatever the settings say
    */
   public void snapshotTaken(SnapshotDescriptor snapshot, long retainedMax) {
+    if (roles.leading != null) {
+      roles.leading.sendToSpares(); // Or they would need the snapshot.
+    }
     state.snapshotTaken(snapshot, retainedMax);
   }
 

@@ -26,18 +26,38 @@ final class Replicator {
   }
 
   private final RaftState state;
+  private final Gathering gathering;
   private final List<Composed> composed = new ArrayList<>();
 
-  Replicator(RaftState state) {
+  Replicator(RaftState state, Gathering gathering) {
     this.state = state;
+    this.gathering = gathering;
   }
 
-  /** Sends each peer the entries its state and window allow. */
+  /** Sends each peer the entries its state and window allow, unless they wait for more. */
   void replicate(Collection<PeerTracker> trackers, long round) {
     for (PeerTracker tracker : trackers) {
-      replicateTo(tracker, round);
+      if (!gathersFor(tracker) || state.now() - dueNanos(tracker) >= 0) {
+        replicateTo(tracker, round);
+      }
     }
     composed.clear();
+  }
+
+  /**
+   * Whether new entries wait for more before they go to this peer. A majority answered sooner last
+   * time, so fewer and larger batches save the peer's work and delay no commit. If one of the
+   * majority stalls, the peer answers first and is no longer spare.
+   */
+  boolean gathersFor(PeerTracker tracker) {
+    return tracker.isSpare()
+        && tracker.maySendEntries()
+        && tracker.nextIndex() <= state.log().lastIndex();
+  }
+
+  /** When the entries that {@link #gathersFor wait} must leave. */
+  long dueNanos(PeerTracker tracker) {
+    return gathering.spareDeadlineNanos(tracker.sentAllNanos());
   }
 
   private void replicateTo(PeerTracker tracker, long round) {
@@ -124,6 +144,9 @@ final class Replicator {
     }
     long coveredLast = message.previous().index() + message.entries().size();
     tracker.sentEntries(coveredLast, bytes);
+    if (coveredLast == state.log().lastIndex()) {
+      tracker.sentAll(state.now());
+    }
     tracker.toldCommit(Math.min(message.leaderCommit(), coveredLast));
   }
 

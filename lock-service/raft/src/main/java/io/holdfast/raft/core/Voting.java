@@ -31,9 +31,16 @@ final class Voting {
         && state.clock.hearsLeader(state.now());
   }
 
-  /** Changes nothing here: neither term nor vote nor timer. */
+  /**
+   * Changes neither term nor vote. If the leader has fallen silent and the candidate lacks entries
+   * of this peer, this one campaigns now in its place: under load, one follower is usually behind.
+   */
   void onPreVoteRequest(PeerId from, PreVoteRequest request) {
-    boolean granted = request.campaignTerm() > state.currentTerm() && mayLead(request.lastEntry());
+    boolean isNext = request.campaignTerm() > state.currentTerm();
+    boolean granted = isNext && mayLead(request.lastEntry());
+    if (isNext && !granted && state.leader() != null) {
+      state.clock.hasten(state.now());
+    }
     state.outbox.send(from, new PreVoteReply(state.currentTerm(), request.campaignTerm(), granted));
   }
 

@@ -230,6 +230,7 @@ public final class RaftNode<R> implements EventLoop {
       }
       parts.silence().heard(received.from().peer(), received.message(), nowNanos);
       if (received.message() instanceof ApplicationMessage application) {
+        parts.core().servesClients(received.from().peer());
         listener.applicationMessage(received.from().peer(), application.payload());
       } else {
         parts.core().step(received.from(), received.message());

@@ -39,6 +39,10 @@ public final class PeerTracker {
   private long fetchTicket;
   private boolean emptyAppendDue;
   private long matchAtLastHeartbeat = -1;
+  private boolean spare;
+  private long sentAllIndex = -1;
+  private long sentAllNanos;
+  private long askedNanos;
 
   /**
    * @param store with which the peer speaks, as far as is known
@@ -57,6 +61,7 @@ public final class PeerTracker {
     this.store = store;
     this.nextIndex = nextIndex;
     this.lastHeardNanos = nowNanos;
+    this.askedNanos = nowNanos;
     this.inflights = new Inflights(inflightMessagesMax, inflightBytesMax);
   }
 
@@ -270,6 +275,36 @@ public final class PeerTracker {
   /** Whether an append without entries must be sent although the window may be full. */
   public boolean isEmptyAppendDue() {
     return emptyAppendDue && state == State.REPLICATE;
+  }
+
+  /** Whether the leader can do without the peer's prompt answers for now. */
+  public void spare(boolean notNeeded) {
+    spare = notNeeded;
+  }
+
+  /** The peer passed on a request of a client. */
+  public void asked(long nowNanos) {
+    askedNanos = nowNanos;
+    spare = false;
+  }
+
+  public long askedNanos() {
+    return askedNanos;
+  }
+
+  /** The peer has been sent the whole log. */
+  public void sentAll(long nowNanos) {
+    sentAllIndex = nextIndex - 1;
+    sentAllNanos = nowNanos;
+  }
+
+  /** Whether the peer is not needed, and only lacks the newest entries. */
+  public boolean isSpare() {
+    return spare && state == State.REPLICATE && sentAllIndex == nextIndex - 1;
+  }
+
+  public long sentAllNanos() {
+    return sentAllNanos;
   }
 
   /** The highest commit index the peer was told, as far as it could follow it. */

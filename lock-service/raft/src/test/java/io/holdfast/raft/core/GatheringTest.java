@@ -204,6 +204,18 @@ class GatheringTest {
   }
 
   @Test
+  void aNetworkThatBecameSlowerWhileTheLeaderWasIdleIsNotTakenForWork() {
+    Leader timed = new Leader(5_000);
+    timed.commit(1, 500);
+    timed.nanos += 21_000_000_000L;
+    for (int i = 0; i < 20; i++) {
+      timed.commit(1, 2_500);
+    }
+
+    assertThat(timed.microsOfWaitBehind(64)).isZero();
+  }
+
+  @Test
   void theDefaultBoundIsCutToAShortHeartbeat() {
     Timing timing = new Timing(2, 10, 20, 0, 1, Timing.DEFAULT.gatherMicrosMax());
 
