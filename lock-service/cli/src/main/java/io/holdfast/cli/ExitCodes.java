@@ -18,6 +18,9 @@ final class ExitCodes {
   /** No peer could be reached, or the cluster has no leader. Nothing took effect. */
   static final int UNAVAILABLE = 4;
 
+  /** The stored data is damaged; starting the peer again does not help. */
+  static final int DATA_DAMAGED = 65;
+
   /** {@code lock}: the lock was not granted within the wait; the command was not run. */
   static final int LOCK_NOT_GRANTED = 75;
 

@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
+import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.Version;
 import io.holdfast.server.config.ConfigException;
 import java.io.PrintWriter;
@@ -190,6 +191,9 @@ public final class Main {
           case OUTCOME_UNKNOWN -> ExitCodes.OUTCOME_UNKNOWN;
           case UNAVAILABLE -> ExitCodes.UNAVAILABLE;
         };
+      }
+      if (failure instanceof StorageException refused && refused.damage().isPresent()) {
+        return ExitCodes.DATA_DAMAGED;
       }
       if (failure instanceof OutcomeUnknownException) {
         return ExitCodes.OUTCOME_UNKNOWN;

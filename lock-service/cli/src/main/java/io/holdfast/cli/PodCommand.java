@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exit codes: 0 stopped on request, 1 failed, 2 invalid configuration.",
+      "Exit codes: 0 stopped on request, 1 failed, 2 invalid configuration, 65 damaged data.",
       "",
       "Example:",
       "  holdfast pod --name holdfast-0 --namespace default --service holdfast-peers"

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
       "Configuration keys are described in docs/generated/configuration.md."
           + " Flags override environment variables, which override the file.",
       "",
-      "Exit codes: 0 stopped on request, 1 failed, 2 invalid configuration.",
+      "Exit codes: 0 stopped on request, 1 failed, 2 invalid configuration, 65 damaged data.",
       "",
       "Example:",
       "  holdfast server --config peer-1.properties --set log.format=json"

@@ -127,6 +127,12 @@ public final class HoldfastServer implements AutoCloseable {
       spans.ifPresent(PeerSpans::close);
       throw e;
     }
+    if (config.get(ConfigKeys.DATA_HEAL)) {
+      var unused =
+          peer.storageHealth()
+              .failedByDamage()
+              .thenAccept(damage -> failure.complete(damage + "; a restart heals this peer"));
+    }
     CompletableFuture<Gateway> opened = new CompletableFuture<>();
     MetricsPage metrics = new MetricsPage(() -> metrics(config, peer, opened.join()));
     try {
@@ -153,6 +159,7 @@ public final class HoldfastServer implements AutoCloseable {
     metrics.bindTransport(peer::transportMetrics);
     metrics.bindStorage(
         peer::storageCommits, peer.storageCommitTimes(), config.get(ConfigKeys.DATA_DIR));
+    metrics.bindStorageHealth(peer.storageHealth());
     return metrics;
   }
 
@@ -191,7 +198,8 @@ public final class HoldfastServer implements AutoCloseable {
 
   /**
    * Completes, with the reason, when a fault of its own forces the peer to restart. A failed
-   * storage does not complete it: that peer stays up, takes no part and says why.
+   * storage does not complete it: that peer stays up, takes no part and says why. The exception is
+   * damaged data with {@code data.heal}.
    */
   public CompletableFuture<String> failure() {
     return failure;

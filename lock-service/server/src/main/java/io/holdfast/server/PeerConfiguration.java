@@ -49,7 +49,7 @@ final class PeerConfiguration {
         service()
             .withAuthority(authority, config.get(ConfigKeys.LIMIT_SHARE_PERCENT))
             .withTraces(traces),
-        storage(),
+        storage().withCare(care()),
         transport(epoch).withFilter(filter));
   }
 
@@ -57,6 +57,11 @@ final class PeerConfiguration {
   StorageSettings storage() {
     return new StorageSettings(
         config.get(ConfigKeys.DATA_DIR), config.get(ConfigKeys.CLUSTER_ID), self);
+  }
+
+  private StorageSettings.Care care() {
+    return new StorageSettings.Care(
+        config.get(ConfigKeys.DATA_HEAL), config.get(ConfigKeys.DATA_SCRUB_INTERVAL_MILLIS));
   }
 
   /** The members that a restored cluster begins with, whatever {@code cluster.join} says. */

@@ -52,6 +52,7 @@ public final class PeerService implements EventLoop {
   private final LeaderRequests leaderRequests;
   private final Timers timers;
   private final Forwarder forwarder;
+  private final HealingProbe healing;
   private final Queries queries;
   private final Subscriptions subscriptions;
   private final Watches watches;
@@ -85,6 +86,7 @@ public final class PeerService implements EventLoop {
     this.leaderRequests = new LeaderRequests(context, calls, queries, replies, timers);
     this.forwarder = new Forwarder(context, calls, this::takeInTurn);
     this.calls.bind(forwarder);
+    this.healing = new HealingProbe(context);
     this.subscriptions = new Subscriptions(context, replies, this::push, calls::isAsking);
     this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
     this.watches = new Watches(context, this::push);
@@ -564,7 +566,16 @@ public final class PeerService implements EventLoop {
 
     @Override
     public void applicationMessage(PeerId from, byte[] payload) {
-      forwarder.received(from, payload);
+      if (context.node().isInQuarantine()) {
+        healing.received(payload);
+      } else {
+        forwarder.received(from, payload);
+      }
+    }
+
+    @Override
+    public void leaderHeardInQuarantine(PeerId leader, long term) {
+      healing.leaderHeard(leader, term);
     }
 
     @Override

@@ -80,6 +80,7 @@ final class Founding {
     this.state = state;
     this.founders = founders;
     this.withoutSilentOnes = withoutSilentOnes;
+    this.leaderHeard = state.replacesDamagedStore;
     ask();
     listen(0);
   }
@@ -200,7 +201,7 @@ final class Founding {
     if (!agreesWith(request.founders())) {
       return Holding.OTHER_FOUNDERS;
     }
-    if (hearsCluster()) {
+    if (hearsCluster() || state.replacesDamagedStore) {
       return Holding.CLUSTER_WITH_ASKER;
     }
     if (request.founds()) {

@@ -30,6 +30,7 @@ final class RaftState {
   private final ConfigurationHistory configurations;
   private final PersistQueue persist;
   final int featureLevel;
+  final boolean replacesDamagedStore;
   private final long retainedEntries;
   private long nowNanos;
   private final RandomGenerator random;
@@ -60,6 +61,7 @@ final class RaftState {
     limits = settings.limits();
     retainedEntries = settings.retainedEntries();
     featureLevel = settings.featureLevel();
+    replacesDamagedStore = recovered.predecessor().isPresent();
     nowNanos = now;
     this.random = random;
     clock = new ElectionClock(timing, random);
@@ -364,7 +366,7 @@ final class RaftState {
   /** A snapshot of this peer's own state is durable: what it covers may be compacted. */
   void snapshotTaken(SnapshotDescriptor taken, long retainedMax) {
     long index = taken.last().index();
-    if (index > appliedIndex || (snapshot != null && index <= snapshot.last().index())) {
+    if (index > appliedIndex || (snapshot != null && index < snapshot.last().index())) {
       return;
     }
     snapshot = taken;

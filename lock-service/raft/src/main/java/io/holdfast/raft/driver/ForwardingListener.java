@@ -64,6 +64,11 @@ public abstract class ForwardingListener<R> implements NodeListener<R> {
   }
 
   @Override
+  public void leaderHeardInQuarantine(PeerId leader, long term) {
+    next.leaderHeardInQuarantine(leader, term);
+  }
+
+  @Override
   public void foreignCluster(PeerId from) {
     next.foreignCluster(from);
   }

@@ -51,6 +51,12 @@ public interface NodeListener<R> {
    */
   default void rolledBack(long attested) {}
 
+  /**
+   * This peer's store is damaged, and a peer of its cluster claims to lead. See {@link
+   * RaftNode#heal}.
+   */
+  default void leaderHeardInQuarantine(PeerId leader, long term) {}
+
   /** A message was refused: the peer belongs to a cluster that was founded at another time. */
   default void foreignCluster(PeerId from) {}
 

@@ -44,6 +44,7 @@ public final class RaftNode<R> implements EventLoop {
   private final NodeListener<R> listener;
   private final Mailbox mailbox;
   private @Nullable NodeParts<R> joined;
+  private @Nullable Quarantine quarantine;
   private long nowNanos;
   private long nextWakeNanos;
   private boolean hasTurned;
@@ -78,6 +79,9 @@ public final class RaftNode<R> implements EventLoop {
    */
   public void start(long startNanos) {
     LogStorage.Recovered recovered = storage.recover();
+    if (recovered.predecessor().orElse(null) instanceof LogStorage.Predecessor.InPlace damaged) {
+      quarantine = new Quarantine(damaged.clusters());
+    }
     RaftCore core = new RaftCore(settings.core(), recovered, random, startNanos);
     SnapshotPolicy policy = settings.snapshots();
     Requests<R> requests = new Requests<>(core);
@@ -121,7 +125,11 @@ public final class RaftNode<R> implements EventLoop {
         parts.core().portOpened(transport.handshakeNanosMax());
       }
       openLetters(parts);
-      if (parts.core().degradedReason().isPresent()) {
+      boolean isDegraded = parts.core().degradedReason().isPresent();
+      if (isDegraded || quarantine != null) {
+        if (!isDegraded && quarantine != null && quarantine.isConfirmed()) {
+          emit(parts); // the new store's first batch
+        }
         nextWakeNanos =
             mailbox.hasTasks() ? nowNanos : nowNanos + settings.timing().heartbeatNanos();
         quiet |= closing;
@@ -221,6 +229,10 @@ public final class RaftNode<R> implements EventLoop {
 
   private void open(NodeParts<R> parts, Mailbox.Letter letter) {
     if (letter instanceof Mailbox.Letter.Received received) {
+      if (quarantine != null) {
+        receiveInQuarantine(parts.core(), quarantine, received.from(), received.message());
+        return;
+      }
       if (parts.core().isForeign(received.from())) {
         String danger = parts.announcements().foreign(received.from().peer());
         if (danger != null) {
@@ -236,6 +248,7 @@ public final class RaftNode<R> implements EventLoop {
         parts.core().step(received.from(), received.message());
       }
     } else if (letter instanceof Mailbox.Letter.Durable durable) {
+      quarantine = null;
       parts.core().durable(durable.batchNumber());
     } else if (letter instanceof Mailbox.Letter.StorageAnswer answer) {
       answer.answer().run();
@@ -244,6 +257,40 @@ public final class RaftNode<R> implements EventLoop {
     } else if (letter instanceof Mailbox.Letter.Task task) {
       task.task().run();
     }
+  }
+
+  private void receiveInQuarantine(RaftCore core, Quarantine state, Sender from, Message message) {
+    if (message instanceof ApplicationMessage application) {
+      listener.applicationMessage(from.peer(), application.payload());
+    } else if (Quarantine.bringsAddresses(message)) {
+      core.step(from, message);
+      transport.connect(core.contacts());
+    } else if (state.isFromOwnLeader(from, message) && !state.isConfirmed()) {
+      listener.leaderHeardInQuarantine(from.peer(), message.term());
+    }
+  }
+
+  /** Whether this peer does not participate because its damaged store is still in place. */
+  public boolean isInQuarantine() {
+    return quarantine != null;
+  }
+
+  /**
+   * Sets the damaged store aside and rejoins with an empty one. Call it only when a leader named by
+   * {@link NodeListener#leaderHeardInQuarantine} has since confirmed that it has a quorum.
+   */
+  public void heal() {
+    if (quarantine != null) {
+      quarantine.confirm();
+    }
+  }
+
+  /**
+   * Takes a snapshot as soon as the present log is applied, and keeps no entry before it. Storage
+   * then needs none of the files that it holds now.
+   */
+  public void compactLog() {
+    joined().taker().compactUpTo(joined().core().lastEntry().index());
   }
 
   /**

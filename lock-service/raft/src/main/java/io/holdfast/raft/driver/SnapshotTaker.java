@@ -36,6 +36,9 @@ final class SnapshotTaker {
   /** Of the entries before the snapshot under way. */
   private long retainedMax;
 
+  /** Up to where the log must be compacted, whatever the policy says; 0 if it need not be. */
+  private long compactUpTo;
+
   private SnapshotDescriptor.@Nullable Draft draft;
   private StateMachine.@Nullable SnapshotView view;
   private LogStorage.@Nullable SnapshotWriter writer;
@@ -62,7 +65,9 @@ final class SnapshotTaker {
     if (draft == null
         && !isReplaced()
         && knowsItsConfiguration()
-        && (entriesSince >= policy.entriesBetween() || bytesSince >= policy.bytesBetween())) {
+        && (entriesSince >= policy.entriesBetween()
+            || bytesSince >= policy.bytesBetween()
+            || isCompactionDue())) {
       begin();
     }
     LogStorage.SnapshotWriter current = writer;
@@ -78,6 +83,16 @@ final class SnapshotTaker {
         current.write(chunk);
       }
     }
+  }
+
+  void compactUpTo(long index) {
+    compactUpTo = index;
+  }
+
+  /** The log may have been truncated since the request. */
+  private boolean isCompactionDue() {
+    return compactUpTo != 0
+        && core.appliedIndex() >= Math.max(1, Math.min(compactUpTo, core.lastEntry().index()));
   }
 
   /** Whether a snapshot of another peer replaced the log and the state does not hold it yet. */
@@ -100,6 +115,10 @@ final class SnapshotTaker {
     // A restart reads the whole log into memory, so fewer of its entries stay if they are large.
     boolean areLarge = bytesSince >= policy.bytesBetween();
     retainedMax = areLarge ? index - firstCountedIndex + 1 : Long.MAX_VALUE;
+    if (isCompactionDue()) {
+      compactUpTo = 0;
+      retainedMax = 0;
+    }
     entriesSince = 0;
     bytesSince = 0;
     ConfigurationHistory.Placed configuration = core.configurationAt(index);

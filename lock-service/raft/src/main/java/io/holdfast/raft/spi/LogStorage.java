@@ -7,6 +7,7 @@ import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,12 +57,37 @@ public interface LogStorage extends AutoCloseable {
    * @param head the position just before the first entry; equal to or before the snapshot's last
    *     entry
    * @param entries the whole log after {@code head}, without gaps
+   * @param predecessor the damaged store that this one replaces
    */
   record Recovered(
       HardState hardState,
       EntryId head,
       List<Entry> entries,
-      Optional<SnapshotDescriptor> snapshot) {}
+      Optional<SnapshotDescriptor> snapshot,
+      Optional<Predecessor> predecessor) {
+    /** A store that replaces no other. */
+    public Recovered(
+        HardState hardState,
+        EntryId head,
+        List<Entry> entries,
+        Optional<SnapshotDescriptor> snapshot) {
+      this(hardState, head, entries, snapshot, Optional.empty());
+    }
+  }
+
+  /** A damaged store. It proves that a cluster exists, so its successor never bootstraps one. */
+  sealed interface Predecessor {
+    /**
+     * Its files are unchanged, and its successor is empty. The first batch sets the files aside;
+     * until that batch is durable, storage must get no other request.
+     *
+     * @param clusters the cluster identities that its readable parts name
+     */
+    record InPlace(SortedSet<Long> clusters) implements Predecessor {}
+
+    /** Its files are no longer in use. */
+    record SetAside() implements Predecessor {}
+  }
 
   /**
    * Changes that become durable together, applied in the order of the components.

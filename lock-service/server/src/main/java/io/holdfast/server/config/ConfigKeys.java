@@ -92,6 +92,21 @@ public final class ConfigKeys {
               + " this only on a trusted network.");
   public static final ConfigKey<Path> DATA_DIR =
       required("data.dir", path(), "Directory of the log and the snapshots. Created if missing.");
+  public static final ConfigKey<Boolean> DATA_HEAL =
+      defaulted(
+          "data.heal",
+          bool(),
+          false,
+          "If the stored data is damaged, set it aside and rejoin with an empty store, once"
+              + " a leader has a quorum without this peer. Otherwise the peer exits with code"
+              + " 65.");
+  public static final ConfigKey<Integer> DATA_SCRUB_INTERVAL_MILLIS =
+      defaulted(
+          "data.scrub-interval-millis",
+          integer(0, 14 * DAY_MILLIS),
+          DAY_MILLIS,
+          "Interval at which a running peer rereads its files and replaces damaged ones from"
+              + " memory. 0 turns this off.");
 
   public static final ConfigKey<String> CLIENT_BIND_HOST =
       optional(

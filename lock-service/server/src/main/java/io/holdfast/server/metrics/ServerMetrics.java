@@ -3,6 +3,7 @@ package io.holdfast.server.metrics;
 import io.holdfast.raft.PeerId;
 import io.holdfast.server.gateway.GatewayCounter;
 import io.holdfast.server.gateway.GatewayMetrics;
+import io.holdfast.server.storage.StorageHealth;
 import io.holdfast.server.transport.TransportMetrics;
 import io.holdfast.service.PeerCounter;
 import io.holdfast.service.PeerGauge;
@@ -54,6 +55,10 @@ public final class ServerMetrics implements AutoCloseable {
   static final String COMMIT_TIMES = "Time from the first write of a batch until it is durable";
   static final String DISK_FREE = "Free space available to this peer on the disk of data.dir";
   static final String DISK_SIZE = "Size of the disk of data.dir";
+  static final String DAMAGED = "1 while this peer has stored data that it knows to be damaged";
+  static final String HEALINGS = "Damaged stores that were set aside and replaced by an empty one";
+  static final String REPAIRS = "Times that damaged files were replaced from memory";
+  static final String SCRUBS = "Completed rereads of the stored files";
   static final String CLIENT_CERTIFICATE =
       "Unix time at which the certificate chain of the client port expires; 0 without TLS";
   static final String PEER_CERTIFICATE =
@@ -170,6 +175,14 @@ public final class ServerMetrics implements AutoCloseable {
     File disk = directory.toFile();
     measure("storage.disk.free.bytes", DISK_FREE, disk::getUsableSpace);
     measure("storage.disk.size.bytes", DISK_SIZE, disk::getTotalSpace);
+  }
+
+  /** Adds the damage that the storage has found and repaired. */
+  public void bindStorageHealth(StorageHealth health) {
+    measure("storage.damaged", DAMAGED, () -> health.isDamaged() ? 1 : 0);
+    count("storage.healings", HEALINGS, health::healings);
+    count("storage.repairs", REPAIRS, health::repairs);
+    count("storage.scrubs", SCRUBS, health::scrubs);
   }
 
   /** The text of /metrics. One thread at a time. */

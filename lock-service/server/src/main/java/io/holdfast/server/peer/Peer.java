@@ -8,6 +8,7 @@ import io.holdfast.raft.driver.NodeRunner;
 import io.holdfast.raft.driver.RaftNode;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.MapDbLogStorage;
+import io.holdfast.server.storage.StorageHealth;
 import io.holdfast.server.transport.JGroupsTransport;
 import io.holdfast.server.transport.TransportMetrics;
 import io.holdfast.service.BackupSink;
@@ -112,6 +113,7 @@ public final class Peer implements PeerPort, AutoCloseable {
     }
     peer.events.compareMembers(peer.node.status().configuration());
     peer.runner.start();
+    peer.storage.startScrubbing(() -> peer.node.execute(peer.node::compactLog));
     LOG.info("{} of cluster {} started", settings.node().self(), peer.clusterId());
     return peer;
   }
@@ -187,6 +189,10 @@ public final class Peer implements PeerPort, AutoCloseable {
     return storage.commits();
   }
 
+  public StorageHealth storageHealth() {
+    return storage.health();
+  }
+
   /** How long each of those took. */
   public TimeHistogram storageCommitTimes() {
     return storage.commitTimes();
@@ -235,9 +241,14 @@ public final class Peer implements PeerPort, AutoCloseable {
   @Override
   public PeerState state() {
     Throwable broken = failure.get();
-    return broken == null
-        ? readiness.of(System.nanoTime(), service.state())
-        : new PeerState(false, false, "the event loop failed: " + broken);
+    if (broken != null) {
+      return new PeerState(false, false, "the event loop failed: " + broken);
+    }
+    PeerState state = service.state();
+    return state.live() && storage.health().awaitsHealing()
+        ? new PeerState(
+            true, false, "has damaged data, and heals once a leader has a quorum without it")
+        : readiness.of(System.nanoTime(), state);
   }
 
   /** Whether the loop answers. It also does if the peer takes no part, and says why. */

@@ -46,6 +46,15 @@ public interface DiskFiles {
   /** The file's name for messages to operators. */
   String describe(String name);
 
+  /** The disk could not deliver bytes of an open file, as with a bad sector. That is damage. */
+  final class UnreadableException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public UnreadableException(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   /** One open file. Used by one thread at a time. */
   interface DiskFile extends Closeable {
     void write(long offset, byte[] bytes, int from, int length) throws IOException;

@@ -36,6 +36,13 @@ final class FileNames {
     return name.substring(0, name.lastIndexOf('.')) + ".tmp";
   }
 
+  /** Whether recovery reads the file. */
+  static boolean isOfStore(String name) {
+    return name.equals(LOG_END)
+        || SEGMENT.matcher(name).matches()
+        || SNAPSHOT.matcher(name).matches();
+  }
+
   static boolean isTemporary(String name) {
     return TEMPORARY.matcher(name).matches();
   }

@@ -4,6 +4,7 @@ import io.holdfast.raft.spi.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -212,10 +213,16 @@ final class LocalDiskFiles implements DiskFiles {
     @Override
     public int read(long offset, byte[] into, int from, int length) throws IOException {
       ByteBuffer buffer = ByteBuffer.wrap(into, from, length);
-      while (buffer.hasRemaining()) {
-        if (channel.read(buffer, offset + length - buffer.remaining()) < 0) {
-          break;
+      try {
+        while (buffer.hasRemaining()) {
+          if (channel.read(buffer, offset + length - buffer.remaining()) < 0) {
+            break;
+          }
         }
+      } catch (ClosedChannelException interrupted) {
+        throw interrupted;
+      } catch (IOException e) {
+        throw new UnreadableException(e);
       }
       return length - buffer.remaining();
     }

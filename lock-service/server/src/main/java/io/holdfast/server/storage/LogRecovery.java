@@ -190,7 +190,7 @@ final class LogRecovery {
     }
   }
 
-  private SegmentStart readStart(long number) {
+  SegmentStart readStart(long number) {
     try (StoreFile file = open(number)) {
       return startOf(file, disk.describe(FileNames.segment(number)));
     }
@@ -210,6 +210,17 @@ final class LogRecovery {
     String name = FileNames.segment(number);
     try (StoreFile file = StoreFile.open(disk, name, number)) {
       return anyStartOf(file, disk.describe(name)).identity();
+    }
+  }
+
+  /** Reads the first records of a segment, as a start would. */
+  void verify(long number, long records) {
+    try (StoreFile file = open(number)) {
+      for (long record = 1; record <= records; record++) {
+        if (file.get(record) == null) {
+          throw lostRecord(disk.describe(FileNames.segment(number)), record, records);
+        }
+      }
     }
   }
 
@@ -245,7 +256,7 @@ final class LogRecovery {
     }
   }
 
-  private static List<LogOperation> decode(ByteBuffer body, String description, long record) {
+  static List<LogOperation> decode(ByteBuffer body, String description, long record) {
     try {
       return LogCodec.decode(body);
     } catch (LogCodec.UnknownFormatException e) {

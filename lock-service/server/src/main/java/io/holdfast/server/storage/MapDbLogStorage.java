@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +49,15 @@ public final class MapDbLogStorage implements LogStorage {
 
   private final StorageCore core;
   private final PatientDisk diskOfLog;
-  private final StorageLimits limits;
+  private final StorageSettings settings;
   private final ReentrantLock lock = new ReentrantLock();
   private final Queue<Batch> waiting = new ArrayDeque<>();
   private final AtomicBoolean failed = new AtomicBoolean();
   private final AtomicBoolean logEndDue = new AtomicBoolean();
+
+  /** Set while a new segment is due; runs once it is begun. */
+  private final AtomicReference<@Nullable Runnable> afterNewSegment = new AtomicReference<>();
+
   private final AtomicLong commits = new AtomicLong();
   private final TimeHistogram commitTimes =
       new TimeHistogram(0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5);
@@ -72,15 +77,16 @@ public final class MapDbLogStorage implements LogStorage {
   private long waitingBytes;
   private boolean commitScheduled;
   private @Nullable Workers workers;
+  private @Nullable Scrubber scrubber;
   private boolean closed;
 
   private record Workers(
       Listener listener, SerialWorker log, SerialWorker reader, SerialWorker snapshots) {}
 
-  private MapDbLogStorage(StorageCore core, PatientDisk diskOfLog, StorageLimits limits) {
+  private MapDbLogStorage(StorageCore core, PatientDisk diskOfLog, StorageSettings settings) {
     this.core = core;
     this.diskOfLog = diskOfLog;
-    this.limits = limits;
+    this.settings = settings;
   }
 
   /**
@@ -144,12 +150,12 @@ public final class MapDbLogStorage implements LogStorage {
     PatientDisk diskOfLog = new PatientDisk(disk, lacksRoom, PAUSE_WITHOUT_ROOM_MILLIS);
     StorageCore core = new StorageCore(disk, diskOfLog, settings.identity(), settings.limits());
     core.lock();
-    return new MapDbLogStorage(core, diskOfLog, settings.limits());
+    return new MapDbLogStorage(core, diskOfLog, settings);
   }
 
   @Override
   public Recovered recover() {
-    return core.recover();
+    return settings.care().heals() ? core.recoverOrQuarantine() : core.recover();
   }
 
   @Override
@@ -231,7 +237,36 @@ public final class MapDbLogStorage implements LogStorage {
   private void syncLogEndIfDue() {
     if (logEndDue.getAndSet(false)) {
       core.syncLogEnd();
+      Runnable next = afterNewSegment.getAndSet(null);
+      if (next != null) {
+        core.beginSegment();
+        next.run();
+      }
     }
+  }
+
+  /**
+   * Starts to reread the files at the interval of the settings. To replace damaged ones, the log
+   * continues in a new segment, and a snapshot retires everything before it.
+   *
+   * @param compactLog has that snapshot taken; called on the thread that commits, so it must not
+   *     wait
+   */
+  public void startScrubbing(Runnable compactLog) {
+    long intervalMillis = settings.care().scrubIntervalMillis();
+    if (intervalMillis > 0) {
+      Runnable repair =
+          () -> {
+            afterNewSegment.set(compactLog);
+            syncLogEnd();
+          };
+      scrubber = new Scrubber(settings.directory(), core::scrub, intervalMillis, health(), repair);
+      scrubber.start();
+    }
+  }
+
+  public StorageHealth health() {
+    return core.health();
   }
 
   private List<Batch> takeGroup() {
@@ -241,7 +276,8 @@ public final class MapDbLogStorage implements LogStorage {
     try {
       Batch next = waiting.peek();
       while (next != null
-          && (group.isEmpty() || groupBytes + bytesOf(next) <= limits.groupCommitBytesMax())) {
+          && (group.isEmpty()
+              || groupBytes + bytesOf(next) <= settings.limits().groupCommitBytesMax())) {
         groupBytes += bytesOf(next);
         group.add(waiting.remove());
         next = waiting.peek();
@@ -326,6 +362,9 @@ public final class MapDbLogStorage implements LogStorage {
                         + cause
                         + ". Next step: keep the log output, restart this peer, and report it",
                     cause));
+    if (cause instanceof StorageException known) {
+      known.damage().ifPresent(health()::failed);
+    }
   }
 
   @Override
@@ -335,6 +374,9 @@ public final class MapDbLogStorage implements LogStorage {
     }
     closed = true;
     diskOfLog.endWaiting();
+    if (scrubber != null) {
+      scrubber.close();
+    }
     Workers started = workers;
     try {
       if (started != null) {

@@ -53,6 +53,8 @@ final class SegmentedLog {
   /** Set before anything in the segment can be found; 0 before the first write. */
   private volatile long activeSegment;
 
+  private volatile LogEnd.Position syncedEnd = LogEnd.Position.NONE;
+
   private @Nullable StoreFile active;
   private long activeBytes;
   private boolean activeLetsSlotsWait;
@@ -73,6 +75,7 @@ final class SegmentedLog {
   /** Reads what is stored. Changes nothing. */
   LogRecovery.RecoveredLog recover(SortedSet<String> names) {
     LogRecovery.RecoveredLog found = new LogRecovery(disk, identity).run(names, end.read(names));
+    segments.clear();
     segments.addAll(FileNames.segments(names));
     hardState = found.hardState();
     locations = found.locations();
@@ -129,12 +132,25 @@ final class SegmentedLog {
 
   /** From here on a start refuses a log without the newest record. That must be durable. */
   void markEnd() {
-    end.moveTo(new LogEnd.Position(newestSegment, newestRecords));
+    syncedEnd = new LogEnd.Position(newestSegment, newestRecords);
+    end.moveTo(syncedEnd);
   }
 
   /** See {@link LogEnd#sync}. */
   void syncEnd() {
     end.sync();
+    syncedEnd = new LogEnd.Position(newestSegment, newestRecords);
+  }
+
+  /** A recent durable record. Any thread. */
+  LogEnd.Position syncedEnd() {
+    return syncedEnd;
+  }
+
+  /** Continues in a new segment, so that compaction can retire the present one. */
+  void beginSegment() {
+    StoreFile unused = startSegment();
+    markEnd();
   }
 
   /**

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,12 @@ final class SnapshotStore {
 
   /** Newest first. */
   private volatile List<SnapshotDescriptor> stored = List.of();
+
+  /** Found damaged while in use; the next snapshot replaces them. */
+  private final Set<EntryId> damaged = new ConcurrentSkipListSet<>(NEWEST_FIRST);
+
+  /** The open file may be a damaged one that was replaced under its name. */
+  private volatile boolean reopen;
 
   private int writersBegun;
   private @Nullable SnapshotId openId;
@@ -124,14 +132,28 @@ final class SnapshotStore {
   void publish(String temporary, SnapshotDescriptor snapshot) throws IOException {
     disk.rename(temporary, FileNames.snapshot(snapshot.last()));
     disk.forceDirectory();
+    List<EntryId> replaced =
+        damaged.stream().filter(last -> NEWEST_FIRST.compare(last, snapshot.last()) >= 0).toList();
     List<SnapshotDescriptor> all = new ArrayList<>(stored);
-    all.removeIf(other -> other.last().equals(snapshot.last()));
+    all.removeIf(other -> other.last().equals(snapshot.last()) || replaced.contains(other.last()));
     all.add(snapshot);
     all.sort(Comparator.comparing(SnapshotDescriptor::last, NEWEST_FIRST));
     List<SnapshotDescriptor> kept =
         List.copyOf(all.subList(0, Math.min(KEPT_SNAPSHOTS, all.size())));
     stored = kept;
     deleteOlderThan(kept);
+    for (EntryId last : replaced) {
+      if (!last.equals(snapshot.last())) {
+        disk.delete(FileNames.snapshot(last));
+      }
+      damaged.remove(last);
+      reopen = true;
+    }
+  }
+
+  /** Has the file deleted once a snapshot that covers as much is durable. Any thread. */
+  void markDamaged(EntryId last) {
+    damaged.add(last);
   }
 
   /** Deletes the files of snapshots older than those kept, readable or not. */
@@ -186,9 +208,10 @@ final class SnapshotStore {
 
   private @Nullable StoreFile reader(SnapshotId id) {
     StoreFile file = openFile;
-    if (file != null && id.equals(openId)) {
+    if (file != null && id.equals(openId) && !reopen) {
       return file;
     }
+    reopen = false;
     closeReader();
     String name = FileNames.snapshot(id.last());
     try {
@@ -214,6 +237,24 @@ final class SnapshotStore {
 
   private String describe(EntryId last) {
     return disk.describe(FileNames.snapshot(last));
+  }
+
+  /** Reads a whole file, as a start would. */
+  void requireIntact(EntryId last) {
+    try {
+      SnapshotDescriptor unused = verify(last);
+    } catch (SnapshotDamage e) {
+      throw e.toRefusal();
+    }
+  }
+
+  /** Reads only the header of a file. */
+  Configuration configurationOf(EntryId last) {
+    try (StoreFile file = openToVerify(last, describe(last))) {
+      return readHeader(file, last, describe(last)).configuration();
+    } catch (SnapshotDamage e) {
+      throw e.toRefusal();
+    }
   }
 
   /** Reads a whole file. Throws {@link SnapshotDamage} if it is damaged. */

@@ -2,10 +2,12 @@ package io.holdfast.server.storage;
 
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
+import io.holdfast.raft.HardState;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.spi.LogStorage.Batch;
 import io.holdfast.raft.spi.LogStorage.Fetch;
+import io.holdfast.raft.spi.LogStorage.Predecessor;
 import io.holdfast.raft.spi.LogStorage.Recovered;
 import io.holdfast.raft.spi.StorageException;
 import java.io.Closeable;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Log and snapshots of one peer over one directory: all of the storage except its threads.
@@ -22,7 +26,12 @@ import org.jspecify.annotations.Nullable;
  * that commits, one that reads, one that writes snapshots.
  */
 public final class StorageCore {
+  private static final Logger LOG = LoggerFactory.getLogger(StorageCore.class);
+
   private final DiskFiles disk;
+  private final DiskFiles diskOfLog;
+  private final StorageIdentity identity;
+  private final StorageHealth health = new StorageHealth();
   private final SegmentedLog log;
   private final SnapshotStore snapshots;
   private final EntryReader entryReader;
@@ -38,6 +47,8 @@ public final class StorageCore {
    */
   StorageCore(DiskFiles disk, DiskFiles diskOfLog, StorageIdentity identity, StorageLimits limits) {
     this.disk = disk;
+    this.diskOfLog = diskOfLog;
+    this.identity = identity;
     this.log = new SegmentedLog(diskOfLog, identity, limits);
     this.snapshots = new SnapshotStore(disk, identity);
     this.entryReader = new EntryReader(diskOfLog, log);
@@ -65,6 +76,11 @@ public final class StorageCore {
 
   /** See {@link io.holdfast.raft.spi.LogStorage#recover()}. */
   public Recovered recover() {
+    try {
+      SetAsideFiles.finish(diskOfLog);
+    } catch (IOException e) {
+      throw StoreFile.ioFailure(disk.describe(""), "setting the damaged files aside", e);
+    }
     Recovered found = inspect();
     try {
       log.makeRecoveredDurable();
@@ -79,13 +95,64 @@ public final class StorageCore {
     return found;
   }
 
+  /**
+   * Like {@link #recover}, but a damaged store becomes the {@link Predecessor.InPlace predecessor}
+   * of an empty one.
+   *
+   * @throws StorageException also for damage, if this directory was healed too often
+   */
+  public Recovered recoverOrQuarantine() {
+    try {
+      return recover();
+    } catch (StorageException refused) {
+      String damage = refused.damage().orElseThrow(() -> refused);
+      SortedSet<String> names = list();
+      int healings = SetAsideFiles.healings(names);
+      if (healings >= SetAsideFiles.HEALINGS_MAX) {
+        throw new StorageException(
+            damage
+                + ". Stored data is damaged again after "
+                + healings
+                + " healings, so the disk is probably failing; the data was left unchanged."
+                + " Next step: replace the disk and start this peer with an empty data"
+                + " directory. To heal on this disk once more, delete its files damaged-*",
+            refused,
+            damage);
+      }
+      Predecessor damaged = new Predecessor.InPlace(Salvage.clusters(disk, identity, names));
+      LOG.error(
+          "{}. Stored data is damaged. This peer will set it aside and rejoin as soon as a leader"
+              + " of its cluster has a quorum without it. Next step: check the disk. If the"
+              + " other peers cannot form a majority, restore a backup",
+          damage);
+      health.quarantined();
+      return new Recovered(
+          HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty(), Optional.of(damaged));
+    }
+  }
+
+  private void heal() {
+    try {
+      SetAsideFiles.begin(diskOfLog);
+    } catch (IOException e) {
+      throw StoreFile.ioFailure(disk.describe(""), "setting the damaged files aside", e);
+    }
+    Recovered unused = recover();
+    health.healed();
+    LOG.warn(
+        "the damaged data was set aside as {}; this peer rejoins with an empty store",
+        disk.describe("damaged-" + SetAsideFiles.healings(list()) + "-*"));
+  }
+
+  private SortedSet<String> list() {
+    return StoreFile.guarded(disk.describe(""), "listing", disk::list);
+  }
+
   /** Reads everything and checks it, and changes nothing. */
   Recovered inspect() {
-    SortedSet<String> names;
-    try {
-      names = disk.list();
-    } catch (IOException e) {
-      throw StoreFile.ioFailure(disk.describe(""), "listing", e);
+    SortedSet<String> names = list();
+    if (SetAsideFiles.isUnfinished(names)) {
+      throw StoreFile.damaged(disk.describe(""), "its files are being set aside", null);
     }
     LogRecovery.RecoveredLog found = log.recover(names);
     List<EntryId> snapshotNames = FileNames.snapshots(names);
@@ -97,7 +164,11 @@ public final class StorageCore {
     }
     EntryId head = found.locations().head();
     Optional<SnapshotDescriptor> snapshot = snapshots.recover(names, head);
-    return new Recovered(found.hardState(), head, found.entries(), snapshot);
+    Optional<Predecessor> predecessor =
+        SetAsideFiles.healings(names) == 0
+            ? Optional.empty()
+            : Optional.of(new Predecessor.SetAside());
+    return new Recovered(found.hardState(), head, found.entries(), snapshot, predecessor);
   }
 
   /** A summary of what {@link #inspect} found. */
@@ -131,6 +202,9 @@ public final class StorageCore {
    * no {@link RecordCopies copy}, or a segment starts or must grow first).
    */
   public void commit(List<Batch> batches) {
+    if (health.awaitsHealing()) {
+      heal();
+    }
     for (Batch batch : batches) {
       EntryId head = batch.head();
       if (head != null && head.index() > snapshots.covered().index()) {
@@ -162,7 +236,28 @@ public final class StorageCore {
 
   /** Makes the position of the newest record durable. For the thread that commits. */
   void syncLogEnd() {
-    log.syncEnd();
+    if (!health.awaitsHealing()) {
+      log.syncEnd();
+    }
+  }
+
+  /** Continues the log in a new segment. For the thread that commits. */
+  public void beginSegment() {
+    log.beginSegment();
+    tidy();
+  }
+
+  /**
+   * A reader of this storage's files, for one more thread.
+   *
+   * @param view of the same directory
+   */
+  public Scrub scrub(DiskFiles view) {
+    return new Scrub(view, identity, log, snapshots);
+  }
+
+  StorageHealth health() {
+    return health;
   }
 
   /** Entries for a request; empty when the first of them is no longer stored. */

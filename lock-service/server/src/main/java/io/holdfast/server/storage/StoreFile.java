@@ -514,27 +514,28 @@ final class StoreFile implements Closeable {
   }
 
   static StorageException damaged(String description, String what, @Nullable Throwable cause) {
+    String damage = description + ": " + what;
     String message =
-        description
-            + ": "
-            + what
+        damage
             + ". Stored data is damaged and was left unchanged; this peer must not"
             + " participate. Next step: check the disk, move the data directory aside,"
             + " and start this peer with an empty one: the leader brings it up to date."
+            + " With data.heal = true the peer does that by itself."
             + " If the other peers do not form a majority, restore a backup instead";
-    return cause == null ? new StorageException(message) : new StorageException(message, cause);
+    return new StorageException(message, cause, damage);
   }
 
   static StorageException ioFailure(String description, String what, Throwable cause) {
+    String failure = description + ": " + what + " failed: " + Throwables.getRootCause(cause);
+    boolean isUnreadable =
+        Throwables.getCausalChain(cause).stream()
+            .anyMatch(DiskFiles.UnreadableException.class::isInstance);
     return new StorageException(
-        description
-            + ": "
-            + what
-            + " failed: "
-            + Throwables.getRootCause(cause)
+        failure
             + ". No further writes are attempted. Next step: check that the disk has"
             + " space and is healthy, then restart this peer",
-        cause);
+        cause,
+        isUnreadable ? failure : null);
   }
 
   static <T> T guarded(String description, String what, DiskAction<T> action) {

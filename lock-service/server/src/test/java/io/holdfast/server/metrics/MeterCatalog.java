@@ -58,6 +58,10 @@ final class MeterCatalog {
     families.add(histogram("storage", "commit", ServerMetrics.COMMIT_TIMES));
     families.add(gauge("storage", "disk.free.bytes", ServerMetrics.DISK_FREE));
     families.add(gauge("storage", "disk.size.bytes", ServerMetrics.DISK_SIZE));
+    families.add(gauge("storage", "damaged", ServerMetrics.DAMAGED));
+    families.add(counter("storage", "healings", ServerMetrics.HEALINGS));
+    families.add(counter("storage", "repairs", ServerMetrics.REPAIRS));
+    families.add(counter("storage", "scrubs", ServerMetrics.SCRUBS));
     families.add(
         new Family(
             ServerMetrics.PREFIX + "build_info",

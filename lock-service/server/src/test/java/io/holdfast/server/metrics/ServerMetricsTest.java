@@ -6,6 +6,7 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.server.DocumentedPage;
 import io.holdfast.server.gateway.GatewayMetrics;
 import io.holdfast.server.gateway.GatewayMetricsFixture;
+import io.holdfast.server.storage.StorageHealth;
 import io.holdfast.server.transport.TransportMetrics;
 import io.holdfast.service.PeerMetrics;
 import io.holdfast.service.TimeHistogram;
@@ -68,6 +69,7 @@ class ServerMetricsTest {
     try (ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3")) {
       AtomicLong commits = new AtomicLong(5);
       metrics.bindStorage(commits::get, new TimeHistogram(1), Path.of("."));
+      metrics.bindStorageHealth(new StorageHealth());
       WeakReference<Object> collected = new WeakReference<>(new Object());
       while (collected.get() != null) {
         System.gc();
@@ -110,6 +112,7 @@ class ServerMetricsTest {
     commits.record(30_000_000);
     commits.record(2_000_000_000);
     metrics.bindStorage(() -> 5, commits, Path.of("."));
+    metrics.bindStorageHealth(new StorageHealth());
     return metrics;
   }
 }

@@ -1,0 +1,140 @@
+package io.holdfast.server.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.SortedSet;
+
+/**
+ * A read-only view of a directory that bypasses the page cache, which would hide a bad sector until
+ * the machine restarts. Where the file system has no direct I/O, it reads through the cache.
+ */
+final class UncachedDisk implements DiskFiles {
+  /** Runs before each read. It may wait, or end the reading with an exception. */
+  interface Pace {
+    void beforeRead() throws IOException;
+  }
+
+  private final Path directory;
+  private final DiskFiles cached;
+  private final Pace pace;
+
+  UncachedDisk(Path directory, Pace pace) {
+    this.directory = directory;
+    this.cached = new LocalDiskFiles(directory);
+    this.pace = pace;
+  }
+
+  @Override
+  public DiskFile open(String name) throws IOException {
+    Path path = directory.resolve(name);
+    try {
+      return openDirect(path);
+    } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
+      return new BlockReader(FileChannel.open(path, StandardOpenOption.READ), 1, pace);
+    }
+  }
+
+  /** The option is in the module jdk.unsupported, which an application's runtime may lack. */
+  private DiskFile openDirect(Path path) throws IOException, ReflectiveOperationException {
+    OpenOption direct =
+        (OpenOption)
+            Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    int blockBytes = (int) Files.getFileStore(path).getBlockSize();
+    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, direct);
+    try {
+      channel.read(ByteBuffer.allocate(blockBytes), 0); // Some file systems refuse only now.
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+    return new BlockReader(channel, blockBytes, pace);
+  }
+
+  @Override
+  public SortedSet<String> list() throws IOException {
+    return cached.list();
+  }
+
+  @Override
+  public String describe(String name) {
+    return cached.describe(name);
+  }
+
+  @Override
+  public Closeable lock() throws IOException {
+    throw readOnly();
+  }
+
+  @Override
+  public DiskFile create(String name) throws IOException {
+    throw readOnly();
+  }
+
+  @Override
+  public void rename(String from, String to) throws IOException {
+    throw readOnly();
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    throw readOnly();
+  }
+
+  @Override
+  public void forceDirectory() throws IOException {
+    throw readOnly();
+  }
+
+  private static IOException readOnly() {
+    return new IOException("this view of the data directory is read-only");
+  }
+
+  /** Reads whole, aligned blocks, as direct I/O requires. */
+  private record BlockReader(FileChannel channel, int blockBytes, Pace pace) implements DiskFile {
+    @Override
+    public int read(long offset, byte[] into, int from, int length) throws IOException {
+      pace.beforeRead();
+      int skipped = (int) (offset % blockBytes);
+      long start = offset - skipped;
+      ByteBuffer blocks =
+          ByteBuffer.allocate((skipped + length + blockBytes - 1) / blockBytes * blockBytes);
+      try {
+        int read = 1;
+        while (read > 0 && blocks.hasRemaining() && blocks.position() % blockBytes == 0) {
+          read = channel.read(blocks, start + blocks.position());
+        }
+      } catch (IOException e) {
+        throw new UnreadableException(e);
+      }
+      int available = Math.max(0, Math.min(length, blocks.position() - skipped));
+      blocks.get(skipped, into, from, available);
+      return available;
+    }
+
+    @Override
+    public long size() throws IOException {
+      return channel.size();
+    }
+
+    @Override
+    public void write(long offset, byte[] bytes, int from, int length) throws IOException {
+      throw readOnly();
+    }
+
+    @Override
+    public void force() throws IOException {
+      throw readOnly();
+    }
+
+    @Override
+    public void close() throws IOException {
+      channel.close();
+    }
+  }
+}
