@@ -103,7 +103,9 @@ public enum Fault {
   /** One disk gets so many large records that a segment of production size fills up. */
   FULL_SEGMENT,
   /** Members get other addresses, one by one or all at once, and a step of that is struck. */
-  MOVE;
+  MOVE,
+  /** Files of one, two or all peers with {@code data.heal} are damaged. */
+  HEALING;
 
   /** Faults that are drawn last, each with its own share. They come beside the others. */
   static final Set<Fault> RARE =
@@ -117,7 +119,7 @@ public enum Fault {
   static final Set<Fault> AT_EVENTS = EnumSet.of(AT_SNAPSHOT, LOST_PROMISE, DEPOSED_LEADER);
 
   /** Faults that cost much time. They are drawn separately, each with its own share. */
-  static final Set<Fault> COSTLY = EnumSet.of(DAMAGED_FILE, FULL_DISK, LONG_OUTAGE);
+  static final Set<Fault> COSTLY = EnumSet.of(DAMAGED_FILE, FULL_DISK, LONG_OUTAGE, HEALING);
 
   /** Faults that operators cause. They are drawn separately, because each is rare. */
   static final Set<Fault> OF_OPERATORS =
@@ -138,7 +140,7 @@ public enum Fault {
 
   /** What only the real storage can notice. */
   static final Set<Fault> OF_VOLUMES =
-      EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES, DAMAGED_FILE, FULL_SEGMENT);
+      EnumSet.of(COPIED_DIRECTORY, TWO_PROCESSES, DAMAGED_FILE, FULL_SEGMENT, HEALING);
 
   /** The name in options and traces: lower case, words joined by hyphens. */
   public String title() {

@@ -42,6 +42,7 @@ final class Nemesis {
   private final OperatorMistakes mistakes;
   private final LongFaults longFaults;
   private final AimedFaults aimed;
+  private final HealingFaults healing;
   private @Nullable Backup backup;
 
   Nemesis(SimWorld world, Cluster cluster, Plan plan) {
@@ -51,6 +52,7 @@ final class Nemesis {
     this.mistakes = new OperatorMistakes(world, cluster);
     this.longFaults = new LongFaults(world, cluster);
     this.aimed = new AimedFaults(world, cluster, plan, mistakes);
+    this.healing = new HealingFaults(world, cluster, mistakes);
   }
 
   /** The faults of a plan that come and go; the others are part of the network or the clocks. */
@@ -66,6 +68,7 @@ final class Nemesis {
             Fault.SLOW_DISK,
             Fault.TIGHT_DISK));
     kinds.remove(Fault.MEMBERSHIP);
+    kinds.remove(Fault.HEALING);
     kinds.removeAll(LongFaults.KINDS);
     kinds.removeAll(Fault.OF_HOLDS);
     kinds.removeAll(Fault.ONCE);
@@ -102,6 +105,9 @@ final class Nemesis {
         addAimed(draws.of(fault.title(), 0), fault, plan, actions);
       }
     }
+    if (plan.faults().contains(Fault.HEALING)) {
+      addAimed(draws.of("healing", 0), Fault.HEALING, plan, actions);
+    }
     return actions;
   }
 
@@ -118,6 +124,11 @@ final class Nemesis {
         actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
       }
     }
+  }
+
+  /** Takes back the damage that no cluster could survive. */
+  void end() {
+    healing.end();
   }
 
   boolean areStoresWhole() {
@@ -187,6 +198,7 @@ final class Nemesis {
       case DISK_ERROR -> diskError(choices, lastsNanos);
       case BIT_FLIP -> damage(target(choices), ServicePeer::flipBit, choices, lastsNanos);
       case DAMAGED_FILE -> damageFile(choices, lastsNanos);
+      case HEALING -> healing.strike(target(choices), choices, lastsNanos);
       case FULL_DISK -> longFaults.fillDisk(choices);
       case LONG_OUTAGE -> longFaults.outage(choices);
       case CLOCK -> clockJump(choices, action.lastsMillis());

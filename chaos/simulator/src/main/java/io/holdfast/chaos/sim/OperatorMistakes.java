@@ -40,10 +40,16 @@ final class OperatorMistakes {
   private @Nullable ServicePeer incomplete;
 
   private long incompleteUpTo;
+  private boolean awaitsHealing;
 
   OperatorMistakes(SimWorld world, Cluster cluster) {
     this.world = world;
     this.cluster = cluster;
+  }
+
+  /** While damaged peers do not count again, no further store may be lost. */
+  void awaitHealing(boolean awaits) {
+    awaitsHealing = awaits;
   }
 
   /** Whether the stores of the other peers are enough under every later configuration. */
@@ -87,6 +93,9 @@ final class OperatorMistakes {
 
   /** Whether the peer that lost its store last counts again; one may lose its store twice. */
   private boolean isWhole(@Nullable ServicePeer victim) {
+    if (awaitsHealing) {
+      return false;
+    }
     ServicePeer last = incomplete;
     if (last == null || last == victim || !cluster.peers().contains(last)) {
       return true;

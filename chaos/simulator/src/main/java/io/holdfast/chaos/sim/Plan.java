@@ -203,6 +203,9 @@ record Plan(
     } else if (SeededRandom.chance(random, 0.025)) {
       faults.add(Fault.LONG_OUTAGE);
     }
+    if (SeededRandom.chance(random, 0.3) && hasVolumeAnyway) {
+      faults.add(Fault.HEALING);
+    }
   }
 
   private static SnapshotPolicy snapshots(RandomGenerator random) {

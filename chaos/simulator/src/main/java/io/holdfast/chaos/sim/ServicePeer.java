@@ -7,6 +7,7 @@ import io.holdfast.raft.EntryId;
 import io.holdfast.raft.driver.ForwardingListener;
 import io.holdfast.raft.driver.NodeListener;
 import io.holdfast.raft.driver.RaftNode;
+import io.holdfast.raft.sim.DiskBackend;
 import io.holdfast.raft.sim.PeerNetwork;
 import io.holdfast.raft.sim.RaftInvariants;
 import io.holdfast.raft.sim.SimPeer;
@@ -22,6 +23,7 @@ final class ServicePeer extends SimPeer {
   private final RaftInvariants invariants;
   private final LockTruth truth;
   private final PeerServiceSettings settings;
+  private final DiskBackend disk;
   private @Nullable PeerService service;
   private @Nullable LockStateMachine machine;
   private boolean endsTurnsEarly;
@@ -39,6 +41,7 @@ final class ServicePeer extends SimPeer {
     this.invariants = invariants;
     this.truth = truth;
     this.settings = settings;
+    this.disk = parts.disk();
   }
 
   @Override
@@ -76,6 +79,11 @@ final class ServicePeer extends SimPeer {
 
   boolean isStopping() {
     return stopping;
+  }
+
+  /** Its disk, in a run on the real storage. */
+  VolumeDisk volume() {
+    return (VolumeDisk) disk;
   }
 
   String clientAddress() {

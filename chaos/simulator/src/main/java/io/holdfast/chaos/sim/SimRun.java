@@ -217,6 +217,7 @@ public final class SimRun {
       return;
     }
     world.note("nemesis", () -> "heals");
+    nemesis.end();
     Set<ServicePeer> core = cluster.heal(nemesis.areStoresWhole());
     if (!getsReadyLeader(core)) {
       return;

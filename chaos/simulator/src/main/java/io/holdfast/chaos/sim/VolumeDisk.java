@@ -11,12 +11,14 @@ import io.holdfast.raft.sim.DiskImage;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StorageException;
+import io.holdfast.server.storage.DiskFiles;
 import io.holdfast.server.storage.SnapshotFileWriter;
 import io.holdfast.server.storage.StorageCore;
 import io.holdfast.server.storage.StorageIdentity;
 import io.holdfast.server.storage.StorageLimits;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +38,7 @@ final class VolumeDisk implements DiskBackend {
   private static final int WRITES_BEFORE_CUT_MAX = 8;
   private static final int DAMAGED_COPIES = 4;
   private static final int TORN_COPIES = 16;
+  private static final int HEALING_STEPS_BESIDE_FILES = 12;
 
   /** Two of three disks have these, so that segments end often. The others have a server's. */
   private static final StorageLimits SMALL_SEGMENTS =
@@ -68,6 +71,9 @@ final class VolumeDisk implements DiskBackend {
   private boolean flipped;
   private boolean foreign;
 
+  /** Set from the damage of a peer that may heal until the healing has been checked. */
+  private @Nullable HealingCheck healing;
+
   /**
    * @param fillsSegment whether it has a server's limits and enough filler to reach them
    */
@@ -92,8 +98,12 @@ final class VolumeDisk implements DiskBackend {
   @Override
   public LogStorage.Recovered recover() {
     StorageCore opened = storage();
-    LogStorage.Recovered found = opened.recover();
+    HealingCheck check = healing;
+    LogStorage.Recovered found = check == null ? opened.recover() : opened.recoverOrQuarantine();
     core = opened;
+    if (check != null && check.started(volume, found)) {
+      healing = null;
+    }
     if (foreign) {
       world.violate("storage", peer + " started on the data of another peer");
       return found;
@@ -186,6 +196,13 @@ final class VolumeDisk implements DiskBackend {
 
   @Override
   public void commit(List<LogStorage.Batch> group) {
+    HealingCheck check = healing;
+    if (check != null && group.isEmpty()) {
+      return; // A stop in quarantine has nothing to write.
+    }
+    if (check != null) {
+      check.setsAside();
+    }
     Optional<String> before = fillsSegment ? newestSegment() : Optional.empty();
     int fsyncs = volume.count(SimulatedDisk.Operation.FORCE);
     core().commit(fillers.pad(group, image));
@@ -200,6 +217,56 @@ final class VolumeDisk implements DiskBackend {
     }
     core().tidy();
     follow(group);
+    if (check != null) {
+      check.isSetAside(volume);
+      healing = null;
+    }
+  }
+
+  /** A copy of a stopped peer's volume with damage that a start rejects. */
+  Optional<SimulatedDisk> rejectedCopy(RandomGenerator random) {
+    for (int i = 0; i < DAMAGED_COPIES; i++) {
+      SimulatedDisk copy = volume.afterKill();
+      Optional<String> damage = FileDamage.inflict(copy, random);
+      try {
+        StorageIdentity identity = new StorageIdentity(CLUSTER, peer);
+        LogStorage.Recovered unused = new StorageCore(copy.afterKill(), identity, limits).recover();
+      } catch (StorageException rejected) {
+        world.note(peer, damage::orElseThrow);
+        return Optional.of(copy);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Puts a damaged volume in the place of an empty one; its peer has {@code data.heal}. */
+  void mount(SimulatedDisk damaged, HealingCheck check) {
+    try {
+      for (String name : damaged.list()) { // or a later power cut would change the files too
+        try (DiskFiles.DiskFile file = damaged.open(name)) {
+          file.force();
+        }
+      }
+      damaged.forceDirectory();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    volume = damaged;
+    healing = check;
+  }
+
+  /** Whether it has a damaged store that its peer has not begun to set aside. */
+  boolean awaitsHealing() {
+    return healing != null && !healing.hasBegun(volume);
+  }
+
+  /** What a running peer finds if it rereads its files. */
+  List<String> scrub() {
+    return core().scrub(volume).pass();
+  }
+
+  void beginSegment() {
+    core().beginSegment();
   }
 
   private Optional<String> newestSegment() {
@@ -257,11 +324,16 @@ final class VolumeDisk implements DiskBackend {
       // Most commits write a record with its copy, force them, and write the log's end. Only a cut
       // between the first two steps tears a record.
       int[] until = {choices.nextBoolean() ? choices.nextInt(WRITES_BEFORE_CUT_MAX) : 1};
+      if (healing != null) {
+        healing.setsAside();
+        until[0] = choices.nextInt(volume.list().size() + HEALING_STEPS_BESIDE_FILES);
+      }
       volume.observe(
           operation -> {
             if (until[0]-- == 0) {
               left[0] = leftOf(choices);
-              boolean tears = operation == SimulatedDisk.Operation.FORCE && !isDamaged();
+              boolean tears =
+                  operation == SimulatedDisk.Operation.FORCE && !isDamaged() && healing == null;
               while (tears && torn.size() < TORN_COPIES) {
                 torn.add(volume.afterPowerCut(choices));
               }
@@ -312,6 +384,7 @@ final class VolumeDisk implements DiskBackend {
     undecided = List.of();
     flipped = false;
     foreign = false;
+    healing = null;
     return former;
   }
 
@@ -341,7 +414,7 @@ final class VolumeDisk implements DiskBackend {
 
   @Override
   public boolean isDamaged() {
-    return flipped || foreign;
+    return flipped || foreign || (healing != null && healing.isWornOut());
   }
 
   @Override
@@ -418,7 +491,7 @@ final class VolumeDisk implements DiskBackend {
 
   @Override
   public void damageCopiesOfFiles(RandomGenerator random) {
-    for (int i = 0; i < DAMAGED_COPIES && core == null && !isDamaged(); i++) {
+    for (int i = 0; i < DAMAGED_COPIES && core == null && !isDamaged() && healing == null; i++) {
       SimulatedDisk copy = volume.afterKill();
       FileDamage.inflict(copy, random).ifPresent(what -> startOnDamaged(copy, what));
     }
