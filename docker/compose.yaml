@@ -16,6 +16,8 @@ x-peer: &peer
 x-environment: &environment
   HOLDFAST_CLUSTER_ID: compose
   HOLDFAST_CLUSTER_PEERS: 1=peer-1:7800:7070,2=peer-2:7800:7070,3=peer-3:7800:7070
+  HOLDFAST_DATA_HEAL: ${HOLDFAST_DATA_HEAL:-true}
+  HOLDFAST_SESSION_TTL_MAX_MILLIS: ${HOLDFAST_SESSION_TTL_MAX_MILLIS:-600000}
   HOLDFAST_JAVA_OPTS: -Xmx256m
   HOLDFAST_PEER_TRUST_NETWORK: "true" # Only these containers are on the network of this file.
 services:

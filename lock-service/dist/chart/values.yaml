@@ -10,7 +10,8 @@ image:
   pullSecrets: []
 
 # Further keys of docs/generated/configuration.md, such as 'session.ttl-min-millis: 2000'. The chart sets cluster.*,
-# peer.*, data.dir and the files of the secrets below by itself.
+# peer.*, data.dir and the files of the secrets below by itself. A new cluster also gets 'data.heal: true' and
+# 'session.ttl-max-millis: 600000', unless you set them here.
 config: {}
 
 # Options of the Java virtual machine. Without -Xmx a peer takes half of its memory limit, and 512 MB at most.

@@ -22,6 +22,29 @@ groups:
           description: A disk operation or an integrity check failed. See its log and /health/live.
           runbook_url: docs/monitoring.md#holdfastpeerdegraded
 
+      - alert: HoldfastDataDamaged
+        expr: holdfast_storage_damaged == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.peer }} of {{ $labels.job }} has damaged data that is not repaired yet"
+          description: It is waiting for a quorum of the other peers, or cannot replace its files. See its log.
+          runbook_url: docs/monitoring.md#holdfastdatadamaged
+
+      # A peer usually heals just after it starts, before its counter was ever scraped at 0.
+      - alert: HoldfastDataRepaired
+        expr: >-
+          (holdfast_storage_healings_total > 0 and process_uptime_seconds < 86400)
+          or increase(holdfast_storage_healings_total[1d]) > 0
+          or increase(holdfast_storage_repairs_total[1d]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.peer }} of {{ $labels.job }} repaired damaged data in the last day"
+          description: Nothing was lost, but its disk may be failing.
+          runbook_url: docs/monitoring.md#holdfastdatarepaired
+
       - alert: HoldfastPeerDown
         expr: up{job=~"holdfast.*"} == 0
         for: 1m

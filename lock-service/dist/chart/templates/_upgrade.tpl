@@ -47,3 +47,17 @@ and the upgrade may be its repair.
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/*
+Not empty if the cluster gets the chart's default settings. A new one does, and its StatefulSet remembers that, so an
+upgrade never changes them.
+*/}}
+{{- define "holdfast.hasDefaults" }}
+{{- if .Release.IsUpgrade }}
+  {{- include "holdfast.hadDefaults" (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "holdfast.name" .)) }}
+{{- else }}1{{ end }}
+{{- end }}
+
+{{- define "holdfast.hadDefaults" }}
+{{- dig "metadata" "annotations" "holdfast.io/defaults" "" . }}
+{{- end }}

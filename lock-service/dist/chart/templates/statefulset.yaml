@@ -10,6 +10,9 @@ metadata:
   annotations:
     # The next upgrade compares this to learn whether it replaces the pods.
     holdfast.io/pod-template: {{ sha256sum $pod | quote }}
+    {{- if include "holdfast.hasDefaults" . }}
+    holdfast.io/defaults: "1"
+    {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
@@ -125,6 +128,13 @@ spec:
             {{- if .Values.auth.secretName }}
             - --set=auth.enabled=true
             - --set=auth.principals-file=/etc/holdfast/auth/principals.json
+            {{- end }}
+            {{- if include "holdfast.hasDefaults" . }}
+            {{- range $key, $value := dict "data.heal" "true" "session.ttl-max-millis" "600000" }}
+            {{- if not (hasKey (default dict $.Values.config) $key) }}
+            - --set={{ $key }}={{ $value }}
+            {{- end }}
+            {{- end }}
             {{- end }}
             {{- range $key, $value := .Values.config }}
             - {{ printf "--set=%s=%s" $key (include "holdfast.text" $value) | quote }}

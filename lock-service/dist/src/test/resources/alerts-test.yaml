@@ -10,6 +10,10 @@ tests:
       - {series: 'holdfast_peer_leader{job="holdfast-a", peer="peer-1"}', values: 1x80}
       - {series: 'holdfast_peer_leader{job="holdfast-a", peer="peer-2"}', values: 0x80}
       - {series: 'holdfast_peer_ready{job="holdfast-a", peer="peer-1"}', values: 1x80}
+      - {series: 'holdfast_storage_damaged{job="holdfast-a", peer="peer-1"}', values: 0x80}
+      - {series: 'holdfast_storage_healings_total{job="holdfast-a", peer="peer-1"}', values: 1x80}
+      - {series: 'holdfast_storage_repairs_total{job="holdfast-a", peer="peer-1"}', values: 1x80}
+      - {series: 'process_uptime_seconds{job="holdfast-a", peer="peer-1"}', values: 90000+15x80}
       - {series: 'holdfast_peer_degraded{job="holdfast-a", peer="peer-1"}', values: 0x80}
       - {series: 'holdfast_peer_leader_changes_total{job="holdfast-a", peer="peer-1"}', values: 2x80}
       - {series: 'holdfast_peer_sessions_expired_total{job="holdfast-a", peer="peer-1"}', values: 0+1x80}
@@ -31,6 +35,11 @@ tests:
       - {series: 'up{job="holdfast-b", instance="1"}', values: 1x20 0x60}
       - {series: 'holdfast_peer_leader{job="holdfast-b", peer="peer-1"}', values: 1x20 0x60}
       - {series: 'holdfast_peer_ready{job="holdfast-b", peer="peer-1"}', values: 1x20 0x60}
+      - {series: 'holdfast_storage_damaged{job="holdfast-b", peer="peer-1"}', values: 0x20 1x60}
+      - {series: 'holdfast_storage_repairs_total{job="holdfast-b", peer="peer-1"}', values: 0x20 1x60}
+      - {series: 'holdfast_storage_healings_total{job="holdfast-b", peer="peer-2"}', values: _x21 1x59}
+      - {series: 'process_uptime_seconds{job="holdfast-b", peer="peer-2"}', values: _x21 5+15x59}
+      - {series: 'holdfast_storage_healings_total{job="holdfast-b", peer="peer-3"}', values: 0x20 1x60}
       - {series: 'holdfast_peer_degraded{job="holdfast-b", peer="peer-1"}', values: 0x20 1x60}
       - {series: 'holdfast_peer_leader_changes_total{job="holdfast-b", peer="peer-1"}', values: 2x20 2+1x60}
       - {series: 'holdfast_peer_sessions_expired_total{job="holdfast-b", peer="peer-1"}', values: 0x20 0+10x60}
@@ -49,6 +58,8 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="HoldfastCertificateExpiring"}', value: 2}
+          - {labels: '{alertname="HoldfastDataDamaged"}', value: 1}
+          - {labels: '{alertname="HoldfastDataRepaired"}', value: 3}
           - {labels: '{alertname="HoldfastDiskFull"}', value: 1}
           - {labels: '{alertname="HoldfastDiskSlow"}', value: 1}
           - {labels: '{alertname="HoldfastLeaderChanges"}', value: 1}

@@ -184,6 +184,39 @@ class ChartTest {
   }
 
   @Test
+  void aNewClusterHealsAndBoundsTheTtlUnlessItsValuesSayOtherwise() throws IOException {
+    assertThat(Use.PLAIN.peer().getArgs())
+        .contains("--set=data.heal=true", "--set=session.ttl-max-millis=600000");
+    StatefulSet set = (StatefulSet) Use.PLAIN.objects().get("StatefulSet locks-holdfast");
+    assertThat(set.getMetadata().getAnnotations()).containsKey("holdfast.io/defaults");
+
+    TemplateCommand off = template(CHART, "shop", "locks").set("config.data\\.heal", "false");
+    assertThat(peer(objects(off)).getArgs())
+        .filteredOn(argument -> argument.contains("data.heal"))
+        .containsExactly("--set=data.heal=false");
+  }
+
+  @Test
+  void anUpgradeKeepsTheDefaultsThatTheClusterHas(@TempDir Path chart) throws IOException {
+    Files.createDirectory(chart.resolve("templates"));
+    for (String file : List.of("Chart.yaml", "templates/_upgrade.tpl")) {
+      Files.copy(CHART.resolve(file), chart.resolve(file));
+    }
+    Files.writeString(
+        chart.resolve("templates/decision.yaml"),
+        """
+        {{- $old := dict "metadata" (dict "name" "old") }}
+        {{- $new := dict "metadata" (dict "annotations" (dict "holdfast.io/defaults" "1")) }}
+        old: <{{ include "holdfast.hadDefaults" $old }}>
+        new: <{{ include "holdfast.hadDefaults" $new }}>
+        unknown: <{{ include "holdfast.hadDefaults" dict }}>
+        """);
+
+    assertThat(template(chart, "shop", "locks").call())
+        .contains("old: <>", "new: <1>", "unknown: <>");
+  }
+
+  @Test
   void largeNumbersOfAValuesFileKeepTheirDigits(@TempDir Path folder) throws IOException {
     Path values =
         Files.writeString(

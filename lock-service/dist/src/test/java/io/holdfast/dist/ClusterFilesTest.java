@@ -48,6 +48,8 @@ class ClusterFilesTest {
     assertThat(fourth)
         .containsEntry("peer.id", "4")
         .containsEntry("cluster.join", "true")
+        .containsEntry("data.heal", "true")
+        .containsEntry("session.ttl-max-millis", "600000")
         .extractingByKey("cluster.peers")
         .asString()
         .startsWith("1=lock-1.example:7800:7070,")
@@ -74,6 +76,17 @@ class ClusterFilesTest {
           (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
       assertThat(moved.getSubjectAlternativeNames()).contains(List.of(2, "moved.example"));
     }
+  }
+
+  @Test
+  void aFurtherPeerOfAnOlderClusterGetsNoNewDefaults() throws Exception {
+    make("orders", "lock-1.example");
+    Path first = folder.resolve("orders/peer-1/holdfast.properties");
+    Files.writeString(first, Files.readString(first).replaceAll("(data.heal|session.ttl).*", ""));
+    make("--add", "orders", "lock-2.example");
+
+    assertThat(properties("orders/peer-2/holdfast.properties"))
+        .doesNotContainKeys("data.heal", "session.ttl-max-millis");
   }
 
   /** OpenSSL 3 adds them by default, so the test also reads what the script asks for. */
