@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [crash, network, disk, machine, members, five, recovery, overlap, aimed, neighbour, split-vote, clients]
+        group: [crash, network, disk, machine, members, five, recovery, healing, overlap, aimed, neighbour, split-vote, clients]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0

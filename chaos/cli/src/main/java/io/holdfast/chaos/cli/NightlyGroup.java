@@ -39,6 +39,10 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
           of("five", "kill partition oneway pause powercut loss poweroff", "--peers 5"),
           of("recovery", "lost-disk restore", "--every 30s"),
           of(
+              "healing",
+              "damage damage-while-down damage-majority damage-all member-move",
+              "--every 30s --peer-set data.heal=true --peer-set data.scrub-interval-millis=5000"),
+          of(
               "overlap",
               "kill pause partition oneway loss powercut disk-hang member-replace member-demote lost-disk mid-election",
               "--overlap 3 --every 20s"),

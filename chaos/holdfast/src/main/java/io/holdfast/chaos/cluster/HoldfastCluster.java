@@ -17,8 +17,11 @@ public interface HoldfastCluster extends ClusterUnderTest {
         "the members of a cluster on " + cluster.kind() + " cannot be replaced");
   }
 
-  /** {@code host:port} at which the other peers reach it; never changes. */
+  /** {@code host:port} at which the other peers reach it; only {@link #move} changes it. */
   String peerAddress(int peer);
+
+  /** Gives the peer another {@link #peerAddress}, on which it listens from its next start. */
+  void move(int peer) throws IOException;
 
   /** The peer's number in the cluster: that of its place, until a new peer replaces it. */
   int memberId(int peer);
@@ -33,6 +36,14 @@ public interface HoldfastCluster extends ClusterUnderTest {
   default Optional<String> storesStayWhy() {
     return Optional.empty();
   }
+
+  /**
+   * Runs a shell script in the peer's data directory.
+   *
+   * @return its output
+   * @throws IOException if one of its commands fails
+   */
+  String inDataDirectory(int peer, String script) throws IOException, InterruptedException;
 
   /** Takes the store of a peer that is down; it comes back with an empty one, under its number. */
   void loseStore(int peer) throws IOException, InterruptedException;

@@ -54,6 +54,25 @@ public final class MemberAdmin {
     granted("POST", "/v1/members", body);
   }
 
+  /** Stores the present addresses of the peer at a place. */
+  public void move(int place) throws IOException, InterruptedException {
+    JsonNode body =
+        HttpApi.object()
+            .put("peerAddress", cluster.peerAddress(place))
+            .put("clientAddress", cluster.clientAddress(place));
+    granted("POST", "/v1/members/" + cluster.memberId(place) + "/move", body);
+  }
+
+  /** The peer address that the leader has stored for a member; empty if it is none. */
+  public Optional<String> peerAddress(int member) throws IOException, InterruptedException {
+    for (JsonNode row : granted("GET", "/v1/members", null).path("members")) {
+      if (number(row) == member) {
+        return Optional.of(row.path("peerAddress").asText());
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Lets a learner vote, as soon as it has caught up. */
   public void promote(int member) throws IOException, InterruptedException {
     granted("POST", "/v1/members/" + member + "/promote", HttpApi.object());

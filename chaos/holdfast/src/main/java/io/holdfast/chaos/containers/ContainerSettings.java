@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 
 /** The configuration of Holdfast peers in containers. */
 public final class ContainerSettings {
@@ -42,11 +43,22 @@ public final class ContainerSettings {
    */
   public static List<String> command(
       SystemUnderTest.Peer peer, String clusterId, List<Integer> members) {
+    return command(peer, clusterId, members, place -> PEER_PORT);
+  }
+
+  /**
+   * @param peerPorts the port for peers at each place
+   */
+  static List<String> command(
+      SystemUnderTest.Peer peer,
+      String clusterId,
+      List<Integer> members,
+      IntUnaryOperator peerPorts) {
     int member = members.get(peer.number() - 1);
     List<String> peers = new ArrayList<>();
     for (int i = 0; i < members.size(); i++) {
-      peers.add(
-          "%s=%s:%s:%s".formatted(members.get(i), peer.hosts().get(i), PEER_PORT, CLIENT_PORT));
+      int port = peerPorts.applyAsInt(i + 1);
+      peers.add("%s=%s:%s:%s".formatted(members.get(i), peer.hosts().get(i), port, CLIENT_PORT));
     }
     Map<String, String> keys = configuration(peer.settings());
     keys.put("cluster.id", clusterId);

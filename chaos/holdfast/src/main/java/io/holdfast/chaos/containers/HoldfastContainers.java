@@ -6,6 +6,7 @@ import io.holdfast.chaos.cluster.HoldfastCluster;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.cli.cluster.Folders;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +15,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.MountableFile;
 
@@ -28,6 +31,11 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
 
   /** The numbers of the peers in the cluster, by place. */
   private final Map<Integer, Integer> members = new ConcurrentSkipListMap<>();
+
+  private final Map<Integer, Integer> peerPorts = new ConcurrentSkipListMap<>();
+
+  /** Peers whose container still has their former address. The others keep their outdated list. */
+  private final Set<Integer> moved = new ConcurrentSkipListSet<>();
 
   private String clusterId = ContainerSettings.CLUSTER_ID;
   private int restores;
@@ -65,7 +73,12 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
   }
 
   private List<String> command(int peer) {
-    return ContainerSettings.command(describe(peer), clusterId, List.copyOf(members.values()));
+    return ContainerSettings.command(
+        describe(peer), clusterId, List.copyOf(members.values()), this::peerPort);
+  }
+
+  private int peerPort(int peer) {
+    return peerPorts.getOrDefault(peer, ContainerSettings.PEER_PORT);
   }
 
   /** Like the image's own entry point, with the faulty classes before the real ones. */
@@ -100,7 +113,32 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
 
   @Override
   public String peerAddress(int peer) {
-    return describe(peer).host() + ":" + ContainerSettings.PEER_PORT;
+    return describe(peer).host() + ":" + peerPort(peer);
+  }
+
+  @Override
+  public void move(int peer) {
+    peerPorts.put(peer, peerPort(peer) + 1);
+    moved.add(peer);
+  }
+
+  @Override
+  public void start(int peer) throws IOException {
+    if (condition(peer) == Condition.DOWN && moved.remove(peer)) {
+      try {
+        containers(peer).replace(newNode(peer));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("peer " + peer + " was not started at its new address");
+      }
+    }
+    super.start(peer);
+  }
+
+  @Override
+  public String inDataDirectory(int peer, String script) throws IOException, InterruptedException {
+    engine().start(containers(peer).disk());
+    return containers(peer).atDisk("cd /data/peer-" + memberId(peer) + "; " + script);
   }
 
   @Override

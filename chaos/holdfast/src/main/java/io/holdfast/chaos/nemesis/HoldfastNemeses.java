@@ -21,6 +21,8 @@ public final class HoldfastNemeses {
     all.addAll(CommonNemeses.aimed());
     all.add(new SnapshotNemesis());
     all.add(new JointConsensusNemesis());
+    all.addAll(DamageNemesis.all());
+    all.add(new MoveNemesis());
     return List.copyOf(all);
   }
 }

@@ -119,7 +119,8 @@ record StoreNemesis(String name, String description, Scope scope, Loss loss) imp
     }
   }
 
-  private static Optional<String> whyNotBack(HoldfastCluster cluster, List<Integer> peers)
+  /** Waits until these peers are ready and all members vote. */
+  static Optional<String> whyNotBack(HoldfastCluster cluster, List<Integer> peers)
       throws IOException, InterruptedException {
     for (int peer : peers) {
       if (!Readiness.await(cluster, peer, READY_MILLIS_MAX)) {

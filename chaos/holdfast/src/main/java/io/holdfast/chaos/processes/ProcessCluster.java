@@ -16,6 +16,7 @@ import io.holdfast.cli.cluster.Folders;
 import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -125,6 +126,35 @@ public final class ProcessCluster implements HoldfastCluster {
   @Override
   public String peerAddress(int peer) {
     return "127.0.0.1:" + plan.peer(peer).peerPort();
+  }
+
+  @Override
+  public void move(int peer) throws IOException {
+    int port = ClusterPlan.onFreePorts("chaos", plan.directory(), 1).peer(1).peerPort();
+    List<PeerPlan> places = new ArrayList<>(plan.peers());
+    places.set(peer - 1, onPort(plan.peer(peer), port));
+    List<PeerPlan> all = new ArrayList<>(tenants.getOrDefault(peer, List.of()));
+    all.set(all.size() - 1, onPort(tenant(peer), port));
+    tenants.put(peer, List.copyOf(all));
+    plan = new ClusterPlan(plan.clusterId(), plan.directory(), places, plan.settings());
+  }
+
+  private static PeerPlan onPort(PeerPlan peer, int peerPort) {
+    return new PeerPlan(peer.id(), peerPort, peer.clientPort(), peer.directory());
+  }
+
+  @Override
+  public String inDataDirectory(int peer, String script) throws IOException, InterruptedException {
+    Process shell =
+        new ProcessBuilder("sh", "-ec", script)
+            .directory(tenant(peer).dataDirectory().toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (shell.waitFor() != 0) {
+      throw new IOException("a script failed in the data of peer " + peer + ": " + output);
+    }
+    return output;
   }
 
   @Override
