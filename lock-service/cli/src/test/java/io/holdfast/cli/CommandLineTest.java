@@ -164,6 +164,7 @@ class CommandLineTest {
     page.append("| 2 | the command line or the configuration is wrong; nothing was sent |\n");
     page.append("| 3 | the outcome is unknown: it may have taken effect |\n");
     page.append("| 4 | no peer could be reached, or there is no leader; nothing took effect |\n");
+    page.append("| 65 | the peer's stored data is damaged |\n");
     page.append("| 75 | `lock`: not granted within `--wait`; the command was not run |\n");
     page.append("| 76 | `lock`: the lease was lost while the command ran |\n");
     page.append("| 127 | `lock`: the command could not be started |\n");

@@ -156,6 +156,34 @@ class SeedsTest {
             "watch: from an index of the past");
   }
 
+  @Test
+  void healingIsAttackedOnOneTwoAndAllPeersAndAtEachStep() {
+    Coverage coverage = new Coverage();
+    SimOptions healing = SimOptions.DRAWN.withFaults(EnumSet.of(Fault.HEALING)).withClients(2);
+    for (long seed = 1; seed <= 8; seed++) {
+      SimOutcome outcome = SimRun.run(seed, healing);
+      assertClean(outcome);
+      coverage.add(outcome.coverage());
+    }
+    assertThat(coverage.marks())
+        .containsKeys(
+            "healing: all peers count again",
+            "healing: completed after a crash",
+            "healing: copy replaced",
+            "healing: crash at step catching up",
+            "healing: crash at step empty",
+            "healing: crash at step learning",
+            "healing: crash at step promotion",
+            "healing: crash at step setting aside",
+            "healing: crash at step waiting",
+            "healing: damage on all peers",
+            "healing: damage on several peers",
+            "healing: damage while another peer is down",
+            "healing: files replaced from memory",
+            "healing: given up",
+            "healing: waited");
+  }
+
   private static void assertClean(SimOutcome outcome) {
     assertThat(outcome.violation())
         .as("%s", SimFailure.replay(outcome.seed(), outcome.options()))

@@ -71,8 +71,10 @@ final class Addresses {
     }
   }
 
+  /** A peer in quarantine follows no leader, and every member's log is ahead of its empty one. */
   private boolean isAhead(PeerId peer) {
     return peer.equals(state.leader())
+        || (state.replacesDamagedStore && state.isEmpty())
         || !state.log().last().isAtLeastAsUpToDateAs(campaigns.getOrDefault(peer, EntryId.NONE));
   }
 

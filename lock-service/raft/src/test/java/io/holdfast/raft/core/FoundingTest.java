@@ -13,6 +13,7 @@ import io.holdfast.raft.SnapshotId;
 import io.holdfast.raft.message.Message.Heartbeat;
 import io.holdfast.raft.message.Message.PreVoteRequest;
 import io.holdfast.raft.message.Sender;
+import io.holdfast.raft.spi.LogStorage.Predecessor;
 import io.holdfast.raft.spi.LogStorage.Recovered;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,26 @@ class FoundingTest {
           }
         }
       }
+    }
+  }
+
+  @Test
+  void aHealedPeerNeitherBootstrapsNorLetsOthersDoSo() {
+    Recovered healed =
+        new Recovered(
+            HardState.INITIAL,
+            EntryId.NONE,
+            List.of(),
+            Optional.empty(),
+            Optional.of(new Predecessor.SetAside()));
+    for (int id = 1; id <= 3; id++) {
+      cores.clear();
+      for (int other = 1; other <= 3; other++) {
+        add(other, other == id ? healed : EMPTY, other == 1);
+      }
+      run(5_000);
+      assertThat(cores.values()).noneMatch(RaftCore::belongsToCluster);
+      assertThat(cores.get(new PeerId(id)).waitsFor()).get().asString().contains("already exists");
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -114,6 +115,25 @@ class RaftNodeTest {
     node.close();
   }
 
+  @Test
+  void aPeerInQuarantineListensOnlyForALeaderOfItsOwnCluster() {
+    List<String> heard = new ArrayList<>();
+    SilentTransport transport = new SilentTransport();
+    LogStorage.Predecessor damaged = new LogStorage.Predecessor.InPlace(new TreeSet<>(List.of(5L)));
+    RaftNode<Long> node = node(heard, transport, 1, Optional.of(damaged));
+    node.start(0);
+    transport.deliver(new Sender(new PeerId(2), 1, 6, 7), new Heartbeat(3, 0, 1));
+    transport.deliver(new Sender(new PeerId(3), 0, 0, 0), new Heartbeat(3, 0, 1));
+    transport.deliver(new Sender(new PeerId(4), 1, 5, 7), new Heartbeat(3, 0, 1));
+    for (long millis = 0; millis < 5_000; millis += 10) {
+      node.turn(millis * 1_000_000);
+    }
+    assertThat(heard).containsExactly("may ask peer-4");
+    assertThat(node.core().currentTerm()).isZero();
+    assertThat(node.core().diskWaitNanos()).as("nothing is being stored").isZero();
+    node.close();
+  }
+
   private static RaftNode<Long> node(List<String> heard) {
     return node(heard, new SilentTransport());
   }
@@ -123,6 +143,14 @@ class RaftNodeTest {
   }
 
   private static RaftNode<Long> node(List<String> heard, Transport transport, int founders) {
+    return node(heard, transport, founders, Optional.empty());
+  }
+
+  private static RaftNode<Long> node(
+      List<String> heard,
+      Transport transport,
+      int founders,
+      Optional<LogStorage.Predecessor> predecessor) {
     Configuration voters =
         Configuration.ofVoters(
             IntStream.rangeClosed(1, founders)
@@ -131,7 +159,8 @@ class RaftNodeTest {
     return new RaftNode<>(
         RaftNodeSettings.defaults(SELF, voters),
         new IdleStorage(
-            new LogStorage.Recovered(HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty())),
+            new LogStorage.Recovered(
+                HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty(), predecessor)),
         transport,
         new IdleMachine(16),
         new Random(1),
@@ -157,6 +186,11 @@ class RaftNodeTest {
     @Override
     public void degraded(String reason) {
       heard.add("degraded: " + reason);
+    }
+
+    @Override
+    public void leaderHeardInQuarantine(PeerId leader, long term) {
+      heard.add("may ask " + leader);
     }
 
     @Override

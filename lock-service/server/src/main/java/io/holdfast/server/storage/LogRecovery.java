@@ -216,9 +216,11 @@ final class LogRecovery {
   /** Reads the first records of a segment, as a start would. */
   void verify(long number, long records) {
     try (StoreFile file = open(number)) {
-      for (long record = 1; record <= records; record++) {
+      String description = disk.describe(FileNames.segment(number));
+      SegmentStart unused = startOf(file, description);
+      for (long record = 2; record <= records; record++) {
         if (file.get(record) == null) {
-          throw lostRecord(disk.describe(FileNames.segment(number)), record, records);
+          throw lostRecord(description, record, records);
         }
       }
     }

@@ -1,6 +1,6 @@
 package io.holdfast.server.storage;
 
-import io.holdfast.raft.spi.StorageException;
+import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -70,9 +70,9 @@ final class Scrubber implements AutoCloseable {
     List<String> found;
     try {
       found = scrub.pass();
-    } catch (StorageException e) {
+    } catch (RuntimeException e) {
       if (!closesWithin(0)) {
-        LOG.warn("the stored files could not be reread: {}", String.valueOf(e.getCause()));
+        LOG.warn("the stored files could not be reread: {}", Throwables.getRootCause(e).toString());
       }
       return false;
     }

@@ -12,7 +12,8 @@ import java.util.SortedSet;
 
 /**
  * A read-only view of a directory that bypasses the page cache, which would hide a bad sector until
- * the machine restarts. Where the file system has no direct I/O, it reads through the cache.
+ * the machine restarts. Where the file system has no direct I/O, it reads through the cache. Owned
+ * by one thread.
  */
 final class UncachedDisk implements DiskFiles {
   /** Runs before each read. It may wait, or end the reading with an exception. */
@@ -23,6 +24,7 @@ final class UncachedDisk implements DiskFiles {
   private final Path directory;
   private final DiskFiles cached;
   private final Pace pace;
+  private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
 
   UncachedDisk(Path directory, Pace pace) {
     this.directory = directory;
@@ -36,7 +38,7 @@ final class UncachedDisk implements DiskFiles {
     try {
       return openDirect(path);
     } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
-      return new BlockReader(FileChannel.open(path, StandardOpenOption.READ), 1, pace);
+      return new BlockReader(FileChannel.open(path, StandardOpenOption.READ), 1);
     }
   }
 
@@ -46,14 +48,25 @@ final class UncachedDisk implements DiskFiles {
         (OpenOption)
             Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
     int blockBytes = (int) Files.getFileStore(path).getBlockSize();
+    if (Integer.bitCount(blockBytes) != 1) {
+      throw new IOException("no buffer can be aligned to blocks of " + blockBytes + " bytes");
+    }
     FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, direct);
     try {
-      channel.read(ByteBuffer.allocate(blockBytes), 0); // Some file systems refuse only now.
+      channel.read(aligned(blockBytes, blockBytes), 0); // Some file systems refuse only now.
     } catch (IOException e) {
       channel.close();
       throw e;
     }
-    return new BlockReader(channel, blockBytes, pace);
+    return new BlockReader(channel, blockBytes);
+  }
+
+  /** Java 17 fails when it frees the aligned buffers that it would make by itself. */
+  private ByteBuffer aligned(int bytes, int blockBytes) {
+    if (buffer.capacity() < bytes + blockBytes) {
+      buffer = ByteBuffer.allocateDirect(bytes + blockBytes);
+    }
+    return buffer.alignedSlice(blockBytes).limit(bytes);
   }
 
   @Override
@@ -96,14 +109,22 @@ final class UncachedDisk implements DiskFiles {
   }
 
   /** Reads whole, aligned blocks, as direct I/O requires. */
-  private record BlockReader(FileChannel channel, int blockBytes, Pace pace) implements DiskFile {
+  private final class BlockReader implements DiskFile {
+    private final FileChannel channel;
+    private final int blockBytes;
+
+    BlockReader(FileChannel channel, int blockBytes) {
+      this.channel = channel;
+      this.blockBytes = blockBytes;
+    }
+
     @Override
     public int read(long offset, byte[] into, int from, int length) throws IOException {
       pace.beforeRead();
       int skipped = (int) (offset % blockBytes);
       long start = offset - skipped;
       ByteBuffer blocks =
-          ByteBuffer.allocate((skipped + length + blockBytes - 1) / blockBytes * blockBytes);
+          aligned((skipped + length + blockBytes - 1) / blockBytes * blockBytes, blockBytes);
       try {
         int read = 1;
         while (read > 0 && blocks.hasRemaining() && blocks.position() % blockBytes == 0) {

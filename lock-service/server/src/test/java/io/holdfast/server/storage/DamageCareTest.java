@@ -1,0 +1,201 @@
+package io.holdfast.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.raft.Entry;
+import io.holdfast.raft.EntryId;
+import io.holdfast.raft.HardState;
+import io.holdfast.raft.PeerId;
+import io.holdfast.raft.SnapshotDescriptor;
+import io.holdfast.raft.spi.LogStorage.Batch;
+import io.holdfast.raft.spi.LogStorage.Predecessor;
+import io.holdfast.raft.spi.LogStorage.Recovered;
+import io.holdfast.raft.spi.StorageException;
+import io.holdfast.server.storage.testing.SimulatedDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Setting a damaged store aside, and finding and replacing damaged files of a running one. */
+class DamageCareTest {
+  private static final long CLUSTER = 42;
+  private static final int FIRST_RECORD_SECTOR = 2048;
+  private static final EntryId LAST = new EntryId(1, 30);
+  private static final String FIRST = "seg-00000001.db";
+  private static final List<Batch> NEW_STORE =
+      List.of(new Batch(1, new HardState(0, null, 99), null, 0, List.of()));
+
+  private static StorageCore storage(DiskFiles disk) {
+    return new StorageCore(disk, Workload.IDENTITY, Workload.SMALL);
+  }
+
+  /** Writes three segments, and a snapshot of their first entries. */
+  private static StorageCore fill(DiskFiles disk) throws IOException {
+    StorageCore core = storage(disk);
+    core.recover();
+    core.commit(List.of(new Batch(1, new HardState(1, null, 7), null, 0, List.of())));
+    for (long index = 1; index <= LAST.index(); index++) {
+      EntryId id = new EntryId(1, index);
+      Entry entry =
+          index == 20
+              ? Entry.configuration(id, Workload.CONFIGURATION.withFounding(CLUSTER))
+              : Entry.command(id, new byte[600]);
+      core.commit(List.of(new Batch(index + 1, null, null, 0, List.of(entry))));
+    }
+    snapshot(core, new EntryId(1, 3));
+    core.syncLogEnd();
+    return core;
+  }
+
+  private static void snapshot(StorageCore core, EntryId last) throws IOException {
+    SnapshotFileWriter writer =
+        core.writeSnapshot(
+            new SnapshotDescriptor.Draft(last, Workload.CONFIGURATION, EntryId.NONE));
+    writer.write(new byte[5_000]);
+    writer.finish(null);
+  }
+
+  private static SimulatedDisk damage(SimulatedDisk disk) throws IOException {
+    fill(disk).closeLog();
+    disk.replaceSector(FIRST, FIRST_RECORD_SECTOR, new byte[0]);
+    return disk;
+  }
+
+  private static void heal(SimulatedDisk disk) {
+    StorageCore core = storage(disk);
+    assertThat(core.recoverOrQuarantine().predecessor())
+        .contains(new Predecessor.InPlace(new TreeSet<>(List.of(CLUSTER))));
+    core.commit(NEW_STORE);
+    core.closeLog();
+  }
+
+  @Test
+  void aCrashAtAnyStepLeavesTheDamagedStoreWholeInOnePlace() throws IOException {
+    SimulatedDisk disk = damage(new SimulatedDisk());
+    heal(disk);
+    damage(disk);
+    SimulatedDisk before = disk.afterKill();
+    List<String> files = before.list().stream().filter(FileNames::isOfStore).toList();
+    List<SimulatedDisk> crashes = new ArrayList<>();
+    Random random = new Random(1);
+    disk.observe(
+        operation -> {
+          crashes.add(disk.afterKill());
+          for (int i = 0; i < 3 && operation != SimulatedDisk.Operation.WRITE; i++) {
+            crashes.add(disk.afterPowerCut(random));
+          }
+        });
+    heal(disk);
+
+    int inPlace = 0;
+    for (SimulatedDisk left : crashes) {
+      Recovered found = storage(left).recoverOrQuarantine();
+      assertThat(found.entries()).isEmpty();
+      boolean isSetAside = found.predecessor().orElseThrow() instanceof Predecessor.SetAside;
+      inPlace += isSetAside ? 0 : 1;
+      String prefix = isSetAside ? "damaged-2-" : "";
+      for (String name : files) {
+        assertThat(left.writtenSectors(prefix + name)).isEqualTo(before.writtenSectors(name));
+      }
+      assertThat(left.list().stream().filter(name -> name.startsWith("damaged-")))
+          .isNotEmpty()
+          .allMatch(name -> name.startsWith(isSetAside ? "damaged-2-" : "damaged-1-"));
+    }
+    assertThat(inPlace).isBetween(1, crashes.size() / 2);
+  }
+
+  @Test
+  void theThirdDamageIsFinalUntilTheOperatorDeletesTheCopy() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    heal(damage(disk));
+    heal(damage(disk));
+    damage(disk);
+
+    assertThatThrownBy(() -> storage(disk).recoverOrQuarantine())
+        .hasMessageContainingAll(FIRST, "disk is probably failing")
+        .matches(refused -> ((StorageException) refused).damage().isPresent());
+    for (String name : disk.list().subSet("damaged-", "damaged.")) {
+      disk.delete(name);
+    }
+    heal(disk);
+  }
+
+  @Test
+  void theDirectoryOfAnotherPeerIsNotHealed() throws IOException {
+    SimulatedDisk disk = damage(new SimulatedDisk());
+    disk.truncate(FileNames.LOG_END, 0);
+    StorageIdentity other = new StorageIdentity("test-cluster", new PeerId(1));
+
+    assertThatThrownBy(() -> new StorageCore(disk, other, Workload.SMALL).recoverOrQuarantine())
+        .hasMessageContaining("belongs to");
+  }
+
+  /** A directory can be opened for reading, and every read of it fails. */
+  @Test
+  void aFileThatTheDiskCannotReadIsDamaged(@TempDir Path directory) throws IOException {
+    Files.createDirectory(directory.resolve(FileNames.LOG_END));
+    LogEnd end = new LogEnd(new UncachedDisk(directory, () -> {}));
+
+    assertThatThrownBy(() -> end.read(new TreeSet<>(List.of(FileNames.LOG_END))))
+        .matches(refused -> ((StorageException) refused).damage().isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "seg-00000001.db, 2050",
+    "seg-00000002.db, 2048",
+    "seg-00000002.db, -1",
+    "seg-00000003.db, 2049",
+    "snap-3-1.db, 2050",
+    "snap-3-1.db, -1",
+    "log-end.db, 0"
+  })
+  void aScrubFindsDamageAndASnapshotReplacesIt(String file, int sector) throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = fill(disk);
+    Scrub scrub = core.scrub(disk);
+    assertThat(scrub.pass()).isEmpty();
+    if (sector < 0) {
+      disk.delete(file);
+    } else if (sector == 0) {
+      disk.truncate(file, 0);
+    } else {
+      disk.replaceSector(file, sector, new byte[0]);
+    }
+    assertThat(scrub.pass()).singleElement().asString().contains(file);
+
+    core.beginSegment();
+    snapshot(core, LAST);
+    core.commit(List.of(new Batch(99, null, LAST, 0, List.of())));
+    core.tidy();
+
+    assertThat(scrub.pass()).isEmpty();
+    assertThat(scrub.pass()).isEmpty();
+    assertThat(storage(disk.afterKill()).recover().head()).isEqualTo(LAST);
+  }
+
+  @Test
+  void anUncachedReadReturnsTheBytesAtAnyOffset(@TempDir Path directory) throws IOException {
+    byte[] bytes = new byte[10_000];
+    new Random(1).nextBytes(bytes);
+    Files.write(directory.resolve("file"), bytes);
+    try (DiskFiles.DiskFile file = new UncachedDisk(directory, () -> {}).open("file")) {
+      for (int offset : new int[] {0, 1, 4_096, 9_000, 10_000}) {
+        byte[] read = new byte[5_000];
+        int length = file.read(offset, read, 0, read.length);
+        assertThat(Arrays.copyOf(read, length))
+            .isEqualTo(Arrays.copyOfRange(bytes, offset, Math.min(offset + 5_000, bytes.length)));
+      }
+    }
+  }
+}
