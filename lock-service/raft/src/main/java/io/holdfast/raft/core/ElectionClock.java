@@ -72,11 +72,15 @@ final class ElectionClock {
   void leaderDisconnected(long nowNanos) {
     leaderHeard = false;
     hastyCampaigns = HASTY_CAMPAIGNS_MAX;
+    campaignSoon(nowNanos);
+  }
+
+  /** After a short random delay, because other peers may have the same reason. */
+  void campaignSoon(long nowNanos) {
     hasten(nowNanos + random.nextLong(timing.disconnectDelayMaxNanos()));
   }
 
-  /** Campaigns at this time at the latest. */
-  void hasten(long atNanos) {
+  private void hasten(long atNanos) {
     if (atNanos - deadlineNanos < 0) {
       deadlineNanos = atNanos;
     }

@@ -274,6 +274,7 @@ final class LeaderRole {
     transfer.begin(target);
     PeerTracker tracker = trackers.get(target);
     if (tracker != null) {
+      tracker.spare(false);
       transfer.advance(tracker);
     }
     return null;
@@ -399,15 +400,16 @@ final class LeaderRole {
   }
 
   /**
-   * Whether the commit did without this voter, and nobody else waits for it: neither its clients
-   * nor a leader that looks for a successor.
+   * Whether the commit did without this voter. One whose clients asked something lately is needed
+   * for their grants, and all are needed if the leader may have to choose a successor.
    */
   private boolean isSpare(PeerTracker tracker) {
     return tracker.matchIndex() < state.commitIndex()
         && state.configuration().isVoter(tracker.peer())
-        && state.now() - tracker.askedNanos() > state.timing.heartbeatNanos()
+        && state.now() - tracker.askedNanos() > state.timing.electionTimeoutMinNanos()
         && strainedHeartbeats == 0
-        && transfer.target() == null;
+        && transfer.target() == null
+        && (shortages.isEmpty() || shortages.keySet().stream().noneMatch(this::isShort));
   }
 
   void sendToSpares() {

@@ -130,7 +130,7 @@ public final class RaftCore {
     }
   }
 
-  /** A peer passed on a request, so its clients wait for what it applies. */
+  /** A peer passed on a request, so its clients may wait for what it applies. */
   public void servesClients(PeerId peer) {
     if (roles.leading != null) {
       roles.leading.servesClients(peer);

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
  *     time drawn from [0, this), and a few times more at two to seven times this if the votes are
  *     split; 1 or more
  * @param gatherMicrosMax a busy leader lets an entry wait for others for so long at most, so that
- *     they share messages and forced writes; 0 for no waiting. It is cut to one heartbeat
+ *     they share messages and forced writes; 0 for no waiting. It is cut to one heartbeat. A
+ *     follower that the majority does without gets its entries up to six times as late
  */
 public record Timing(
     long heartbeatMillis,

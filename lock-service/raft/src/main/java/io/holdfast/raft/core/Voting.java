@@ -33,13 +33,13 @@ final class Voting {
 
   /**
    * Changes neither term nor vote. If the leader has fallen silent and the candidate lacks entries
-   * of this peer, this one campaigns now in its place: under load, one follower is usually behind.
+   * of this peer, this one campaigns soon in its place: under load, one follower is usually behind.
    */
   void onPreVoteRequest(PeerId from, PreVoteRequest request) {
     boolean isNext = request.campaignTerm() > state.currentTerm();
     boolean granted = isNext && mayLead(request.lastEntry());
     if (isNext && !granted && state.leader() != null) {
-      state.clock.hasten(state.now());
+      state.clock.campaignSoon(state.now());
     }
     state.outbox.send(from, new PreVoteReply(state.currentTerm(), request.campaignTerm(), granted));
   }

@@ -24,8 +24,10 @@ class SpareFollowerTest {
     bench = CoreBench.ofFresh(3, timing);
     leader = bench.core(1);
     bench.elect(1);
-    bench.tick(1, timing.heartbeatMillis() + 1);
-    bench.settle();
+    for (int heartbeat = 0; heartbeat < 7; heartbeat++) {
+      bench.tick(1, timing.heartbeatMillis());
+      bench.settle();
+    }
     commitAfter(1, 2);
   }
 
@@ -107,6 +109,24 @@ class SpareFollowerTest {
   }
 
   @Test
+  void whileAPeerRunsShortAllStayFitToLead() {
+    leader.runsShort(id(2));
+    commitAfter(1, 2);
+
+    assertThat(commitAfter(1, 2)).isNotEmpty().doesNotContain(0);
+  }
+
+  @Test
+  void aTransferToItDoesNotWait() {
+    commitAfter(1, 2);
+
+    leader.transferLeadership(id(3));
+    bench.settle();
+
+    assertThat(bench.core(3).role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test
   void withoutGatheringAllGetEachEntryAtOnce() {
     start(new Timing(50, 300, 600, 2_000, 30, 0));
 
@@ -114,18 +134,17 @@ class SpareFollowerTest {
   }
 
   @Test
-  void itsCampaignMakesTheFollowerWithTheLongerLogCampaignAtOnce() {
+  void itsCampaignMakesTheFollowerWithTheLongerLogCampaignSoon() {
     commitAfter(1, 2);
-    bench.core(2).peerDisconnected(id(1));
-    bench.core(3).peerDisconnected(id(1));
-    assertThat(bench.core(2).nextDeadlineNanos()).isGreaterThan(bench.nowNanos());
+    bench.tick(2, 300);
+    assertThat(bench.core(2).nextDeadlineNanos() - bench.nowNanos()).isGreaterThan(30_000_000);
 
     bench.step(
         3,
         2,
         new PreVoteRequest(
             leader.currentTerm(), leader.currentTerm() + 1, bench.core(3).lastEntry()));
-    bench.tick(2, 0);
+    bench.tick(2, 30);
 
     assertThat(bench.core(2).role()).isEqualTo(Role.PRE_CANDIDATE);
   }

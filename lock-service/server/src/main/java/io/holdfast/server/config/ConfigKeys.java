@@ -175,7 +175,7 @@ public final class ConfigKeys {
           "Maximum time that a busy leader delays a request to batch it with others, so that they"
               + " share messages and fsyncs. The leader chooses the delay from its commit time and"
               + " the requests in flight. A follower that the majority does not need gets its"
-              + " entries up to five times as late. 0 disables both.");
+              + " entries up to six times as late. 0 disables both.");
   public static final ConfigKey<Integer> RAFT_ELECTION_TIMEOUT_MIN_MILLIS =
       defaulted(
           "raft.election-timeout-min-millis",
