@@ -51,8 +51,8 @@
     <!-- A module's test classes that run under Failsafe although their names do not end in IT: those that start
          processes, a browser or a database server, and slow ones. -->
     <integration.tests/>
-    <!-- A module's integration tests that run only when -Dit.test names them, as the nightly workflow does. -->
-    <nightly.tests/>
+    <!-- The JUnit tags that Surefire and Failsafe leave out. '.ci/run nightly' runs those tests. -->
+    <excludedGroups>nightly</excludedGroups>
     <!-- How many of a module's integration tests run at once. Those that start processes mostly wait. -->
     <integration.forks>1</integration.forks>
     <!-- Most test JVMs end before C2 pays for its compilations. Modules whose tests compute for long clear this. -->
@@ -541,7 +541,7 @@
               <include>**/*IT.java,${integration.tests}</include>
             </includes>
             <excludes>
-              <exclude>**/*$*,${nightly.tests}</exclude>
+              <exclude>**/*$*</exclude>
             </excludes>
           </configuration>
           <executions>

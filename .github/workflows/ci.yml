@@ -12,7 +12,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 jobs:
   full:
-    name: every test, on JDK 17
+    name: all checks, on JDK 17
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

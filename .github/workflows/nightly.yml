@@ -77,10 +77,10 @@ jobs:
           name: chaos-index
           path: chaos-index
           retention-days: 90
-  faults:
-    name: every fault on its own
+  tests:
+    name: the tests with the tag nightly
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
@@ -88,9 +88,7 @@ jobs:
           distribution: temurin
           java-version: "17"
           cache: maven
-      - run: docker/start-docker.sh
-      - run: mvn -B -ntp -DskipTests -pl chaos/holdfast -am install
-      - run: mvn -B -ntp -pl chaos/holdfast failsafe:integration-test failsafe:verify -Dit.test=ContainerFaultsIT
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run nightly
   simulate:
     name: simulated clusters under the attack ${{ matrix.attack }}, from seeds that no earlier run used
     runs-on: ubuntu-24.04
@@ -195,19 +193,6 @@ jobs:
         with:
           name: fuzz-findings
           path: lock-service/server/target/fuzz/*.findings
-  shedlock:
-    name: ShedLock's own tests while leaders are killed
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - run: mvn -B -ntp -DskipTests -pl lock-service/integrations/shedlock -am install
-      - run: mvn -B -ntp -pl lock-service/integrations/shedlock failsafe:integration-test failsafe:verify -Dit.test=ShedLockFailOverIT
   embedded:
     name: an embedded peer in ${{ matrix.name }}
     runs-on: ubuntu-24.04

@@ -15,7 +15,6 @@
     <module.name>io.holdfast.chaos.holdfast</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <integration.tests>FormerVersionTest, ProcessRunTest</integration.tests>
-    <nightly.tests>ContainerFaultsIT</nightly.tests>
   </properties>
 
   <dependencies>

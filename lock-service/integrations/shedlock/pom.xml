@@ -15,7 +15,6 @@
   <properties>
     <module.name>io.holdfast.shedlock</module.name>
     <integration.tests>ShedLockOnPeersTest</integration.tests>
-    <nightly.tests>ShedLockFailOverIT</nightly.tests>
   </properties>
 
   <dependencies>

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client generated from the OpenAPI file, in another language, does what a client has to do. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("nightly")
 class GeneratedClientTest {
   private static final Path TOOLS = Path.of("target", "client-generator").toAbsolutePath();
   private static final String TYPESCRIPT =

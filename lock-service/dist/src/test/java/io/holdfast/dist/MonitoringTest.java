@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class MonitoringTest {
   }
 
   @Test
+  @Tag("nightly")
   void everyAlertFiresForItsFaultAndEveryPanelHasData() throws Exception {
     assumeTrue(canRun(), "root and Prometheus (apt install prometheus)");
     Path rules = FILES.resolve("alerts.yaml");

@@ -7,6 +7,7 @@ import io.holdfast.cli.http.HttpApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ class StatefulSetTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("nightly")
   void locksStayWhileTheSetGrowsShrinksMovesAndLosesADisk() throws Exception {
     try (LocalStatefulSet set = new LocalStatefulSet(folder)) {
       set.scale(3);

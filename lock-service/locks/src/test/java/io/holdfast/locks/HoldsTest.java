@@ -8,6 +8,7 @@ import io.holdfast.api.Holder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One acquire is one hold: what feature level 1 changes, and how the way there is. */
@@ -260,6 +261,7 @@ class HoldsTest {
 
   /** A peer of level 1 refuses there, and applies the same log. */
   @Test
+  @Tag("nightly")
   void locksThatNobodyUsesStayWhileAPeerOfLevelOneIsLeft() {
     Machine mixed = new Machine();
     mixed.apply(new Command.Activate(1));

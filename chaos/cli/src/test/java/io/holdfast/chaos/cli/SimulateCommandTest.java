@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -60,6 +61,7 @@ class SimulateCommandTest {
   }
 
   @Test
+  @Tag("nightly")
   void aPlantedBugMeetsEveryAttackAndTheReportNamesTheOneThatFoundIt(@TempDir Path reports) {
     String[] args = {
       "--bug",

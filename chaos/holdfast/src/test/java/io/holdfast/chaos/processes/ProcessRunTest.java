@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ class ProcessRunTest {
 
   /** The archive is the program before feature level 1; .ci/former-program made it. */
   @Test
+  @Tag("nightly")
   void locksHoldWhileTheFormerProgramIsReplaced() throws Exception {
     Path former = root.resolve("former-program.jar");
     try (InputStream packed = ProcessRunTest.class.getResourceAsStream("/former-program.jar.gz");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.sim.SimAttack;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ class BugHunterTest {
   }
 
   @Test
+  @Tag("nightly")
   void aBugThatItsOwnAttackMissesMeetsTheOthers() {
     // Only applications release a group of leases as a whole.
     PlantedBug real = CATALOGUE.named("C07");

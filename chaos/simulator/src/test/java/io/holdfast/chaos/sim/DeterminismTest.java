@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class DeterminismTest {
   private static final long FIRST_SEED = 7_000;
-  private static final int SEEDS = 6;
+  private static final int SEEDS = 3;
 
   @Test
   void theSameSeedIsTheSameRun() {

@@ -13,13 +13,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The seeds that every build runs: those that found something once, and a fixed number of others.
- * {@code -Dholdfast.simulate.seeds=10000} runs more.
+ * The seeds that found something once, and a fixed number of others. {@code
+ * -Dholdfast.simulate.seeds=10000} makes the nightly test run more.
  */
 class SeedsTest {
   private static final int SEEDS = Integer.getInteger("holdfast.simulate.seeds", 200);
@@ -48,6 +49,14 @@ class SeedsTest {
   }
 
   @Test
+  void theFirstSeedsFindNothing() {
+    for (long seed = 1; seed <= 25; seed++) {
+      assertClean(SimRun.run(seed, SimOptions.DRAWN));
+    }
+  }
+
+  @Test
+  @Tag("nightly")
   void noSeedFindsAnythingAndTogetherTheyReachTheRarePaths() {
     Coverage coverage = new Coverage();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {

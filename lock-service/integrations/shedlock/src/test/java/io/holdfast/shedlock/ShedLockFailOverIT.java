@@ -2,8 +2,10 @@ package io.holdfast.shedlock;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** Each test begins when the leader has just been killed. Takes minutes, so it runs at night. */
+@Tag("nightly")
 class ShedLockFailOverIT extends ShedLockSuite {
   private int killed;
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class SpecificationTest {
         "Restores | ByTheClock=FALSE                            | a second restore repeats tokens",
         "Heartbeats | MatchedOnly=FALSE                         | a heartbeat commits another's entry",
       })
+  @Tag("nightly")
   void withoutARuleDataIsLost(String module, String change, String what) throws Exception {
     assertThat(check(module, change)).as(what).containsPattern("is violated");
   }
@@ -82,6 +84,7 @@ class SpecificationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("leaseRules")
+  @Tag("nightly")
   void everyLeaseRuleIsNecessary(String rule, String model, String property, String step)
       throws Exception {
     // These counterexamples need no cached lock, and are found sooner without.
@@ -148,6 +151,7 @@ class SpecificationTest {
     "forced,   PROPERTY,  NeverLeasedByRepeat",
     "cached,   PROPERTY,  NeverReusedWhileWanted",
   })
+  @Tag("nightly")
   void theLeaseModelIsNotVacuous(String model, String kind, String claim) throws Exception {
     assertThat(check("Lease-" + model, "", kind + " " + claim)).contains(claim + " is violated");
   }
