@@ -25,7 +25,7 @@ final class PeerThreads {
   private static final long TERMINATION_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   /** The trace exporter's HTTP client, the JDK's or OkHttp, ends its daemon threads only later. */
-  private static final Pattern HTTP_CLIENT_THREADS = Pattern.compile("HttpClient-|OkHttp|Okio");
+  private static final Pattern HTTP_CLIENT_THREADS = Pattern.compile("(?i)HttpClient-|OkHttp|Okio");
 
   private final ThreadGroup group;
 
@@ -54,7 +54,7 @@ final class PeerThreads {
    */
   void stop(Runnable stop) {
     try {
-      Object unused = call(Executors.callable(stop));
+      boolean unused = call(Executors.callable(stop, true));
     } catch (ExecutionException wrapped) {
       throw (RuntimeException) Objects.requireNonNull(wrapped.getCause());
     }
@@ -66,7 +66,7 @@ final class PeerThreads {
     thread.setDaemon(false);
     thread.start();
     try {
-      return Uninterruptibles.getUninterruptibly(task);
+      return Objects.requireNonNull(Uninterruptibles.getUninterruptibly(task));
     } catch (ExecutionException wrapped) {
       if (wrapped.getCause() instanceof Error error) {
         throw error;
