@@ -241,14 +241,17 @@ public final class Peer implements PeerPort, AutoCloseable {
   @Override
   public PeerState state() {
     Throwable broken = failure.get();
-    if (broken != null) {
-      return new PeerState(false, false, "the event loop failed: " + broken);
-    }
+    return broken == null
+        ? readiness.of(System.nanoTime(), ownState())
+        : new PeerState(false, false, "the event loop failed: " + broken);
+  }
+
+  private PeerState ownState() {
     PeerState state = service.state();
     return state.live() && storage.health().awaitsHealing()
         ? new PeerState(
             true, false, "has damaged data, and heals once a leader has a quorum without it")
-        : readiness.of(System.nanoTime(), state);
+        : state;
   }
 
   /** Whether the loop answers. It also does if the peer takes no part, and says why. */
@@ -314,7 +317,7 @@ public final class Peer implements PeerPort, AutoCloseable {
       }
       try {
         service.turn(nowNanos);
-        readiness.turn(nowNanos, service.state());
+        readiness.turn(nowNanos, ownState());
         noteLongTurn(System.nanoTime() - nowNanos);
         if (service.isReadyToExit()) {
           settled.countDown();
