@@ -2,6 +2,7 @@ package io.holdfast.raft.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.raft.driver.RaftNodeSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,45 @@ class FeatureLevelTest {
     assertThat(cluster.awaitLeader().node().status().featureLevel()).isZero();
     silent.start();
     cluster.agree("with it", 3);
-    assertThat(cluster.awaitLeader().node().status().featureLevel()).isEqualTo(1);
+    RaftPeer leader = cluster.awaitLeader();
+    cluster.runUntil("all confirm the level", 200, () -> leader.core().commonFeatureLevel() == 1);
+  }
+
+  @Test
+  void aNewClusterKnowsItsLevelWithTheFirstAnswers() {
+    RaftCluster cluster = cluster(List.of(3, 3, 3));
+    RaftPeer founder = cluster.peer(1);
+    cluster.runUntil(
+        "both have answered",
+        5_000,
+        () -> founder.core().trackers().stream().filter(it -> it.featureLevel() == 3).count() == 2);
+    assertThat(founder.core().commonFeatureLevel()).isEqualTo(3);
+  }
+
+  @Test
+  void aMemberThatStopsJustBeforeTheLastUpgradeHoldsTheLevelDown() {
+    RaftCluster cluster = cluster(List.of(3, 3, 2));
+    cluster.agree("all answer", 3);
+    RaftPeer leader = cluster.peer(1);
+    RaftPeer rolledBack = cluster.peer(2);
+    RaftPeer upgraded = cluster.peer(3);
+    rolledBack.crash();
+    restart(upgraded, 3);
+    long until = cluster.nowMillis() + 1_000;
+    while (cluster.nowMillis() < until) {
+      cluster.step();
+      assertThat(leader.core().commonFeatureLevel()).isLessThan(3);
+    }
+    restart(rolledBack, 2);
+    cluster.runUntil("the lower level", 1_000, () -> leader.core().commonFeatureLevel() == 2);
+    restart(rolledBack, 3);
+    cluster.runUntil("the higher level", 1_000, () -> leader.core().commonFeatureLevel() == 3);
+  }
+
+  private static void restart(RaftPeer peer, int level) {
+    peer.crash();
+    peer.configure(
+        RaftNodeSettings.defaults(peer.id(), peer.initialConfiguration()).withFeatureLevel(level));
+    peer.start();
   }
 }

@@ -58,6 +58,11 @@ final class LeaderRole {
   private boolean commitNotifyPending;
   private long commitNotifyNanos;
 
+  /** The feature level that every member had announced before {@link #announcedRound} began. */
+  private int announcedLevel;
+
+  private long announcedRound;
+
   LeaderRole(RaftState state) {
     this.state = state;
     this.gathering = new Gathering(state.timing.gatherNanosMax(), state.log().lastIndex());
@@ -73,6 +78,8 @@ final class LeaderRole {
   void start() {
     long lastBefore = state.log().lastIndex();
     trackMembers(lastBefore + 1);
+    announcedLevel = Math.max(state.foundersLevel, lowestLevel());
+    announcedRound = reads.round();
     firstOwnIndex = lastBefore + 1;
     state.append(Entry.noOp(new EntryId(state.currentTerm(), firstOwnIndex)));
     nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
@@ -288,6 +295,7 @@ final class LeaderRole {
     }
     PeerTracker tracker = known.store() == from.store() ? known : anotherStore(from);
     tracker.featureLevel(from.featureLevel());
+    announcedLevel = Math.min(announcedLevel, from.featureLevel());
     if (message instanceof AppendEntriesReply reply) {
       heard(tracker, reply.round());
       onAppendEntriesReply(tracker, reply);
@@ -459,22 +467,41 @@ final class LeaderRole {
   }
 
   /**
-   * The highest feature level that every member knows, as far as they answer. A silent member may
-   * be on its way back to an older program. A founder that the cluster began without does not count
-   * until it answers: it holds nothing, and may never run.
+   * The highest feature level that every member knows. An earlier answer proves nothing: that
+   * member may have been stopped for a rollback before the last one was upgraded. So all must
+   * answer a round that began when all had announced the level.
    */
   int commonFeatureLevel() {
+    for (PeerTracker tracker : trackers.values()) {
+      if (hasRun(tracker) && tracker.ackedRound() < announcedRound) {
+        return 0;
+      }
+    }
+    return announcedLevel;
+  }
+
+  private int lowestLevel() {
     int common = state.featureLevel;
     for (PeerTracker tracker : trackers.values()) {
-      boolean neverRan =
-          tracker.store() == Member.UNKNOWN_STORE && state.configuration().isVoter(tracker.peer());
-      if (!neverRan) {
-        boolean answers =
-            state.now() - tracker.lastHeardNanos() <= 2 * state.timing.heartbeatNanos();
-        common = Math.min(common, answers ? tracker.featureLevel() : 0);
+      if (hasRun(tracker)) {
+        common = Math.min(common, tracker.featureLevel());
       }
     }
     return common;
+  }
+
+  /** A founder that the cluster began without holds nothing, and may never run. */
+  private boolean hasRun(PeerTracker tracker) {
+    return tracker.store() != Member.UNKNOWN_STORE
+        || !state.configuration().isVoter(tracker.peer());
+  }
+
+  private void noteHigherLevel() {
+    int level = lowestLevel();
+    if (level > announcedLevel) {
+      announcedLevel = level;
+      announcedRound = reads.beginEmptyRound();
+    }
   }
 
   /** Since when a quorum, this peer included, was last heard. */
@@ -497,6 +524,7 @@ final class LeaderRole {
       if (reads.hasWaiting() && isReady()) {
         reads.beginRound(state.commitIndex());
       }
+      noteHigherLevel();
       replicator.heartbeat(trackers.values(), reads.round());
       handOverIfStrained();
       nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();

@@ -37,8 +37,11 @@ final class Newcomers {
   /** Only people act on it: the log alone decides what this peer may do. */
   private boolean toldOfRemoval;
 
+  private int lowestLevelAnswered;
+
   Newcomers(RaftState state, CoreSettings settings) {
     this.state = state;
+    lowestLevelAnswered = state.featureLevel;
     if (state.isUnfounded()) {
       founding =
           new Founding(
@@ -79,6 +82,7 @@ final class Newcomers {
       return false;
     }
     founding = null;
+    state.foundersLevel = lowestLevelAnswered;
     state.enterTerm(state.currentTerm() + 1, state.self);
     EntryId id = new EntryId(state.currentTerm(), state.log().lastIndex() + 1);
     state.append(Entry.configuration(id, first));
@@ -113,6 +117,7 @@ final class Newcomers {
 
   void onReply(Sender sender, FoundingReply reply) {
     if (founding != null) {
+      lowestLevelAnswered = Math.min(lowestLevelAnswered, sender.featureLevel());
       founding.onReply(sender, reply);
     }
   }

@@ -382,8 +382,8 @@ public final class RaftCore {
   }
 
   /**
-   * The highest feature level that every member has announced to this leader; 0 while one is
-   * silent, and on a peer that does not lead.
+   * The highest feature level that every member has confirmed to this leader; 0 until all have, and
+   * on a peer that does not lead.
    */
   public int commonFeatureLevel() {
     return roles.leading == null ? 0 : roles.leading.commonFeatureLevel();

@@ -31,6 +31,10 @@ final class RaftState {
   private final PersistQueue persist;
   final int featureLevel;
   final boolean replacesDamagedStore;
+
+  /** What all founders announced when this process bootstrapped the cluster; otherwise 0. */
+  int foundersLevel;
+
   private final long retainedEntries;
   private long nowNanos;
   private final RandomGenerator random;

@@ -69,6 +69,11 @@ final class ReadIndexTracker {
     }
   }
 
+  /** Begins a round that serves no read, and returns its number. */
+  long beginEmptyRound() {
+    return ++round;
+  }
+
   void confirmed(long quorumRound) {
     confirmedRound = Math.max(confirmedRound, Math.min(quorumRound, round));
   }

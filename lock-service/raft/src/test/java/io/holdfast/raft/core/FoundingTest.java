@@ -177,22 +177,6 @@ class FoundingTest {
     assertThat(told.commonFeatureLevel()).as("the absent founder does not count").isEqualTo(1);
   }
 
-  @Test
-  void theLevelOfAStoppedMemberIsUnknown() {
-    List.of(1, 2, 3).forEach(id -> add(id, EMPTY, false));
-    run(3_000);
-    RaftCore leader = cores.get(cores.get(new PeerId(1)).leader().orElseThrow());
-    assertThat(leader.commonFeatureLevel()).isEqualTo(1);
-
-    RaftCore stopped = cores.remove(new PeerId(leader.self().value() % 3 + 1));
-    run(200);
-    assertThat(leader.commonFeatureLevel()).as("it may return with an older program").isZero();
-
-    cores.put(stopped.self(), stopped);
-    run(200);
-    assertThat(leader.commonFeatureLevel()).isEqualTo(1);
-  }
-
   private static Recovered restoredBackup() {
     EntryId last = new EntryId(3, 1L << 32);
     SnapshotDescriptor backup =
