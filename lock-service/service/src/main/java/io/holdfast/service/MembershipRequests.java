@@ -120,6 +120,8 @@ final class MembershipRequests {
   private void move(Call call, Member to) {
     if (context.machine().level() < MOVE_LEVEL) {
       finish(call, Op.MOVE_MEMBER.notInForce());
+    } else if (ClusterView.founding(context) == 0) { // and so its members send no introductions
+      finish(call, refusal(null, "the upgrade is complete once every member responds; retry then"));
     } else if (cutsOff(context, call.request())) {
       handOver(call, mostUpToDate(), () -> offerAgain(call));
     } else {
