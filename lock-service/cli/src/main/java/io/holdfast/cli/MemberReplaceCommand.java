@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
           + " command again."
     },
     footer = {"", "Example:", "  holdfast member replace 3 4 10.0.0.4:7800 10.0.0.4:7070"})
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
 final class MemberReplaceCommand extends MemberCommand.Base {
   private static final long POLL_MILLIS = 200;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
