@@ -10,6 +10,7 @@ import japicmp.model.JApiBehavior;
 import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
 import java.io.File;
 import java.io.IOException;
@@ -82,6 +83,15 @@ class PublishedJarsTest {
         .isEmpty();
   }
 
+  @Test
+  void aNewAttributeWithoutADefaultIsABreak() throws IOException {
+    String type = "type 2601 a/Locked java/lang/Object - java/lang/annotation/Annotation";
+    Path before = Signatures.stubs(List.of(type), folder.resolve("0.jar"));
+    Path changed =
+        Signatures.stubs(List.of(type, "method 401 value ()I -"), folder.resolve("1.jar"));
+    assertThat(breaks(List.of(before), List.of(changed))).anyMatch(it -> it.contains("value()"));
+  }
+
   private static List<String> breaks(List<Path> before, List<Path> today) {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
@@ -102,11 +112,18 @@ class PublishedJarsTest {
             .forEach(it -> add(breaks, name + " " + it.getFullyQualifiedName(), it));
         type.getFields().forEach(it -> add(breaks, name + "." + it.getName(), it));
         type.getConstructors().forEach(it -> add(breaks, name + parameters(it), it));
-        type.getMethods()
+        type.getMethods().stream()
+            .filter(it -> !isNewAttributeWithDefault(it))
             .forEach(it -> add(breaks, name + "." + it.getName() + parameters(it), it));
       }
     }
     return List.copyOf(breaks);
+  }
+
+  /** To japicmp, every new attribute of an annotation is an abstract method. */
+  private static boolean isNewAttributeWithDefault(JApiMethod method) {
+    return method.getChangeStatus() == JApiChangeStatus.NEW
+        && method.getNewMethod().get().getMethodInfo2().getAttribute("AnnotationDefault") != null;
   }
 
   private static void add(Set<String> breaks, String name, JApiCompatibility element) {
