@@ -319,11 +319,31 @@
   </build>
 
   <profiles>
-    <!-- Sources and Javadoc are the server's. They are added after the compiler has run. -->
+    <!-- Sources and Javadoc are those of the server's public package. They are added after the compiler has run. -->
     <profile>
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>server-sources</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <copy todir="${project.build.directory}/server-sources">
+                      <fileset dir="${project.basedir}/../server/src/main/java" includes="**/embedded/*.java"/>
+                    </copy>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
@@ -336,7 +356,7 @@
                 </goals>
                 <configuration>
                   <sources>
-                    <source>../server/src/main/java</source>
+                    <source>${project.build.directory}/server-sources</source>
                   </sources>
                 </configuration>
               </execution>
@@ -346,9 +366,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <sourceFileIncludes>
-                <sourceFileInclude>**/embedded/*.java</sourceFileInclude>
-              </sourceFileIncludes>
+              <legacyMode>true</legacyMode>
             </configuration>
           </plugin>
         </plugins>
