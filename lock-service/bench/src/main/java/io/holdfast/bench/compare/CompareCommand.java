@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  holdfast compare --systems holdfast,zookeeper --rounds 3",
       "  holdfast compare --columns 64x64 --seconds 5 --failovers 5",
-      "  holdfast compare --systems holdfast --baseline ../last-release --rounds 7",
+      "  holdfast compare --systems holdfast --baseline ../last-release --rounds 9",
       "  holdfast compare --full --out results"
     })
 public final class CompareCommand implements Callable<Integer> {
