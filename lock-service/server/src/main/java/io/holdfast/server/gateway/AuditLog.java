@@ -1,5 +1,6 @@
 package io.holdfast.server.gateway;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Op;
 import io.holdfast.api.Permission;
@@ -23,6 +24,10 @@ public final class AuditLog {
   /** The name under which the log's configuration knows the trail. */
   public static final String LOGGER = "io.holdfast.audit";
 
+  /** The result of a request whose connection ended first. It may still take effect. */
+  static final Reply.Failed UNANSWERED =
+      Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the response");
+
   private static final Logger TRAIL = LoggerFactory.getLogger(LOGGER);
 
   private final RepeatedEvent unauthorized = new RepeatedEvent();
@@ -42,12 +47,14 @@ public final class AuditLog {
   record Actor(String principal, String from, String reason) {}
 
   /**
-   * An administrative request was answered.
+   * An administrative request has ended.
    *
-   * @param index of its log entry, or of the last applied entry if it got none
+   * @param index of the last applied command when the peer answered; 0 if it did not
    */
   static void answered(Actor actor, Request request, Reply reply, long index) {
-    LoggingEventBuilder line = line(actor).addKeyValue("index", index);
+    // A membership change is no command; its reply has the index of its entry.
+    LoggingEventBuilder line =
+        line(actor, reply instanceof Reply.MemberList list ? list.index() : index);
     if (request instanceof Request.ForceRelease force) {
       line = line.addKeyValue("lock", force.lock());
     } else if (request instanceof Request.Forget forget) {
@@ -68,7 +75,12 @@ public final class AuditLog {
 
   /** Records what is no request of the protocol: a backup, or the end of a principal's sessions. */
   static void did(Actor actor, String what, String detail, long index) {
-    line(actor).addKeyValue("detail", detail).addKeyValue("index", index).log(what);
+    line(actor, index).addKeyValue("detail", detail).log(what);
+  }
+
+  /** As {@link #did}, for what was refused or not completed. */
+  static void failed(Actor actor, String what, String detail, Reply.Failed why, long index) {
+    line(actor, index).addKeyValue("detail", detail).addKeyValue("result", result(why)).log(what);
   }
 
   /**
@@ -107,9 +119,12 @@ public final class AuditLog {
     return more == 0 ? line : line.addKeyValue("moreLikeIt", more);
   }
 
-  private static LoggingEventBuilder line(Actor actor) {
+  private static LoggingEventBuilder line(Actor actor, long index) {
     LoggingEventBuilder line = line(actor.principal(), actor.from());
-    return actor.reason().isEmpty() ? line : line.addKeyValue("reason", actor.reason());
+    if (!actor.reason().isEmpty()) {
+      line = line.addKeyValue("reason", actor.reason());
+    }
+    return index == 0 ? line : line.addKeyValue("index", index);
   }
 
   private static LoggingEventBuilder line(String principal, String from) {

@@ -86,15 +86,23 @@ final class EndSessions implements HttpCall.Responder {
       ask(call, List.of(new Request.ListSessions(after, PAGE, false)));
       return;
     }
-    AuditLog.did(
-        call.actor(), "endSessions", ended + " sessions of " + principal, call.answeredIndex());
     if (failure != null) {
       call.end(failure);
     } else {
+      AuditLog.did(call.actor(), "endSessions", progress(), call.answeredIndex());
       call.end(
           200,
           StatusPages.JSON,
           Buffer.buffer("{\"result\":\"sessionsEnded\",\"sessions\":" + ended + "}"));
     }
+  }
+
+  @Override
+  public void aborted(HttpCall call, Reply.Failed why) {
+    AuditLog.failed(call.actor(), "endSessions", progress(), why, call.answeredIndex());
+  }
+
+  private String progress() {
+    return ended + " sessions of " + principal;
   }
 }

@@ -52,6 +52,9 @@ final class HttpCall extends LoopClient {
 
     /** The client went away before the end of the answer. */
     default void abandoned(HttpCall call) {}
+
+    /** The call ends with a problem, or because its connection does. */
+    default void aborted(HttpCall call, Reply.Failed why) {}
   }
 
   /** The plain way: the answer ends the call. */
@@ -291,13 +294,24 @@ final class HttpCall extends LoopClient {
     }
     if (message instanceof ServerMessage.Answer answer) {
       unanswered = false;
-      if (audited != null) {
-        AuditLog.answered(actor(), audited, answer.reply(), answeredIndex);
-        audited = null;
-      }
+      audit(answer.reply());
       responder.answer(this, answer.reply());
     } else if (message instanceof Event event) {
       responder.event(this, event);
+    }
+  }
+
+  private void audit(Reply result) {
+    if (audited != null) {
+      AuditLog.answered(actor(), audited, result, answeredIndex);
+      audited = null;
+    }
+  }
+
+  private void abort(Reply.Failed why) {
+    if (state != State.ENDED) {
+      audit(why);
+      responder.aborted(this, why);
     }
   }
 
@@ -334,6 +348,7 @@ final class HttpCall extends LoopClient {
 
   /** Answers with a problem. */
   void end(HttpProblem problem) {
+    abort(problem.failure());
     parts.metrics().add(GatewayCounter.HTTP_PROBLEMS);
     int status = problem.status();
     byte[] body = ProtocolCodec.encodeProblem(problem.failure(), status);
@@ -396,6 +411,7 @@ final class HttpCall extends LoopClient {
 
   /** Cuts the client off. */
   void cutOff() {
+    abort(AuditLog.UNANSWERED);
     finish();
     request.connection().close();
   }
@@ -409,6 +425,7 @@ final class HttpCall extends LoopClient {
 
   private void closed() {
     if (state != State.ENDED) {
+      abort(AuditLog.UNANSWERED);
       responder.abandoned(this);
       finish();
     }

@@ -109,6 +109,13 @@ final class SnapshotDownload implements BackupSink, HttpCall.Responder {
         });
   }
 
+  @Override
+  public void aborted(HttpCall abortedCall, Reply.Failed why) {
+    if (!begun) {
+      AuditLog.failed(call.actor(), "snapshot", "not begun", why, 0);
+    }
+  }
+
   /** The client went away, or was too slow for longer than a connection may be idle. */
   @Override
   public void abandoned(HttpCall abandonedCall) {

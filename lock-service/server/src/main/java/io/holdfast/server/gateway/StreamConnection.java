@@ -269,7 +269,7 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
     }
   }
 
-  private void answer(long id, Reply reply) {
+  private void audit(long id, Reply reply) {
     Map<Long, Audited> open = audited;
     Audited asked = open == null ? null : open.remove(id);
     if (asked != null) {
@@ -279,6 +279,10 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
           reply,
           asked.index());
     }
+  }
+
+  private void answer(long id, Reply reply) {
+    audit(id, reply);
     Integer weight = unanswered.remove(id);
     if (weight != null) {
       parts.admission().requestsEnded(share(), weight);
@@ -357,6 +361,7 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       parts.admission().leave(share);
       share = null;
     }
+    unanswered.keySet().forEach(id -> audit(id, AuditLog.UNANSWERED));
     unanswered.clear();
     leaving.clear();
     unread().onTaken(() -> {});

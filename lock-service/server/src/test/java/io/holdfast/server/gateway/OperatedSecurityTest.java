@@ -14,10 +14,12 @@ import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.PemFile;
 import io.holdfast.server.security.Principals;
 import io.holdfast.server.security.PrincipalsException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** What an operator does while the peer runs: replaces secrets, ends sessions, reads the trail. */
@@ -159,6 +163,56 @@ class OperatedSecurityTest {
       stream.send("{\"id\":2,\"op\":\"forget\",\"lock\":\"jobs/1\"}");
       stream.next();
       assertThat(line("forget")).contains("index=\"41\"");
+    }
+  }
+
+  @Test
+  void aMembershipChangeIsRecordedWithItsOwnIndex() throws Exception {
+    try (GatewayHarness harness = GatewayHarness.open()) {
+      assertThat(harness.delete("/v1/members/4").statusCode()).isEqualTo(200);
+      assertThat(line("removeMember")).contains("index=\"42\"");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/v1/members/4, removeMember", "/v1/sessions?principal=worker, endSessions"})
+  void aRequestWhoseCallerLeavesIsRecorded(String path, String event) throws Exception {
+    try (GatewayHarness harness = GatewayHarness.open()) {
+      harness.peer.answer(request -> null);
+      try (Socket socket = harness.socket()) {
+        String head = "DELETE " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
+        socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+        harness.peer.takeAsked();
+      }
+      harness.peer.takeClosed();
+      assertThat(line(event)).contains("result=\"outcome-unknown\"").doesNotContain("index=");
+    }
+  }
+
+  @Test
+  void aRequestOnAStreamThatEndsIsRecorded() throws Exception {
+    try (GatewayHarness harness = GatewayHarness.open()) {
+      try (RawStream stream = harness.stream().hello()) {
+        harness.peer.answer(request -> null);
+        stream.send("{\"id\":2,\"op\":\"forget\",\"lock\":\"jobs/1\"}");
+        harness.peer.takeAsked();
+      }
+      harness.peer.takeClosed();
+      assertThat(line("forget")).contains("result=\"outcome-unknown\"");
+    }
+  }
+
+  @Test
+  void requestsThatThePeerRefusesAreRecordedOnce() throws Exception {
+    try (GatewayHarness harness = GatewayHarness.open()) {
+      assertThat(harness.get("/v1/snapshot").statusCode()).isEqualTo(503);
+      assertThat(line("snapshot")).contains("result=\"unavailable\"");
+      harness.peer.accept(false);
+      assertThat(harness.delete("/v1/members/4").statusCode()).isEqualTo(503);
+      assertThat(harness.delete("/v1/sessions?principal=worker").statusCode()).isEqualTo(503);
+      assertThat(lines.list)
+          .extracting(ILoggingEvent::getMessage)
+          .containsExactly("snapshot", "removeMember", "endSessions");
     }
   }
 
