@@ -25,18 +25,23 @@ class MoveScenarioTest {
   @Test
   void aPeerThatMissedAMoveFollowsTheMovedPeer() {
     RaftCluster cluster = movedWhileTheFifthWasDown();
-    RaftPeer leader = cluster.awaitLeader();
-    RaftPeer moved = cluster.peer(4);
-    leader
-        .node()
-        .execute(
-            () ->
-                leader
-                    .node()
-                    .transferLeadership(moved.id(), Recording.transfer(new ArrayList<>())));
-    cluster.runUntil("the moved peer leads", 2_000, moved::isLeader);
+    transferTo(cluster, cluster.peer(4));
     cluster.peer(5).start();
     cluster.agree("all five", 5);
+  }
+
+  @Test
+  void anIntroducedAddressDoesNotReturnWhenTheMemberMovesBack() {
+    RaftCluster cluster = movedWhileTheFifthWasDown();
+    transferTo(cluster, cluster.peer(4));
+    cluster.peer(5).start();
+    cluster.agree("all five", 5);
+
+    transferTo(cluster, cluster.peer(1));
+    cluster.reconfigure(MembershipChange.move(RaftCluster.member(4)));
+    cluster.agree("moved back, but not restarted", 4);
+    assertThat(cluster.peer(5).core().contacts())
+        .anyMatch(it -> it.hasAddressesOf(RaftCluster.member(4)));
   }
 
   @Test
@@ -105,6 +110,12 @@ class MoveScenarioTest {
       cluster.agree("moved " + id, 4);
     }
     return cluster;
+  }
+
+  private static void transferTo(RaftCluster cluster, RaftPeer next) {
+    var node = cluster.awaitLeader().node();
+    node.execute(() -> node.transferLeadership(next.id(), Recording.transfer(new ArrayList<>())));
+    cluster.runUntil(next.id() + " leads", 2_000, next::isLeader);
   }
 
   private static Member at(RaftPeer peer, String address) {

@@ -44,6 +44,18 @@ final class Addresses {
         : stored;
   }
 
+  /** A correction must not apply again if the member later moves back. */
+  void dropOutdatedCorrections() {
+    SortedMap<PeerId, Member> members = state.configuration().members();
+    corrections
+        .entrySet()
+        .removeIf(
+            it -> {
+              Member member = members.get(it.getKey());
+              return member != null && !member.peerAddress().equals(it.getValue().stored());
+            });
+  }
+
   ListedAddresses listed() {
     return listed;
   }

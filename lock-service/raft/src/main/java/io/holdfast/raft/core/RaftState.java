@@ -302,7 +302,7 @@ final class RaftState {
     log.append(entry);
     boolean changed = configurations.appended(entry);
     if (changed) {
-      outbox.configurationChanged();
+      configurationChanged();
     }
     return changed;
   }
@@ -315,8 +315,13 @@ final class RaftState {
     log.truncateFrom(index);
     persist.truncatedFrom(index);
     if (configurations.truncatedFrom(index)) {
-      outbox.configurationChanged();
+      configurationChanged();
     }
+  }
+
+  private void configurationChanged() {
+    addresses.dropOutdatedCorrections();
+    outbox.configurationChanged();
   }
 
   /** Never repeats a number: an answer may arrive when this peer already leads another term. */
@@ -408,7 +413,7 @@ final class RaftState {
     log.resetTo(last);
     persist.replacedBy(last);
     configurations.reset(received.configurationEntry(), received.configuration());
-    outbox.configurationChanged();
+    configurationChanged();
     commitIndex = last.index();
     snapshot = received;
     toRestore = received;

@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param ready leads and has applied an entry of its own term
  * @param durableIndex the last index of the local log that is durable here
  * @param snapshotIndex the last index covered by the newest local snapshot; 0 when there is none
- * @param featureLevel the highest feature level that every member has announced to this leader; 0
- *     while one is silent, and on a peer that does not lead. What needs a level must not be written
+ * @param featureLevel the highest feature level that every member has confirmed to this leader; 0
+ *     until all have, and on a peer that does not lead. What needs a level must not be written
  *     before it is reached
  * @param peers the other members as the leader knows them; empty on others
  * @param degradedReason why the peer takes no part until it is restarted
