@@ -38,6 +38,9 @@ class MembersTest {
       Reply.MemberList added = client.call(Reply.MemberList.class, ADD);
       assertThat(rolesOf(added))
           .isEqualTo("peer-1 voter, peer-2 voter, peer-3 voter, peer-4 learner");
+      assertThat(added.index())
+          .as("the audit trail's index")
+          .isEqualTo(cluster.leader().core().configurationAt(added.index()).entry().index());
       assertThat(client.call(ADD)).as("asked again").isInstanceOf(Reply.MemberList.class);
       Reply promoted = client.call(new Request.PromoteMember("peer-4"));
       for (int i = 0; i < 100 && promoted instanceof Reply.Failed failed; i++) {
@@ -144,6 +147,46 @@ class MembersTest {
     Reply reply =
         cluster.client(cluster.settledLeader()).call(new Request.MoveMember("2", "new:1", "new:2"));
     assertThat(reply).isEqualTo(Op.MOVE_MEMBER.notInForce());
+  }
+
+  /** Without an identity, a moved member could not introduce itself to one that missed the move. */
+  @Test
+  void noMemberMovesInAClusterWithoutAnIdentity() {
+    ServiceCluster cluster = upgradedButNotYetIdentified();
+    ServicePeer former = cluster.leader();
+    ServicePeer stopped = cluster.follower();
+    stopped.crash();
+    former.crash();
+    former.start();
+    ServiceCluster.Client client = cluster.client(cluster.settledLeader());
+    Request move = new Request.MoveMember(stopped.id().toString(), "new:1", "new:2");
+    assertRefused(client, move, ErrorCode.MEMBERSHIP_REFUSED, "once every member responds");
+
+    stopped.start();
+    cluster.world.runMillis(2_000);
+    client.call(Reply.MemberList.class, move);
+  }
+
+  /** The level and the identity follow an upgrade in either order; this finds the level first. */
+  private static ServiceCluster upgradedButNotYetIdentified() {
+    for (int seed = 1; seed <= 20; seed++) {
+      ServiceCluster cluster = new ServiceCluster(seed);
+      for (ServicePeer peer : cluster.peers()) {
+        peer.crash();
+        peer.foundByFormerProgram();
+        peer.start();
+      }
+      for (int millis = 0; millis < 1_000; millis++) {
+        for (ServicePeer peer : cluster.peers()) {
+          if (peer.machine().level() >= 6 && peer.core().configuration().founding() == 0) {
+            return cluster;
+          }
+          peer.node().execute(() -> {}); // An idle leader acts only at its heartbeats.
+        }
+        cluster.world.runMillis(1);
+      }
+    }
+    throw new AssertionError("the identity came first with every seed");
   }
 
   /** An operator who is told of success shuts the peer down, which an election may still need. */
