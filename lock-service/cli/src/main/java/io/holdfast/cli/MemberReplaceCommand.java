@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Replace a member with a new voter: add the new peer, wait until it has caught up, promote"
           + " it and remove the old one. An old peer that does not respond is removed before the"
-          + " promotion. Start the new peer with 'holdfast server --join' and an empty data"
+          + " promotion. If the new peer takes its address, it is removed first, once it has"
+          + " stopped. Start the new peer with 'holdfast server --join' and an empty data"
           + " directory. Progress goes to standard error. After an interruption, run the same"
           + " command again."
     },
@@ -27,6 +28,9 @@ import picocli.CommandLine.Parameters;
 final class MemberReplaceCommand extends MemberCommand.Base {
   private static final long POLL_MILLIS = 200;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+  /** Outlasts a leadership transfer. An addition that is refused longer needs other arguments. */
+  private static final int ADD_ATTEMPTS_MAX = 15;
 
   @Parameters(index = "0", paramLabel = "OLD", description = "Number of the peer to remove.")
   private String oldPeer;
@@ -68,6 +72,7 @@ final class MemberReplaceCommand extends MemberCommand.Base {
     long begun = System.nanoTime();
     Duration reportAgain = Duration.ZERO;
     Replacement.Step reported = Replacement.Step.DONE;
+    int refusedAdditions = 0;
     while (true) {
       Replacement.Step step = replacement.next(members);
       if (step == Replacement.Step.DONE) {
@@ -85,8 +90,10 @@ final class MemberReplaceCommand extends MemberCommand.Base {
       try {
         members = take(step, http, replacement);
       } catch (Problem refused) {
-        // The leader refuses these for the time being; a refused addition needs other arguments.
-        if (step == Replacement.Step.ADD
+        if (step == Replacement.Step.ADD) {
+          refusedAdditions++;
+        }
+        if (refusedAdditions == ADD_ATTEMPTS_MAX
             || !refused.code().equals(ErrorCode.MEMBERSHIP_REFUSED.wireName())) {
           throw refused;
         }

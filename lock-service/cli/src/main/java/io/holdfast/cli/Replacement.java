@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 record Replacement(String oldPeer, String newPeer, String peerAddress, String clientAddress) {
   private static final long SILENT_MILLIS_MAX = 2_000;
 
-  /** The lag at which the leader promotes a learner. */
+  /** The lag at which the leader promotes a learner. A voter may lag more under load. */
   private static final long LAG_MAX = 256;
 
   enum Step {
@@ -46,7 +46,7 @@ record Replacement(String oldPeer, String newPeer, String peerAddress, String cl
     if (votes && old.isMissingNode()) {
       return Step.DONE;
     }
-    if (!responds(fresh) || fresh.path("lag").asLong() > LAG_MAX) {
+    if (!responds(fresh) || (!votes && fresh.path("lag").asLong() > LAG_MAX)) {
       return Step.AWAIT_CATCH_UP;
     }
     return !votes && (old.isMissingNode() || responds(old)) ? Step.PROMOTE : Step.REMOVE;
@@ -74,8 +74,18 @@ record Replacement(String oldPeer, String newPeer, String peerAddress, String cl
           newPeer
               + " has replaced "
               + oldPeer
-              + "; update cluster.peers and the clients' endpoints";
+              + "; update cluster.peers and the clients' endpoints. "
+              + voters(members);
     };
+  }
+
+  /** If the new peer was a voter already, one was only removed, as in a resumed replacement. */
+  private static String voters(JsonNode members) {
+    long count = members.findValuesAsText("role").stream().filter("voter"::equals).count();
+    String text = "The cluster has " + count + " voter(s)";
+    return count % 2 == 1
+        ? text
+        : text + ". Warning: that tolerates no more failures than " + (count - 1) + "; add a voter";
   }
 
   /** A new leader counts silence from its election, but knows no log of a peer it has not heard. */

@@ -107,6 +107,13 @@ class RepairTest {
                 .lastToken())
         .isEqualTo(token);
 
+    for (Path file : before.keySet()) {
+      Files.write(directory.resolve(file), new byte[4096]);
+    }
+    assertThat(run("snapshot", "save", backup + "2", "--data-dir=" + directory))
+        .isEqualTo(ExitCodes.REFUSED);
+    assertThat(err.toString()).contains("is damaged", "keep it").doesNotContain("empty one");
+
     places.keySet().retainAll(List.of(1));
     Path restored = folder.resolve("restored");
     assertThat(

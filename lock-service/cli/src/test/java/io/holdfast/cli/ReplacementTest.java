@@ -4,7 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
 import io.holdfast.cli.http.HttpApi;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +28,7 @@ class ReplacementTest {
     "unheard voter, learner,        h4, REMOVE",
     "voter,        silent voter,    h4, AWAIT_CATCH_UP",
     "voter,        voter,           h4, REMOVE",
+    "voter,        lagging voter,   h4, REMOVE",
     "leaving,      voter,           h4, AWAIT_CHANGE",
     ",             learner,         h4, PROMOTE",
     ",             voter,           h4, DONE",
@@ -36,6 +44,61 @@ class ReplacementTest {
     add(rows, 4, fresh);
     assertThat(new Replacement("peer-3", "peer-4", host + ":1", host + ":2").next(members))
         .isEqualTo(step);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 2 voter(s). Warning", "3, 3 voter(s)"})
+  void theResultNamesTheVotersAndWarnsOfAnEvenNumber(int voters, String text) {
+    ObjectNode members = HttpApi.object();
+    ArrayNode rows = members.putArray("members");
+    add(rows, 9, "learner");
+    for (int i = 0; i < voters; i++) {
+      add(rows, 4 + i, "voter");
+    }
+    String said =
+        new Replacement("peer-3", "peer-4", "h4:1", "h4:2")
+            .describe(Replacement.Step.DONE, members);
+    assertThat(said).contains(text);
+    assertThat(said.contains("Warning")).isEqualTo(voters == 2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0, has replaced", "1000, 1, membership-refused: not now"})
+  void aRefusedAdditionIsRetriedForAWhile(int refusals, int exitCode, String text)
+      throws Exception {
+    AtomicInteger additions = new AtomicInteger();
+    HttpServer leader =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    leader.createContext(
+        "/",
+        exchange -> {
+          boolean refuses =
+              exchange.getRequestMethod().equals("POST") && additions.incrementAndGet() <= refusals;
+          ObjectNode answer = HttpApi.object();
+          if (refuses) {
+            answer.put("error", "membership-refused").put("detail", "not now");
+          } else {
+            add(answer.putArray("members"), additions.get() > refusals ? 4 : 3, "voter");
+          }
+          byte[] body = HttpApi.text(answer).getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(refuses ? 409 : 200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    leader.start();
+    try {
+      StringWriter said = new StringWriter();
+      PrintWriter out = new PrintWriter(said, true);
+      String line =
+          "member replace 3 4 h4:1 h4:2 --timeout=60s -e 127.0.0.1:"
+              + leader.getAddress().getPort();
+      assertThat(Main.commandLine().setOut(out).setErr(out).execute(line.split(" ", -1)))
+          .as("%s", said)
+          .isEqualTo(exitCode);
+      assertThat(said.toString()).contains(text);
+    } finally {
+      leader.stop(0);
+    }
   }
 
   private static void add(ArrayNode rows, int id, String state) {

@@ -89,6 +89,17 @@ class ClusterFilesTest {
         .doesNotContainKeys("data.heal", "session.ttl-max-millis");
   }
 
+  @Test
+  void aFurtherPeerOfARestoredClusterGetsItsNewId() throws Exception {
+    make("orders", "lock-1.example");
+    Path first = folder.resolve("orders/peer-1/holdfast.properties");
+    Files.writeString(first, Files.readString(first).replace("id = orders", "id=orders-2"));
+    make("--add", "orders", "lock-2.example");
+
+    assertThat(properties("orders/peer-2/holdfast.properties"))
+        .containsEntry("cluster.id", "orders-2");
+  }
+
   /** OpenSSL 3 adds them by default, so the test also reads what the script asks for. */
   @Test
   void everyCertificateHasBothKeyIdentifiers() throws Exception {

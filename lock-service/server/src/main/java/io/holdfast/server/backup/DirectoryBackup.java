@@ -48,7 +48,15 @@ public final class DirectoryBackup {
       }
       write(header, machine, file);
       return store.identity().peerId();
-    } catch (StorageException | IllegalArgumentException | IllegalStateException refused) {
+    } catch (StorageException refused) {
+      // The message of damage advises a peer to start empty, but this may be the last copy.
+      String why =
+          refused
+              .damage()
+              .map(it -> it + ". The directory is damaged and was left unchanged; keep it")
+              .orElse(String.valueOf(refused.getMessage()));
+      throw new BackupException("no backup was made: " + why, refused);
+    } catch (IllegalArgumentException | IllegalStateException refused) {
       throw new BackupException("no backup was made: " + refused.getMessage(), refused);
     }
   }
