@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.cluster.PeerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,5 +31,28 @@ class DamagedDataIT {
     assertThat(Path.of("../dist/systemd/holdfast.service"))
         .content()
         .containsPattern("(?m)^RestartPreventExitStatus=.*\\b" + code + "\\b");
+  }
+
+  @Test
+  void aPeerThatMayHealExitsIfItCannotRepairDamageWhileServing(@TempDir Path folder)
+      throws Exception {
+    ClusterPlan plan =
+        ClusterPlan.onFreePorts("damaged", folder, 1)
+            .with(List.of("data.heal = true", "data.scrub-interval-millis = 50"));
+    Path data = plan.peer(1).dataDirectory();
+
+    int code;
+    try (LocalCluster cluster = new LocalCluster(plan, List.of("-XX:TieredStopAtLevel=1"))) {
+      PeerProcess peer = cluster.start(1);
+      peer.awaitReady(Duration.ofSeconds(100));
+      Files.createDirectory(data.resolve("seg-00000002.db")); // in the way of the repair
+      Files.delete(data.resolve("seg-00000001.db"));
+      code = peer.awaitEnd();
+    }
+
+    assertThat(code).isEqualTo(ExitCodes.REFUSED);
+    assertThat(plan.peer(1).logFile())
+        .content()
+        .contains("seg-00000001.db: the file is missing; a restart heals this peer");
   }
 }

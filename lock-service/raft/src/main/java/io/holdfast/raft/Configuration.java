@@ -243,6 +243,11 @@ public record Configuration(
     return decoded;
   }
 
+  /** Whether a later version encoded the bytes, in a format that {@link #decode} rejects. */
+  public static boolean hasNewerFormat(byte[] bytes) {
+    return bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) > FORMAT_VERSION_FOUNDED;
+  }
+
   /** The oldest format that can express everything, so that older programs can read it. */
   private int formatVersion() {
     if (founding != 0 || members.values().stream().anyMatch(member -> member.store() != 0)) {

@@ -53,33 +53,55 @@ class HealingIT {
 
   @Test
   void aDamagedPeerVotesAgainWithoutAManualStepAndNoAcquireFails() throws Exception {
-    plan(3);
-    for (int id = 1; id <= 3; id++) {
-      start(id, "data.heal=true");
-    }
-    await(() -> peers.values().stream().allMatch(peer -> peer.state().ready()));
+    String[] settings = {
+      "data.heal=true", "data.scrub-interval-millis=50", "snapshot.log-entries=100"
+    };
+    startThree(settings);
     AtomicBoolean over = new AtomicBoolean();
     AtomicLong token = new AtomicLong();
     FutureTask<?> load = new FutureTask<>(() -> acquireUntil(over, token));
     new Thread(load, "load").start();
     try {
-      await(() -> token.get() > 50 || load.isDone());
+      awaitGrants(50, token, load);
       peers.remove(1).close();
       zeroFirstRecord(1, "seg-");
-      start(1, "data.heal=true");
-      await(() -> metric(1, "healings_total") == 1 && peers.get(1).state().ready());
-      await(() -> voters() == 3);
+      start(1, settings);
+      awaitHealed();
+      awaitGrants(10, token, load); // so that the promotion is no longer joint
+      double scrubs = metric(3, "scrubs_total");
+      await(() -> metric(3, "scrubs_total") >= scrubs + 2);
 
       // Only if the healed peer really votes is there still a majority.
       peers.remove(2).close();
-      long before = token.get();
-      await(() -> token.get() > before + 50 || load.isDone());
+      awaitGrants(50, token, load);
     } finally {
       over.set(true);
       load.get();
     }
-    assertThat(metric(1, "damaged")).isZero();
+    assertThat(findings(1) + findings(3)).as("false alarms of the scrub").isZero();
     assertThat(folder.resolve("peer-1/damaged-1-seg-00000001.db")).exists();
+  }
+
+  @Test
+  void aLeaderReplacesTheDamagedSnapshotThatAHealingPeerNeeds() throws Exception {
+    String[] settings = {"data.heal=true", "snapshot.log-entries=100", "snapshot.entries-kept=0"};
+    startThree(settings);
+    peers.remove(1).close();
+    try (HoldfastClient client = client()) {
+      for (int grant = 0; grant < 45; grant++) { // enough for one snapshot, and far from the next
+        client.lock("a").acquire(TIMEOUT).close();
+      }
+    }
+    await(() -> newest(2, "snap-").isPresent() && newest(3, "snap-").isPresent());
+    zeroRecords(2, "snap-", 4_096);
+    zeroRecords(3, "snap-", 4_096);
+    zeroFirstRecord(1, "seg-");
+
+    start(1, settings);
+    awaitHealed();
+
+    assertThat(findings(2) + findings(3)).isPositive();
+    assertThat(peers.values()).allMatch(peer -> peer.state().live() && !peer.failure().isDone());
   }
 
   @Test
@@ -102,6 +124,30 @@ class HealingIT {
     assertThat(metric(1, "damaged")).isEqualTo(1);
     assertThat(peers.get(1).state().live()).isTrue();
     assertThat(peers.get(1).state().detail()).contains("damaged data");
+  }
+
+  private void startThree(String... settings) throws Exception {
+    plan(3);
+    for (int id = 1; id <= 3; id++) {
+      start(id, settings);
+    }
+    await(() -> peers.values().stream().allMatch(peer -> peer.state().ready()));
+  }
+
+  private void awaitHealed() throws Exception {
+    await(() -> metric(1, "healings_total") == 1 && peers.get(1).state().ready());
+    await(() -> voters() == 3);
+  }
+
+  private static void awaitGrants(int count, AtomicLong token, FutureTask<?> load)
+      throws Exception {
+    long before = token.get();
+    await(() -> token.get() > before + count || load.isDone());
+  }
+
+  /** Damage that awaits its repair, or was repaired. */
+  private double findings(int id) throws IOException {
+    return metric(id, "damaged") + metric(id, "repairs_total");
   }
 
   private Void acquireUntil(AtomicBoolean over, AtomicLong token) throws Exception {
@@ -145,29 +191,33 @@ class HealingIT {
     }
   }
 
-  private void start(int id, String setting) throws Exception {
-    List<String> keys =
-        List.of(
-            "cluster.peers=" + String.join(",", members),
-            "peer.id=" + id,
-            "data.dir=" + folder.resolve("peer-" + id),
-            setting);
+  private void start(int id, String... settings) throws Exception {
+    List<String> keys = new ArrayList<>(List.of(settings));
+    keys.add("cluster.peers=" + String.join(",", members));
+    keys.add("peer.id=" + id);
+    keys.add("data.dir=" + folder.resolve("peer-" + id));
     Config config = Config.load(new ConfigSources(Optional.empty(), Map.of(), keys));
     peers.put(id, HoldfastServer.startEmbedded(config));
   }
 
-  /** In the newest file of a kind. */
   private void zeroFirstRecord(int id, String kind) throws IOException {
+    zeroRecords(id, kind, 64);
+  }
+
+  /** In the newest file of a kind. */
+  private void zeroRecords(int id, String kind, int bytes) throws IOException {
+    try (RandomAccessFile file =
+        new RandomAccessFile(newest(id, kind).orElseThrow().toFile(), "rw")) {
+      file.seek(RECORDS);
+      file.write(new byte[bytes]);
+    }
+  }
+
+  private Optional<Path> newest(int id, String kind) throws IOException {
     try (Stream<Path> files = Files.list(folder.resolve("peer-" + id))) {
-      Path newest =
-          files
-              .filter(file -> file.getFileName().toString().matches(kind + ".*db"))
-              .max(Comparator.naturalOrder())
-              .orElseThrow();
-      try (RandomAccessFile file = new RandomAccessFile(newest.toFile(), "rw")) {
-        file.seek(RECORDS);
-        file.write(new byte[64]);
-      }
+      return files
+          .filter(file -> file.getFileName().toString().matches(kind + ".*db"))
+          .max(Comparator.naturalOrder());
     }
   }
 

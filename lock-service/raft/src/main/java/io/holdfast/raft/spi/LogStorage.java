@@ -147,7 +147,7 @@ public interface LogStorage extends AutoCloseable {
     /** Also comes before the snapshot's end, if it cannot be written; no other answer follows. */
     void snapshotRejected(SnapshotDescriptor.Draft draft, String reason);
 
-    /** Bytes of a stored snapshot; null when it is no longer stored. */
+    /** Bytes of a stored snapshot; null when it is no longer stored, or is being replaced. */
     void snapshotRead(SnapshotId id, long offset, byte @Nullable [] bytes);
 
     /**

@@ -187,7 +187,8 @@ public final class EmbeddedPeer implements AutoCloseable {
   /**
    * Completes with the reason if an internal error stops the peer, where a peer's own process would
    * exit. Close the peer and start a new one, or restart the application. After a storage error the
-   * peer stays up instead and is not {@linkplain #isLive live}.
+   * peer stays up instead and is not {@linkplain #isLive live}. The exception is damaged data with
+   * {@code data.heal}, which the next start heals.
    */
   public CompletableFuture<String> failure() {
     // Asynchronous, because the peer's event loop reports the failure and cannot close the peer.

@@ -4,6 +4,7 @@ import io.holdfast.api.RequestMessage;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.driver.EventLoop;
+import io.holdfast.raft.driver.ForwardingListener;
 import io.holdfast.raft.driver.NodeRunner;
 import io.holdfast.raft.driver.RaftNode;
 import io.holdfast.raft.spi.StorageException;
@@ -72,7 +73,13 @@ public final class Peer implements PeerPort, AutoCloseable {
             settings.node().self(),
             settings.node().initialConfiguration().members().keySet(),
             settings.node().listed(),
-            service.listener());
+            new ForwardingListener<CommandResult>(service.listener()) {
+              @Override
+              public void degraded(String reason) {
+                super.degraded(reason);
+                storage.stopScrubbing();
+              }
+            });
     this.node =
         new RaftNode<>(settings.node(), storage, transport, machine, random.split(), events);
     service.bind(node);
@@ -112,8 +119,8 @@ public final class Peer implements PeerPort, AutoCloseable {
       throw refused;
     }
     peer.events.compareMembers(peer.node.status().configuration());
-    peer.runner.start();
     peer.storage.startScrubbing(() -> peer.node.execute(peer.node::compactLog));
+    peer.runner.start();
     LOG.info("{} of cluster {} started", settings.node().self(), peer.clusterId());
     return peer;
   }

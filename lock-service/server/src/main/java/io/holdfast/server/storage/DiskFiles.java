@@ -46,7 +46,7 @@ public interface DiskFiles {
   /** The file's name for messages to operators. */
   String describe(String name);
 
-  /** The disk could not deliver bytes of an open file, as with a bad sector. That is damage. */
+  /** The disk could not deliver bytes of an open file: a bad sector, or a volume that is away. */
   final class UnreadableException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -4,8 +4,9 @@ import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.DiskFiles.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -59,27 +60,46 @@ final class LogEnd {
    * @throws StorageException if no copy is readable
    */
   Position read(Set<String> names) {
-    if (!names.contains(FileNames.LOG_END)) {
-      return Position.NONE;
-    }
-    byte[] stored = new byte[pages.length];
+    return names.contains(FileNames.LOG_END) ? readCopies(new ArrayList<>()) : Position.NONE;
+  }
+
+  /** Reads the file as a start would, but tolerates no read error. */
+  void requireIntact() {
+    List<IOException> readErrors = new ArrayList<>();
+    Position unused = readCopies(readErrors);
+    requireNone(readErrors);
+  }
+
+  private Position readCopies(List<IOException> readErrors) {
+    Position highest = Position.NONE;
     try (DiskFile found = disk.open(FileNames.LOG_END)) {
-      found.read(0, stored, 0, stored.length);
+      for (int copy = 0; copy < COPIES; copy++) {
+        byte[] stored = new byte[COPY_BYTES];
+        try {
+          found.read((long) copy * PagedVolume.PAGE_BYTES, stored, 0, COPY_BYTES);
+        } catch (DiskFiles.UnreadableException e) {
+          readErrors.add(e);
+          continue;
+        }
+        ByteBuffer body = Frame.open(stored, FILE_NUMBER, 1);
+        Position position = body == null ? highest : new Position(body.getLong(), body.getLong());
+        highest = Position.ORDER.compare(position, highest) > 0 ? position : highest;
+      }
     } catch (IOException e) {
       throw StoreFile.ioFailure(description, "reading", e);
     }
-    Position highest = Position.NONE;
-    for (int copy = 0; copy < COPIES; copy++) {
-      int at = copy * PagedVolume.PAGE_BYTES;
-      ByteBuffer body = Frame.open(Arrays.copyOfRange(stored, at, at + COPY_BYTES), FILE_NUMBER, 1);
-      Position position = body == null ? highest : new Position(body.getLong(), body.getLong());
-      highest = Position.ORDER.compare(position, highest) > 0 ? position : highest;
-    }
     if (highest.equals(Position.NONE)) {
+      requireNone(readErrors);
       throw StoreFile.damaged(
           description, "both copies of the log's end marker are unreadable", null);
     }
     return highest;
+  }
+
+  private void requireNone(List<IOException> readErrors) {
+    if (!readErrors.isEmpty()) {
+      throw StoreFile.ioFailure(description, "reading", readErrors.get(0));
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.holdfast.server.storage;
 
+import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.spi.StorageException;
@@ -265,6 +266,19 @@ final class LogRecovery {
       throw unknownFormat(description, e);
     } catch (IllegalArgumentException e) {
       throw StoreFile.damaged(description, "record " + record + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** A newer format is no damage, so it is neither skipped nor healed. */
+  static Configuration decodeConfiguration(byte[] bytes, String description) {
+    try {
+      return Configuration.decode(bytes);
+    } catch (IllegalArgumentException e) {
+      if (Configuration.hasNewerFormat(bytes)) {
+        throw new StorageException(
+            description + ": " + e.getMessage() + ". Nothing was changed", e);
+      }
+      throw e;
     }
   }
 

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * gather and become the next record, with one commit for all of them (group commit). A second
  * thread reads, a third writes snapshots, so that neither delays a commit. The first exception on
  * any of them is final: nothing is retried, because after a failed force the disk may hold
- * anything.
+ * anything. Only damage that the reader finds is {@linkplain #startScrubbing repaired}.
  */
 public final class MapDbLogStorage implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(MapDbLogStorage.class);
@@ -46,6 +46,13 @@ public final class MapDbLogStorage implements LogStorage {
   private static final int READ_LENGTH_MAX = 1 << 20;
 
   private static final long PAUSE_WITHOUT_ROOM_MILLIS = 100;
+
+  /** With pauses that double, a read error at startup has about 8 seconds to pass. */
+  private static final int READ_RETRIES_MAX = 5;
+
+  private static final long FIRST_READ_PAUSE_MILLIS = 250;
+
+  private static final long FIRST_RECHECK_MILLIS = 10_000;
 
   private final StorageCore core;
   private final PatientDisk diskOfLog;
@@ -77,7 +84,7 @@ public final class MapDbLogStorage implements LogStorage {
   private long waitingBytes;
   private boolean commitScheduled;
   private @Nullable Workers workers;
-  private @Nullable Scrubber scrubber;
+  private volatile @Nullable Scrubber scrubber;
   private boolean closed;
 
   private record Workers(
@@ -155,7 +162,39 @@ public final class MapDbLogStorage implements LogStorage {
 
   @Override
   public Recovered recover() {
-    return settings.care().heals() ? core.recoverOrQuarantine() : core.recover();
+    return recover(FIRST_READ_PAUSE_MILLIS);
+  }
+
+  /**
+   * A read error may pass. A peer that heals therefore retries before it gives up its store, and
+   * any other reports an ordinary failure, after which its service manager restarts it.
+   */
+  Recovered recover(long firstPauseMillis) {
+    for (int retries = 0; ; retries++) {
+      try {
+        return core.recover();
+      } catch (StorageException refused) {
+        boolean mayPass = StoreFile.isReadError(refused);
+        if (!settings.care().heals()) {
+          throw mayPass ? asOrdinaryFailure(refused) : refused;
+        }
+        core.abandonLog();
+        if (!mayPass || retries == READ_RETRIES_MAX) {
+          return core.quarantine(refused);
+        }
+        LOG.warn("{}; retrying", refused.damage().orElseThrow());
+        try {
+          Thread.sleep(firstPauseMillis << retries);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          throw asOrdinaryFailure(refused);
+        }
+      }
+    }
+  }
+
+  private static StorageException asOrdinaryFailure(StorageException damage) {
+    return new StorageException(String.valueOf(damage.getMessage()), damage);
   }
 
   @Override
@@ -246,23 +285,38 @@ public final class MapDbLogStorage implements LogStorage {
   }
 
   /**
-   * Starts to reread the files at the interval of the settings. To replace damaged ones, the log
-   * continues in a new segment, and a snapshot retires everything before it.
+   * Starts to reread the files at the interval of the settings, and to replace those in which that
+   * or any other read finds damage: the log continues in a new segment, and a snapshot retires
+   * everything before it.
    *
    * @param compactLog has that snapshot taken; called on the thread that commits, so it must not
    *     wait
    */
   public void startScrubbing(Runnable compactLog) {
     long intervalMillis = settings.care().scrubIntervalMillis();
-    if (intervalMillis > 0) {
-      Runnable repair =
-          () -> {
-            afterNewSegment.set(compactLog);
-            syncLogEnd();
-          };
-      scrubber = new Scrubber(settings.directory(), core::scrub, intervalMillis, health(), repair);
-      scrubber.start();
+    Scrubber.Timing timing =
+        new Scrubber.Timing(
+            intervalMillis > 0 ? intervalMillis : Long.MAX_VALUE, FIRST_RECHECK_MILLIS);
+    Runnable repair =
+        () -> {
+          afterNewSegment.set(compactLog);
+          syncLogEnd();
+        };
+    Scrubber repairs = new Scrubber(settings.directory(), core::scrub, timing, health(), repair);
+    repairs.start();
+    scrubber = repairs;
+  }
+
+  /**
+   * For a peer that has stopped participating, and so takes no more snapshots. Damage that awaits
+   * its repair is then {@linkplain StorageHealth#failedByDamage final}. Any thread; does not wait.
+   */
+  public void stopScrubbing() {
+    Scrubber repairs = scrubber;
+    if (repairs != null) {
+      repairs.stop();
     }
+    health().repairsEnded();
   }
 
   public StorageHealth health() {
@@ -305,7 +359,25 @@ public final class MapDbLogStorage implements LogStorage {
     Workers started = workers();
     started
         .reader()
-        .execute(() -> started.listener().fetched(request.ticket(), core.fetch(request)));
+        .execute(
+            () -> {
+              List<Entry> entries = List.of();
+              try {
+                entries = core.fetch(request);
+              } catch (StorageException e) {
+                repairOrThrow(e);
+              }
+              started.listener().fetched(request.ticket(), entries);
+            });
+  }
+
+  /** What a reader finds damaged counts as no longer stored, which the repair makes true. */
+  private void repairOrThrow(StorageException failure) {
+    Scrubber repairs = scrubber;
+    if (repairs == null) {
+      throw failure;
+    }
+    repairs.report(failure.damage().orElseThrow(() -> failure));
   }
 
   @Override
@@ -323,10 +395,15 @@ public final class MapDbLogStorage implements LogStorage {
     started
         .reader()
         .execute(
-            () ->
-                started
-                    .listener()
-                    .snapshotRead(id, offset, core.readSnapshot(id, offset, lengthMax)));
+            () -> {
+              byte[] bytes = null;
+              try {
+                bytes = core.readSnapshot(id, offset, lengthMax);
+              } catch (StorageException e) {
+                repairOrThrow(e);
+              }
+              started.listener().snapshotRead(id, offset, bytes);
+            });
   }
 
   @Override
@@ -374,8 +451,9 @@ public final class MapDbLogStorage implements LogStorage {
     }
     closed = true;
     diskOfLog.endWaiting();
-    if (scrubber != null) {
-      scrubber.close();
+    Scrubber repairs = scrubber;
+    if (repairs != null) {
+      repairs.close();
     }
     Workers started = workers;
     try {

@@ -71,7 +71,7 @@ final class Salvage {
     } else if (operation instanceof LogOperation.Append append) {
       for (Entry entry : append.entries()) {
         if (entry.type() == EntryType.CONFIGURATION) {
-          note(Configuration.decode(entry.payload()));
+          note(LogRecovery.decodeConfiguration(entry.payload(), disk.describe(name)));
         }
       }
     }

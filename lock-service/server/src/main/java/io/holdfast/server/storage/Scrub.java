@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -33,14 +34,26 @@ public final class Scrub {
   }
 
   /**
-   * Reads each file once. The newest segment is read only if it was the newest in the previous pass
-   * too. A busy log soon seals it, so its commits never share a file with this reader.
+   * Reads each file once. Of the newest segment it reads only the first record, unless that was the
+   * newest in the previous pass too. A busy log soon seals it, so its commits hardly meet this
+   * reader.
    *
    * @return each damaged file with what is wrong with it
-   * @throws StorageException if a file cannot be opened
+   * @throws StorageException if a file cannot be opened, and no damage was found before it
    */
   public List<String> pass() {
     Set<String> found = new TreeSet<>();
+    try {
+      checkAll(found);
+    } catch (StorageException e) {
+      if (found.isEmpty()) {
+        throw e;
+      }
+    }
+    return new ArrayList<>(found);
+  }
+
+  private void checkAll(Set<String> found) {
     LogEnd.Position end = log.syncedEnd();
     boolean readsNewest = end.segment() == newestBefore;
     newestBefore = end.segment();
@@ -49,7 +62,7 @@ public final class Scrub {
       checkSegment(number, end).ifPresent(found::add);
     }
     if (readsNewest && list().contains(FileNames.LOG_END)) {
-      check(FileNames.LOG_END, () -> new LogEnd(disk).read(list()), () -> true)
+      check(FileNames.LOG_END, () -> new LogEnd(disk).requireIntact(), () -> true)
           .ifPresent(found::add);
     }
     for (EntryId snapshot : snapshotsInUse()) {
@@ -63,7 +76,6 @@ public final class Scrub {
         snapshots.markDamaged(snapshot);
       }
     }
-    return new ArrayList<>(found);
   }
 
   private Optional<String> checkSegment(long number, LogEnd.Position end) {
@@ -73,13 +85,12 @@ public final class Scrub {
       return check(FileNames.segment(number), () -> reader.verify(number, end.record()), inUse);
     }
     String next = FileNames.segment(number + 1);
-    return check(next, () -> reader.readStart(number + 1), inUse)
+    AtomicLong records = new AtomicLong();
+    return check(next, () -> records.set(reader.readStart(number + 1).previousRecords()), inUse)
         .or(
             () ->
                 check(
-                    FileNames.segment(number),
-                    () -> reader.verify(number, reader.readStart(number + 1).previousRecords()),
-                    inUse));
+                    FileNames.segment(number), () -> reader.verify(number, records.get()), inUse));
   }
 
   private long oldestSegment() {

@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -18,18 +19,25 @@ final class Scrubber implements AutoCloseable {
   /** A read is one slice of 64 KiB, so this allows 4 MiB a second. */
   private static final long PAUSE_BEFORE_READ_MILLIS = 16;
 
-  /** How soon a repair is checked. The time doubles while the damage remains. */
-  private static final long FIRST_RECHECK_MILLIS = 10_000;
-
   /** A read from a hung disk must not delay a shutdown. */
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
   private final CountDownLatch closing = new CountDownLatch(1);
+
+  /** Has a permit after a report or a stop, either of which outdates a wait or a pass. */
+  private final Semaphore news = new Semaphore(0);
+
   private final Thread thread = new Thread(this::run, "holdfast-storage-scrub");
   private final Scrub scrub;
-  private final long intervalMillis;
+  private final Timing timing;
   private final StorageHealth health;
   private final Runnable repair;
+
+  /**
+   * @param firstRecheckMillis how soon a repair is checked, or a failed pass retried. The time
+   *     doubles until a pass is clean
+   */
+  record Timing(long intervalMillis, long firstRecheckMillis) {}
 
   /**
    * @param repair begins to replace all files from memory; does not wait
@@ -37,11 +45,11 @@ final class Scrubber implements AutoCloseable {
   Scrubber(
       Path directory,
       Function<DiskFiles, Scrub> scrubOf,
-      long intervalMillis,
+      Timing timing,
       StorageHealth health,
       Runnable repair) {
     this.scrub = scrubOf.apply(new UncachedDisk(directory, this::pause));
-    this.intervalMillis = intervalMillis;
+    this.timing = timing;
     this.health = health;
     this.repair = repair;
   }
@@ -51,22 +59,29 @@ final class Scrubber implements AutoCloseable {
     thread.start();
   }
 
+  /** Another reader has found damage. Any thread; does not wait. */
+  void report(String damage) {
+    if (health.found(damage)) {
+      news.release();
+      replace(List.of(damage));
+    }
+  }
+
   private void run() {
-    long waitMillis = intervalMillis;
-    long recheckMillis = FIRST_RECHECK_MILLIS;
-    while (!closesWithin(waitMillis)) {
-      if (health.awaitsHealing() || !needsRepair()) {
-        waitMillis = intervalMillis;
-        recheckMillis = FIRST_RECHECK_MILLIS;
+    long waitMillis = timing.intervalMillis();
+    long recheckMillis = timing.firstRecheckMillis();
+    while (!closesWithin(0)) {
+      if (!hasNewsWithin(waitMillis) && (health.awaitsHealing() || passesCleanly())) {
+        waitMillis = timing.intervalMillis();
+        recheckMillis = timing.firstRecheckMillis();
       } else {
-        repair.run();
-        waitMillis = Math.min(intervalMillis, recheckMillis);
+        waitMillis = Math.min(timing.intervalMillis(), recheckMillis);
         recheckMillis = 2 * waitMillis;
       }
     }
   }
 
-  private boolean needsRepair() {
+  private boolean passesCleanly() {
     List<String> found;
     try {
       found = scrub.pass();
@@ -76,16 +91,35 @@ final class Scrubber implements AutoCloseable {
       }
       return false;
     }
+    if (hasNewsWithin(0)) {
+      return false;
+    }
+    if (health.scrubbed(found)) {
+      LOG.warn("the damaged files were replaced; the stored data is intact again");
+    }
+    if (!found.isEmpty()) {
+      replace(found);
+    }
+    return found.isEmpty();
+  }
+
+  private void replace(List<String> found) {
     for (String damage : found) {
       LOG.error(
           "{}. Stored data is damaged; replacing it with a snapshot of this peer's memory. Next"
               + " step: check the disk, and do not restart the peer until that has succeeded",
           damage);
     }
-    if (health.scrubbed(!found.isEmpty())) {
-      LOG.warn("the damaged files were replaced; the stored data is intact again");
+    repair.run();
+  }
+
+  private boolean hasNewsWithin(long millis) {
+    try {
+      return news.tryAcquire(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
     }
-    return !found.isEmpty();
   }
 
   private void pause() throws IOException {
@@ -103,9 +137,15 @@ final class Scrubber implements AutoCloseable {
     }
   }
 
+  /** Any thread; does not wait. */
+  void stop() {
+    closing.countDown();
+    news.release();
+  }
+
   @Override
   public void close() {
-    closing.countDown();
+    stop();
     try {
       thread.join(CLOSE_MILLIS_MAX);
     } catch (InterruptedException e) {

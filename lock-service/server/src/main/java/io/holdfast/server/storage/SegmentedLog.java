@@ -60,6 +60,10 @@ final class SegmentedLog {
   private boolean activeLetsSlotsWait;
   private long newestSegment;
   private long newestRecords;
+
+  /** Older segments may lie on bad sectors, so they do not become spares. */
+  private long firstReusableSegment;
+
   private List<StoreFile.Repair> repairs = List.of();
 
   SegmentedLog(DiskFiles disk, StorageIdentity identity, StorageLimits limits) {
@@ -147,9 +151,18 @@ final class SegmentedLog {
     return syncedEnd;
   }
 
-  /** Continues in a new segment, so that compaction can retire the present one. */
+  /**
+   * Continues in a new file, so that compaction can retire the present ones. None of them is used
+   * again, and no spare has to be zeroed first.
+   */
   void beginSegment() {
+    try {
+      spares.deleteAll();
+    } catch (IOException e) {
+      throw StoreFile.ioFailure(disk.describe(""), "deleting the spare segments", e);
+    }
     StoreFile unused = startSegment();
+    firstReusableSegment = newestSegment;
     markEnd();
   }
 
@@ -324,7 +337,12 @@ final class SegmentedLog {
       return;
     }
     for (long number : unneeded) {
-      removal.remove(FileNames.segment(number));
+      String name = FileNames.segment(number);
+      if (number < firstReusableSegment) {
+        disk.delete(name);
+      } else {
+        removal.remove(name);
+      }
     }
     unneeded.clear();
     disk.forceDirectory();

@@ -69,20 +69,25 @@ final class SnapshotStore {
    */
   Optional<SnapshotDescriptor> recover(SortedSet<String> names, EntryId head) {
     List<SnapshotDescriptor> readable = new ArrayList<>();
-    @Nullable StorageException firstDamage = null;
+    @Nullable StorageException refusal = null;
     for (EntryId last : FileNames.snapshots(names)) {
       try {
         readable.add(verify(last));
       } catch (SnapshotDamage e) {
-        firstDamage = firstDamage == null ? e.toRefusal() : firstDamage;
+        refusal = refusal == null ? e.toRefusal() : refusal;
         LOG.warn("{}", e.getMessage());
+      } catch (StorageException e) {
+        LOG.warn("{}; the snapshot is not used", e.damage().orElseThrow(() -> e));
+        if (last.index() >= head.index()) {
+          refusal = e; // a read error, so another attempt may succeed
+        }
       }
     }
     boolean covered =
         head.index() == 0
             || (!readable.isEmpty() && readable.get(0).last().index() >= head.index());
-    if (!covered && firstDamage != null) {
-      throw firstDamage;
+    if (!covered && refusal != null) {
+      throw refusal;
     }
     if (!covered) {
       throw StoreFile.damaged(
@@ -178,7 +183,23 @@ final class SnapshotStore {
 
   /** Bytes of a stored snapshot, fewer only at its end; null when it is no longer stored. */
   byte @Nullable [] read(SnapshotId id, long offset, int lengthMax) {
-    if (stored.stream().noneMatch(snapshot -> snapshot.id().equals(id))) {
+    try {
+      return readChunks(id, offset, lengthMax);
+    } catch (StorageException e) {
+      if (e.damage().isPresent()) {
+        markDamaged(id.last());
+        closeReader();
+      }
+      throw e;
+    }
+  }
+
+  private boolean isStored(SnapshotId id) {
+    return stored.stream().anyMatch(snapshot -> snapshot.id().equals(id));
+  }
+
+  private byte @Nullable [] readChunks(SnapshotId id, long offset, int lengthMax) {
+    if (!isStored(id)) {
       closeReader();
       return null;
     }
@@ -217,6 +238,9 @@ final class SnapshotStore {
     try {
       file = StoreFile.open(disk, name, id.last().index());
     } catch (NoSuchFileException e) {
+      if (isStored(id)) {
+        throw StoreFile.damaged(disk.describe(name), "the file is missing", e);
+      }
       return null;
     } catch (IOException e) {
       throw StoreFile.ioFailure(disk.describe(name), "opening", e);
@@ -318,7 +342,7 @@ final class SnapshotStore {
           description, "it covers " + headerLast + ", which does not match its name");
     }
     return new SnapshotDescriptor.Draft(
-        last, Configuration.decode(configuration), configurationEntry);
+        last, LogRecovery.decodeConfiguration(configuration, description), configurationEntry);
   }
 
   private static ByteBuffer readRecord(StoreFile file, long record, byte kind, String description) {

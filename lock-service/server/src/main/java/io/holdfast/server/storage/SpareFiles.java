@@ -103,6 +103,13 @@ final class SpareFiles {
     return new Blank(name, disk.create(name));
   }
 
+  void deleteAll() throws IOException {
+    while (!spares.isEmpty()) {
+      disk.delete(spares.element().name());
+      forgetFirst();
+    }
+  }
+
   private Spare first(long segment) throws IOException {
     if (spares.isEmpty()) {
       Spare spare = new Spare(FileNames.temporary(FileNames.segment(segment)), NEW_FILE_BYTES);

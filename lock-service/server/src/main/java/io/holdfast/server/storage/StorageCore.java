@@ -105,30 +105,44 @@ public final class StorageCore {
     try {
       return recover();
     } catch (StorageException refused) {
-      String damage = refused.damage().orElseThrow(() -> refused);
-      SortedSet<String> names = list();
-      int healings = SetAsideFiles.healings(names);
-      if (healings >= SetAsideFiles.HEALINGS_MAX) {
-        throw new StorageException(
-            damage
-                + ". Stored data is damaged again after "
-                + healings
-                + " healings, so the disk is probably failing; the data was left unchanged."
-                + " Next step: replace the disk and start this peer with an empty data"
-                + " directory. To heal on this disk once more, delete its files damaged-*",
-            refused,
-            damage);
-      }
-      Predecessor damaged = new Predecessor.InPlace(Salvage.clusters(disk, identity, names));
-      LOG.error(
-          "{}. Stored data is damaged. This peer will set it aside and rejoin as soon as a leader"
-              + " of its cluster has a quorum without it. Next step: check the disk. If the"
-              + " other peers cannot form a majority, restore a backup",
-          damage);
-      health.quarantined();
-      return new Recovered(
-          HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty(), Optional.of(damaged));
+      return quarantine(refused);
     }
+  }
+
+  /** The part of {@link #recoverOrQuarantine} that follows a failed {@link #recover}. */
+  Recovered quarantine(StorageException refused) {
+    String damage = refused.damage().orElseThrow(() -> refused);
+    SortedSet<String> names = list();
+    int healings = SetAsideFiles.healings(names);
+    if (healings >= SetAsideFiles.HEALINGS_MAX) {
+      throw new StorageException(
+          damage
+              + ". Stored data is damaged again after "
+              + healings
+              + " healings, so the disk is probably failing; the data was left unchanged."
+              + " Next step: replace the disk and start this peer with an empty data"
+              + " directory. To heal on this disk once more, delete its files damaged-*",
+          refused,
+          damage);
+    }
+    SortedSet<Long> clusters = Salvage.clusters(disk, identity, names);
+    LOG.error(
+        "{}. Stored data is damaged. This peer will set it aside and rejoin as soon as a leader"
+            + " of its cluster has a quorum without it. Next step: check the disk.{} If there"
+            + " are no other peers, or they cannot form a majority, restore a backup",
+        damage,
+        StoreFile.isReadError(refused)
+            ? " If this peer keeps waiting, restart it first: the read error may have passed."
+            : "");
+    if (clusters.isEmpty()) {
+      LOG.warn(
+          "no readable record names the cluster's identity, so this peer will join any cluster"
+              + " with its cluster.id that contacts it");
+    }
+    health.quarantined();
+    Predecessor damaged = new Predecessor.InPlace(clusters);
+    return new Recovered(
+        HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty(), Optional.of(damaged));
   }
 
   private void heal() {
@@ -241,7 +255,7 @@ public final class StorageCore {
     }
   }
 
-  /** Continues the log in a new segment. For the thread that commits. */
+  /** See {@link SegmentedLog#beginSegment}. For the thread that commits. */
   public void beginSegment() {
     log.beginSegment();
     tidy();

@@ -1,8 +1,11 @@
 package io.holdfast.server.storage;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** The damage that a storage has found and repaired since it was opened. Any thread. */
 public final class StorageHealth {
@@ -10,8 +13,8 @@ public final class StorageHealth {
   private final AtomicLong repairs = new AtomicLong();
   private final AtomicLong scrubs = new AtomicLong();
   private final CompletableFuture<String> failedByDamage = new CompletableFuture<>();
+  private final AtomicReference<@Nullable String> unrepaired = new AtomicReference<>();
   private volatile boolean awaitsHealing;
-  private volatile boolean awaitsRepair;
 
   /** Whether the store was found damaged at startup and is not set aside yet. */
   public boolean awaitsHealing() {
@@ -20,7 +23,7 @@ public final class StorageHealth {
 
   /** Whether any known damage remains. */
   public boolean isDamaged() {
-    return awaitsHealing || awaitsRepair || failedByDamage.isDone();
+    return awaitsHealing || unrepaired.get() != null || failedByDamage.isDone();
   }
 
   /** Stores that were set aside. */
@@ -38,7 +41,7 @@ public final class StorageHealth {
     return scrubs.get();
   }
 
-  /** Completes, with the finding, when the storage fails because data that it needs is damaged. */
+  /** Completes, with the finding, when the peer has stopped participating and has damaged data. */
   public CompletionStage<String> failedByDamage() {
     return failedByDamage;
   }
@@ -56,12 +59,26 @@ public final class StorageHealth {
     failedByDamage.complete(damage);
   }
 
+  void repairsEnded() {
+    String damage = unrepaired.get();
+    if (damage != null) {
+      failed(damage);
+    }
+  }
+
+  /**
+   * @return false if earlier damage still awaits its repair
+   */
+  boolean found(String damage) {
+    return unrepaired.compareAndSet(null, damage);
+  }
+
   /**
    * @return whether earlier damage is gone now
    */
-  boolean scrubbed(boolean foundDamage) {
-    boolean repaired = awaitsRepair && !foundDamage;
-    awaitsRepair = foundDamage;
+  boolean scrubbed(List<String> found) {
+    String before = unrepaired.getAndSet(found.isEmpty() ? null : found.get(0));
+    boolean repaired = before != null && found.isEmpty();
     if (repaired) {
       repairs.incrementAndGet();
     }

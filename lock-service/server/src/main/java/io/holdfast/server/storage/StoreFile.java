@@ -527,15 +527,18 @@ final class StoreFile implements Closeable {
 
   static StorageException ioFailure(String description, String what, Throwable cause) {
     String failure = description + ": " + what + " failed: " + Throwables.getRootCause(cause);
-    boolean isUnreadable =
-        Throwables.getCausalChain(cause).stream()
-            .anyMatch(DiskFiles.UnreadableException.class::isInstance);
     return new StorageException(
         failure
             + ". No further writes are attempted. Next step: check that the disk has"
             + " space and is healthy, then restart this peer",
         cause,
-        isUnreadable ? failure : null);
+        isReadError(cause) ? failure : null);
+  }
+
+  /** Unlike wrong bytes, such damage may be gone at the next attempt. */
+  static boolean isReadError(Throwable failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(DiskFiles.UnreadableException.class::isInstance);
   }
 
   static <T> T guarded(String description, String what, DiskAction<T> action) {

@@ -25,6 +25,7 @@ final class UncachedDisk implements DiskFiles {
   private final DiskFiles cached;
   private final Pace pace;
   private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
+  private boolean directIoWorked;
 
   UncachedDisk(Path directory, Pace pace) {
     this.directory = directory;
@@ -34,31 +35,49 @@ final class UncachedDisk implements DiskFiles {
 
   @Override
   public DiskFile open(String name) throws IOException {
-    Path path = directory.resolve(name);
-    try {
-      return openDirect(path);
-    } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
-      return new BlockReader(FileChannel.open(path, StandardOpenOption.READ), 1);
+    return hasDirectIo(name)
+        ? openDirect(name)
+        : new BlockReader(FileChannel.open(directory.resolve(name), StandardOpenOption.READ), 1);
+  }
+
+  /**
+   * Some file systems refuse direct I/O only at a read, which looks like a bad sector. So any file
+   * that can be read decides for all, beginning with this one. The lock file is left out: closing
+   * it would release the lock.
+   */
+  boolean hasDirectIo(String name) throws IOException {
+    directIoWorked =
+        directIoWorked
+            || readsDirectly(name)
+            || list().stream().filter(FileNames::isOfStore).anyMatch(this::readsDirectly);
+    return directIoWorked;
+  }
+
+  private boolean readsDirectly(String name) {
+    try (DiskFile file = openDirect(name)) {
+      return file.read(0, new byte[1], 0, 1) == 1;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
     }
   }
 
-  /** The option is in the module jdk.unsupported, which an application's runtime may lack. */
-  private DiskFile openDirect(Path path) throws IOException, ReflectiveOperationException {
-    OpenOption direct =
-        (OpenOption)
-            Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+  private DiskFile openDirect(String name) throws IOException {
+    Path path = directory.resolve(name);
     int blockBytes = (int) Files.getFileStore(path).getBlockSize();
     if (Integer.bitCount(blockBytes) != 1) {
       throw new IOException("no buffer can be aligned to blocks of " + blockBytes + " bytes");
     }
-    FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, direct);
+    return new BlockReader(FileChannel.open(path, StandardOpenOption.READ, direct()), blockBytes);
+  }
+
+  /** The option is in the module jdk.unsupported, which an application's runtime may lack. */
+  private static OpenOption direct() throws IOException {
     try {
-      channel.read(aligned(blockBytes, blockBytes), 0); // Some file systems refuse only now.
-    } catch (IOException e) {
-      channel.close();
-      throw e;
+      return (OpenOption)
+          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("this runtime has no direct I/O", e);
     }
-    return new BlockReader(channel, blockBytes);
   }
 
   /** Java 17 fails when it frees the aligned buffers that it would make by itself. */

@@ -9,11 +9,13 @@ import io.holdfast.raft.HardState;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.spi.LogStorage.Batch;
+import io.holdfast.raft.spi.LogStorage.Fetch;
 import io.holdfast.raft.spi.LogStorage.Predecessor;
 import io.holdfast.raft.spi.LogStorage.Recovered;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,12 +23,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Setting a damaged store aside, and finding and replacing damaged files of a running one. */
+@Timeout(120)
 class DamageCareTest {
   private static final long CLUSTER = 42;
   private static final int FIRST_RECORD_SECTOR = 2048;
@@ -34,6 +41,8 @@ class DamageCareTest {
   private static final String FIRST = "seg-00000001.db";
   private static final List<Batch> NEW_STORE =
       List.of(new Batch(1, new HardState(0, null, 99), null, 0, List.of()));
+
+  @TempDir private Path unusedDirectory;
 
   private static StorageCore storage(DiskFiles disk) {
     return new StorageCore(disk, Workload.IDENTITY, Workload.SMALL);
@@ -77,6 +86,178 @@ class DamageCareTest {
         .contains(new Predecessor.InPlace(new TreeSet<>(List.of(CLUSTER))));
     core.commit(NEW_STORE);
     core.closeLog();
+  }
+
+  private MapDbLogStorage threaded(SimulatedDisk disk, boolean heals) {
+    StorageSettings.Care care = new StorageSettings.Care(heals, 0);
+    return MapDbLogStorage.over(
+        disk,
+        failure -> false,
+        new StorageSettings(unusedDirectory, Workload.IDENTITY, Workload.SMALL, care));
+  }
+
+  /** So many reads that include a byte of a file fail. */
+  private static void failReads(SimulatedDisk disk, String file, long at, int times) {
+    AtomicInteger left = new AtomicInteger(times);
+    disk.observeReads(
+        (name, offset, length) -> {
+          if (name.equals(file)
+              && offset <= at
+              && at < offset + length
+              && left.getAndDecrement() > 0) {
+            throw new DiskFiles.UnreadableException(new IOException("Input/output error"));
+          }
+        });
+  }
+
+  private static boolean isDamage(Throwable refused) {
+    return ((StorageException) refused).damage().isPresent();
+  }
+
+  @Test
+  void aReadErrorAtStartupIsDamageOnlyIfItLastsAndThePeerMayHeal() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+
+    failReads(disk, FIRST, 0, 1);
+    try (MapDbLogStorage storage = threaded(disk, false)) {
+      assertThatThrownBy(storage::recover)
+          .hasMessageContaining("restart this peer")
+          .matches(refused -> !isDamage(refused));
+    }
+    failReads(disk, FIRST, 0, 3);
+    try (MapDbLogStorage storage = threaded(disk, true)) {
+      assertThat(storage.recover(0).entries()).hasSize(30);
+    }
+    failReads(disk, FIRST, 0, Integer.MAX_VALUE);
+    try (MapDbLogStorage storage = threaded(disk, true)) {
+      assertThat(storage.recover(0).predecessor()).containsInstanceOf(Predecessor.InPlace.class);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"snap-3-1.db, 0", "log-end.db, 0", "log-end.db, 4096"})
+  void aReadErrorInWhatIsNotNeededIsLeftToTheScrub(String file, long at) throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+    failReads(disk, file, at, Integer.MAX_VALUE);
+
+    StorageCore core = storage(disk);
+    assertThat(core.recover().entries()).hasSize(30);
+    assertThat(core.scrub(disk).pass()).singleElement().asString().contains(file);
+  }
+
+  @Test
+  void aReadErrorInTheNeededSnapshotIsTheReasonForTheRefusal() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = fill(disk);
+    snapshot(core, LAST);
+    core.commit(List.of(new Batch(99, null, new EntryId(1, 3), 0, List.of())));
+    disk.truncate(FileNames.snapshot(LAST), 0);
+    failReads(disk, "snap-3-1.db", 0, 1);
+
+    assertThatThrownBy(storage(disk)::recover).matches(StoreFile::isReadError);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"seg-00000001.db, false", "snap-3-1.db, false", "snap-3-1.db, true"})
+  void damageThatAReaderFindsStartsOneRepairAndIsNoFailure(String file, boolean missing)
+      throws Exception {
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+    RecordingListener listener = new RecordingListener();
+    Semaphore compactions = new Semaphore(0);
+    try (MapDbLogStorage storage = threaded(disk, false)) {
+      SnapshotDescriptor snapshot = storage.recover().snapshot().orElseThrow();
+      storage.start(listener);
+      storage.startScrubbing(compactions::release);
+      if (missing) {
+        disk.delete(file);
+      } else {
+        disk.replaceSector(file, FIRST_RECORD_SECTOR + 2, new byte[0]);
+      }
+      for (int attempt = 1; attempt <= 2; attempt++) {
+        if (file.equals(FIRST)) {
+          storage.fetch(new Fetch(attempt, 1, 10, 1 << 20));
+        } else {
+          storage.readSnapshot(snapshot.id(), 0, 5_000);
+        }
+        int answers = attempt;
+        listener.await("answer", () -> listener.fetched.size() + listener.read.size() == answers);
+        if (attempt == 1) {
+          compactions.acquire();
+        }
+      }
+      assertThat(storage.health().failedByDamage()).isNotDone();
+      storage.stopScrubbing();
+      assertThat(storage.health().failedByDamage()).isDone();
+    }
+    assertThat(compactions.availablePermits()).isZero();
+    assertThat(listener.failures).isEmpty();
+    assertThat(listener.fetched).allMatch(List::isEmpty);
+    assertThat(listener.read).allMatch(bytes -> bytes == null);
+  }
+
+  @Test
+  void aPassThatFailsIsRetriedBeforeTheNextInterval() throws Exception {
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = fill(disk);
+    AtomicBoolean failed = new AtomicBoolean();
+    disk.observeReads(
+        (name, offset, length) -> {
+          if (!failed.getAndSet(true)) {
+            throw new IOException("no damage");
+          }
+        });
+    Scrubber.Timing timing = new Scrubber.Timing(Long.MAX_VALUE, 1);
+    try (Scrubber scrubber =
+        new Scrubber(unusedDirectory, view -> core.scrub(disk), timing, core.health(), () -> {})) {
+      scrubber.start();
+      scrubber.report("damage");
+      while (core.health().repairs() == 0) {
+        Thread.sleep(10);
+      }
+    }
+    assertThat(failed).isTrue();
+    assertThat(core.health().isDamaged()).isFalse();
+  }
+
+  @Test
+  void aFileThatCannotBeCheckedDoesNotHideDamageInAnother() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = fill(disk);
+    disk.replaceSector(FIRST, FIRST_RECORD_SECTOR, new byte[0]);
+    disk.observeReads(
+        (name, offset, length) -> {
+          if (name.equals(FileNames.LOG_END)) {
+            throw new IOException("no damage");
+          }
+        });
+
+    assertThat(core.scrub(disk).pass()).singleElement().asString().contains(FIRST);
+  }
+
+  @Test
+  void aSnapshotWithANewerConfigurationIsNeitherSkippedNorHealed() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+    ByteBuffer header =
+        new SnapshotStore(disk, Workload.IDENTITY)
+            .header(new SnapshotDescriptor.Draft(LAST, Workload.CONFIGURATION, EntryId.NONE));
+    header.put(header.position() - Workload.CONFIGURATION.encode().length, (byte) 200);
+    String name = FileNames.snapshot(LAST);
+    StoreFile.Growth growth = new StoreFile.Growth(0, new SliceMemory(4));
+    try (StoreFile file = StoreFile.create(disk, name, name, LAST.index(), growth)) {
+      file.put(header);
+      file.commit();
+    }
+
+    for (int markerBytes : new int[] {8_192, 0}) { // also beside real damage
+      disk.truncate(FileNames.LOG_END, markerBytes);
+      assertThatThrownBy(storage(disk)::recoverOrQuarantine)
+          .hasMessageContainingAll(name, "version 200 is newer")
+          .matches(refused -> !isDamage(refused));
+    }
   }
 
   @Test
@@ -123,7 +304,7 @@ class DamageCareTest {
 
     assertThatThrownBy(() -> storage(disk).recoverOrQuarantine())
         .hasMessageContainingAll(FIRST, "disk is probably failing")
-        .matches(refused -> ((StorageException) refused).damage().isPresent());
+        .matches(DamageCareTest::isDamage);
     for (String name : disk.list().subSet("damaged-", "damaged.")) {
       disk.delete(name);
     }
@@ -147,7 +328,7 @@ class DamageCareTest {
     LogEnd end = new LogEnd(new UncachedDisk(directory, () -> {}));
 
     assertThatThrownBy(() -> end.read(new TreeSet<>(List.of(FileNames.LOG_END))))
-        .matches(refused -> ((StorageException) refused).damage().isPresent());
+        .matches(DamageCareTest::isDamage);
   }
 
   @ParameterizedTest
@@ -179,9 +360,26 @@ class DamageCareTest {
     core.commit(List.of(new Batch(99, null, LAST, 0, List.of())));
     core.tidy();
 
+    assertThat(disk.list()).as("spares").noneMatch(FileNames::isTemporary);
     assertThat(scrub.pass()).isEmpty();
     assertThat(scrub.pass()).isEmpty();
     assertThat(storage(disk.afterKill()).recover().head()).isEqualTo(LAST);
+  }
+
+  @Test
+  void anUnreadableFirstBlockDoesNotTurnDirectIoOff(@TempDir Path directory) throws IOException {
+    Files.write(directory.resolve(FileNames.LOG_END), new byte[8_192]);
+    Files.write(directory.resolve(FIRST), new byte[8_192]);
+    AtomicBoolean failed = new AtomicBoolean();
+    UncachedDisk.Pace failsOnce =
+        () -> {
+          if (!failed.getAndSet(true)) {
+            throw new IOException("Input/output error");
+          }
+        };
+
+    assertThat(new UncachedDisk(directory, failsOnce).hasDirectIo(FIRST))
+        .isEqualTo(new UncachedDisk(directory, () -> {}).hasDirectIo(FIRST));
   }
 
   @Test

@@ -41,6 +41,7 @@ public final class SimulatedDisk implements DiskFiles {
   private final List<NameChange> nameChanges = new ArrayList<>();
 
   private Observer observer = operation -> {};
+  private ReadObserver readObserver = (name, offset, length) -> {};
   private final Map<Operation, Integer> counts = new HashMap<>();
   private boolean failedForcesForget;
   private boolean locked;
@@ -58,6 +59,14 @@ public final class SimulatedDisk implements DiskFiles {
   /** Sees each operation first and may make it fail. */
   public interface Observer {
     void before(Operation operation) throws IOException;
+  }
+
+  /** Sees each read first and may make it fail. */
+  public interface ReadObserver {
+    /**
+     * @param name of the file when it was opened
+     */
+    void before(String name, long offset, int length) throws IOException;
   }
 
   private record NameChange(Map<String, @Nullable Node> names) {}
@@ -90,6 +99,11 @@ public final class SimulatedDisk implements DiskFiles {
   /** Replaces the observer of operations. */
   public void observe(Observer newObserver) {
     observer = newObserver;
+  }
+
+  /** Replaces the observer of reads. */
+  public void observeReads(ReadObserver newObserver) {
+    readObserver = newObserver;
   }
 
   /** A failed force leaves what was written visible, and forgets that the disk lacks it. */
@@ -128,7 +142,7 @@ public final class SimulatedDisk implements DiskFiles {
     Node node = new Node();
     visible.put(name, node);
     nameChanges.add(new NameChange(Map.of(name, node)));
-    return new OpenFile(node);
+    return new OpenFile(name, node);
   }
 
   @Override
@@ -137,7 +151,7 @@ public final class SimulatedDisk implements DiskFiles {
     if (node == null) {
       throw new NoSuchFileException(name);
     }
-    return new OpenFile(node);
+    return new OpenFile(name, node);
   }
 
   @Override
@@ -381,9 +395,11 @@ public final class SimulatedDisk implements DiskFiles {
   }
 
   private final class OpenFile implements DiskFile {
+    private final String name;
     private final Node node;
 
-    OpenFile(Node node) {
+    OpenFile(String name, Node node) {
+      this.name = name;
       this.node = node;
     }
 
@@ -417,7 +433,8 @@ public final class SimulatedDisk implements DiskFiles {
     }
 
     @Override
-    public int read(long offset, byte[] into, int from, int length) {
+    public int read(long offset, byte[] into, int from, int length) throws IOException {
+      readObserver.before(name, offset, length);
       int available = (int) Math.max(0, Math.min(length, node.size - offset));
       for (int done = 0; done < available; ) {
         long at = offset + done;
