@@ -15,9 +15,11 @@ import jakarta.validation.constraints.NotNull;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.aspectj.lang.JoinPoint;
 import org.aspectj.lang.annotation.Aspect;
 import org.aspectj.lang.annotation.Before;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
@@ -36,6 +39,8 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.retry.annotation.Backoff;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
@@ -44,9 +49,14 @@ import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * A job that is skipped when busy and keeps its lock, beside security, validation, caching and
@@ -64,7 +74,8 @@ class AdviceContractTest {
     DENIED,
     INVALID,
     CACHED,
-    RETRIED_BY_THE_CALLER
+    RETRIED_BY_THE_CALLER,
+    ROLLED_BACK_BY_THE_CALLER
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -120,12 +131,33 @@ class AdviceContractTest {
 
   static class Retried {
     @Retryable(backoff = @Backoff(1))
+    @HoldfastLock("job")
+    public String notKept(Supplier<String> work) {
+      return work.get();
+    }
+
+    @Retryable(backoff = @Backoff(1))
     @HoldfastLock(value = "job", waitFor = "0s", whenBusy = WhenBusy.SKIP, keepFor = "10m")
     public String value(Supplier<String> work) {
       return work.get();
     }
   }
 
+  static class Streams {
+    @HoldfastLock(value = "job", waitFor = "0s", whenBusy = WhenBusy.SKIP, keepFor = "10m")
+    public Flux<String> kept(Flux<String> work) {
+      return work;
+    }
+
+    @HoldfastLock(value = "job", waitFor = "0s", whenBusy = WhenBusy.SKIP)
+    public Flux<String> notKept(Flux<String> work) {
+      return work;
+    }
+  }
+
+  private final TransactionTemplate transaction =
+      new TransactionTemplate(
+          new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:advice")));
   private final InMemoryHoldfast holdfast = InMemoryHoldfast.inRealTime();
   private final HoldfastClient rival = holdfast.newClient();
   private final AnnotationConfigApplicationContext context =
@@ -134,7 +166,8 @@ class AdviceContractTest {
 
   @BeforeEach
   void start() {
-    context.register(HoldfastGuards.class, Advice.class, Audit.class, Jobs.class, Retried.class);
+    context.register(
+        HoldfastGuards.class, Advice.class, Audit.class, Jobs.class, Retried.class, Streams.class);
     context.registerBean("client", HoldfastClient.class, () -> holdfast.newClient());
     context.refresh();
     logIn("ROLE_ADMIN");
@@ -220,9 +253,90 @@ class AdviceContractTest {
             .hasStackTraceContaining("keepFor keeps lock 'job'")
             .hasRootCauseMessage("the first attempt");
       }
+      case ROLLED_BACK_BY_THE_CALLER -> {
+        if (returns == Returns.MONO) {
+          var failing = new ProbedTransactions(Mono.error(new ArithmeticException("the commit")));
+          Mono<String> job = context.getBean(Jobs.class).mono(this::succeed);
+          assertThatThrownBy(TransactionalOperator.create(failing).transactional(job)::block)
+              .hasMessage("the commit");
+        } else {
+          transaction.executeWithoutResult(
+              status -> {
+                call(returns, this::succeed);
+                status.setRollbackOnly();
+              });
+        }
+        assertThat(catchThrowable(() -> call(returns, this::succeed)))
+            .hasStackTraceContaining("did not commit its work");
+      }
     }
     assertThat(runs).hasValue(what == Case.CACHED ? 0 : 1);
     assertThat(rival.lock("job").tryAcquire()).as("kept").isEmpty();
+  }
+
+  @Test
+  void onlyARollbackToAnEarlierSavepointUndoesTheJob() {
+    transaction.executeWithoutResult(
+        status -> {
+          Object before = status.createSavepoint();
+          call(Returns.VALUE, this::succeed);
+          status.rollbackToSavepoint(status.createSavepoint());
+          assertThat(call(Returns.VALUE, this::succeed)).as("skipped").isNull();
+          status.rollbackToSavepoint(before);
+          assertThatThrownBy(() -> call(Returns.VALUE, this::succeed))
+              .hasStackTraceContaining("did not commit its work");
+        });
+  }
+
+  /** Cancels as a timeout does, when the work has emitted its rows and stalls. */
+  private static Flux<String> cancelled(UnaryOperator<Flux<String>> method, int rows) {
+    CompletableFuture<Boolean> stalled = new CompletableFuture<>();
+    Flux<String> stall = Flux.<String>never().doOnSubscribe(it -> stalled.complete(true));
+    Flux<String> job = method.apply(Flux.range(0, rows).map(String::valueOf).concatWith(stall));
+    Disposable subscription = job.subscribe();
+    stalled.join();
+    subscription.dispose();
+    return job;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aCallAfterACancellationIsNotSkipped(int rows) {
+    Streams streams = context.getBean(Streams.class);
+    Flux<String> job = cancelled(streams::kept, rows);
+    for (Flux<String> retry : List.of(job, streams.kept(Flux.just("done")))) {
+      assertThatThrownBy(retry::blockLast).hasRootCauseInstanceOf(CancellationException.class);
+    }
+  }
+
+  @Test
+  void aRetryAfterACancellationFailsIfTheLockIsBusy() throws Exception {
+    Flux<String> job = cancelled(context.getBean(Streams.class)::notKept, 0);
+    try (Lease unused = rival.lock("job").acquire()) {
+      assertThatThrownBy(job::blockLast).hasMessageContaining("does not get the lock again");
+    }
+  }
+
+  @Test
+  void aCancellationBetweenTheGrantAndTheWorkKeepsNothing() throws Exception {
+    CompletableFuture<Boolean> granted = new CompletableFuture<>();
+    Schedulers.onScheduleHook("job", work -> granted.complete(true) ? () -> {} : work);
+    try {
+      Disposable subscription = context.getBean(Streams.class).kept(Flux.never()).subscribe();
+      granted.get();
+      subscription.dispose();
+    } finally {
+      Schedulers.resetOnScheduleHook("job");
+    }
+    rival.lock("job").acquire(Duration.ofSeconds(30)).release();
+  }
+
+  @Test
+  void springRetryInTheCallersTransactionReleasesWithIt() throws Exception {
+    transaction.executeWithoutResult(
+        status -> context.getBean(Retried.class).notKept(this::failOnce));
+    rival.lock("job").acquire(Duration.ofSeconds(30)).release();
+    assertThat(runs).hasValue(2);
   }
 
   @Test

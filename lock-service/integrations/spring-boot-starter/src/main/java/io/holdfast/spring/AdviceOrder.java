@@ -3,7 +3,10 @@ package io.holdfast.spring;
 import io.holdfast.spring.GuardAdvisor.Side;
 import java.util.ArrayList;
 import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.IntroductionAdvisor;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
@@ -14,6 +17,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
  * It is not {@code Ordered}, so it runs after the post-processors that add advice.
  */
 final class AdviceOrder implements BeanPostProcessor {
+  private static final String ASPECTS = "org.springframework.aop.aspectj.";
   private static final String SECURITY = "org.springframework.security.";
   private static final String TRANSACTION = "org.springframework.transaction.";
   private static final boolean KOTLIN_FLOWS =
@@ -25,6 +29,7 @@ final class AdviceOrder implements BeanPostProcessor {
         level instanceof Advised proxy;
         level = AopProxyUtils.getSingletonTarget(level)) {
       moveInsideSecurity(proxy);
+      makeOuterAdviceRepeatable(proxy);
       List<Advisor> inner = remove(proxy, Side.INSIDE, proxy.getAdvisors().length);
       inner.forEach(proxy::addAdvisor);
       if (KOTLIN_FLOWS && !inner.isEmpty()) {
@@ -52,6 +57,30 @@ final class AdviceOrder implements BeanPostProcessor {
     if (!guards.isEmpty() && proxy.indexOf(ExposeInvocationInterceptor.ADVISOR) >= 0) {
       proxy.addAdvisor(at, ExposeInvocationInterceptor.ADVISOR);
     }
+  }
+
+  /** So that advice which proceeds more than once reaches the guards each time. */
+  private static void makeOuterAdviceRepeatable(Advised proxy) {
+    Advisor[] advisors = proxy.getAdvisors();
+    boolean outer = false;
+    for (int at = advisors.length - 1; at >= 0 && !proxy.isFrozen(); at--) {
+      if (advisors[at] instanceof GuardAdvisor guard) {
+        outer |= guard.side() == Side.OUTSIDE;
+      } else if (outer
+          && advisors[at] instanceof PointcutAdvisor advisor
+          && isReplaceable(advisor)
+          && advisor.getAdvice() instanceof MethodInterceptor advice) {
+        proxy.removeAdvisor(at);
+        proxy.addAdvisor(at, RepeatableInvocation.advisor(advisor.getPointcut(), advice));
+      }
+    }
+  }
+
+  /** Aspects proceed on clones already, and an introduction would lose its interfaces. */
+  private static boolean isReplaceable(Advisor advisor) {
+    return !isFrom(ASPECTS, advisor)
+        && !advisor.equals(ExposeInvocationInterceptor.ADVISOR)
+        && !(advisor instanceof IntroductionAdvisor);
   }
 
   private static boolean isFrom(String library, Advisor advisor) {

@@ -59,7 +59,14 @@ final class Hold {
 
   /** The work has failed, and {@code keepFor} applies all the same. */
   void keepAfter(Throwable failure) {
-    keptFailure.complete(failure);
+    if (keeps) {
+      keptFailure.complete(failure);
+    }
+  }
+
+  /** The caller's transaction has undone the work. */
+  void keepAfterRollback() {
+    keepAfter(new IllegalStateException("the transaction of its caller did not commit its work"));
   }
 
   void onKeptFailure(Consumer<Throwable> listener) {
@@ -82,6 +89,10 @@ final class Hold {
   /** The call's own work has ended; a transaction may still keep the leases. */
   void onFinished(Runnable listener) {
     CompletableFuture<Void> unused = finished.thenRun(listener);
+  }
+
+  boolean isFinished() {
+    return finished.isDone();
   }
 
   void onReleased(Runnable listener) {

@@ -47,7 +47,7 @@ public @interface HoldfastLock {
   /**
    * How long the lock stays taken after the method has returned, from {@code "0s"} to one day. For
    * scheduled methods: an instance whose clock is late then does not run the method again. It also
-   * applies if the method throws, unless it is {@code @Retryable}.
+   * applies if the method throws or is cancelled, unless it is {@code @Retryable}.
    */
   String keepFor() default "0s";
 

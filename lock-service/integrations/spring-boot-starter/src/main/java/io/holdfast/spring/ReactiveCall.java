@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -40,6 +41,12 @@ final class ReactiveCall {
 
   /** What a cancellation waits for: the subscriber, the call of subscribe, a coroutine. */
   private final AtomicInteger active = new AtomicInteger(1);
+
+  /** Set when the work begins. Guarded by this, as is {@link #ended}. */
+  private @Nullable Hold working;
+
+  /** The outcome is known, so a cancellation no longer changes it. */
+  private boolean ended;
 
   private ReactiveCall(GuardedMethod method, ProxyMethodInvocation invocation) {
     this.method = method;
@@ -97,7 +104,48 @@ final class ReactiveCall {
         // The method may block, which the client's callback threads must not.
         .publishOn(Schedulers.boundedElastic())
         .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElseGet(this::skip))
-        .doFinally(signal -> LeasedCall.withdraw(admission, this::leave));
+        .doOnTerminate(this::end)
+        .doOnCancel(this::cancelled)
+        .doFinally(signal -> LeasedCall.withdraw(admission, this::subscriberLeft));
+  }
+
+  /** False if the subscriber has cancelled. */
+  private synchronized boolean begin(Hold hold) {
+    if (!ended) {
+      working = hold;
+      attempts.begin();
+    }
+    return !ended;
+  }
+
+  private synchronized void end() {
+    ended = true;
+  }
+
+  /** A timeout cancels, and the retry after it must not be skipped as if the work were done. */
+  private synchronized void cancelled() {
+    if (!ended) {
+      failed(new CancellationException("the subscriber cancelled before the work was complete"));
+    }
+  }
+
+  private synchronized void failed(Throwable failure) {
+    ended = true;
+    attempts.failed(failure);
+    if (working != null) {
+      method.failed(attempts, working, failure);
+    }
+  }
+
+  private void subscriberLeft(Hold hold) {
+    if (!hasBegun()) {
+      hold.keepNothing();
+    }
+    leave(hold);
+  }
+
+  private synchronized boolean hasBegun() {
+    return working != null;
   }
 
   private Flux<Object> skip() {
@@ -117,7 +165,9 @@ final class ReactiveCall {
 
   private Flux<Object> work(Hold hold, List<Admitted> outer) {
     method.running().admit(hold, null);
-    attempts.begin();
+    if (!begin(hold)) {
+      return Flux.empty();
+    }
     Flux<Object> body = Flux.defer(() -> proceed(hold));
     Publisher<Object> counted =
         subscriber -> {
@@ -135,7 +185,8 @@ final class ReactiveCall {
     return Flux.from(counted)
         .contextWrite(context -> context.put(OuterCalls.class, calls).put(method, hold))
         .takeUntilOther(Mono.<Boolean>create(lost -> hold.onLost(() -> lost.success(true))))
-        .doOnError(own -> method.failed(attempts, hold, own))
+        .doOnComplete(this::end)
+        .doOnError(this::failed)
         .onErrorResume(
             own ->
                 release

@@ -7,8 +7,17 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
-/** Keeps a hold until the subscriber's transaction has ended. Needs spring-tx and Reactor. */
-record ReactiveTransaction(Hold hold) implements TransactionSynchronization {
+/**
+ * Keeps a hold until the subscriber's transaction has ended. Not a record, as {@link
+ * ThreadTransaction} explains. Needs spring-tx and Reactor.
+ */
+final class ReactiveTransaction implements TransactionSynchronization {
+  private final Hold hold;
+
+  private ReactiveTransaction(Hold hold) {
+    this.hold = hold;
+  }
+
   /** Does nothing without a transaction. */
   static void enlist(Hold hold, ContextView context) {
     context
@@ -47,6 +56,10 @@ record ReactiveTransaction(Hold hold) implements TransactionSynchronization {
 
   @Override
   public Mono<Void> afterCompletion(int status) {
+    // The method's own transaction ends before the call, whose outcome then counts.
+    if (status != STATUS_COMMITTED && hold.isFinished()) {
+      hold.keepAfterRollback();
+    }
     return Mono.fromFuture(hold::leaveAsync, true)
         .onErrorComplete(
             lost -> lost instanceof LeaseLostException && status == STATUS_ROLLED_BACK);

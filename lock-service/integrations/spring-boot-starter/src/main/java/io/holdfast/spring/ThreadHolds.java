@@ -18,6 +18,10 @@ final class ThreadHolds {
     HOLDS.get().pop();
   }
 
+  static boolean contains(Hold hold) {
+    return HOLDS.get().contains(hold);
+  }
+
   /** A lease that the method has released by itself is not lost. */
   static void requireNoLoss() {
     for (Hold hold : HOLDS.get()) {

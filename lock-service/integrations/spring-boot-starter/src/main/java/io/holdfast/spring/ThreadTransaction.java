@@ -2,12 +2,26 @@ package io.holdfast.spring;
 
 import io.holdfast.client.LeaseLostException;
 import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.Set;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Keeps a hold until the transaction of the thread has ended. Needs spring-tx. */
-record ThreadTransaction(Hold hold) implements TransactionSynchronization {
+/**
+ * Keeps a hold until the transaction of the thread has ended. Not a record: Spring would drop an
+ * equal one, which then never leaves the hold. Needs spring-tx.
+ */
+final class ThreadTransaction implements TransactionSynchronization {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
+
+  private final Hold hold;
+
+  /** A rollback to one of these does not undo the work. */
+  private final Set<Object> laterSavepoints = new HashSet<>();
+
+  private ThreadTransaction(Hold hold) {
+    this.hold = hold;
+  }
 
   /** Does nothing without a transaction. */
   static void enlist(Hold hold) {
@@ -25,7 +39,29 @@ record ThreadTransaction(Hold hold) implements TransactionSynchronization {
   }
 
   @Override
+  public void savepoint(Object savepoint) {
+    laterSavepoints.add(savepoint);
+  }
+
+  @Override
+  public void savepointRollback(Object savepoint) {
+    if (!laterSavepoints.contains(savepoint)) {
+      undone();
+    }
+  }
+
+  /** Inside the guard it is the method's own transaction, and the call's outcome counts. */
+  private void undone() {
+    if (!ThreadHolds.contains(hold)) {
+      hold.keepAfterRollback();
+    }
+  }
+
+  @Override
   public void afterCompletion(int status) {
+    if (status != STATUS_COMMITTED) {
+      undone();
+    }
     try {
       hold.leave();
     } catch (LeaseLostException lost) {

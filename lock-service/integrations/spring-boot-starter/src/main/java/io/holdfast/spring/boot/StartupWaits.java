@@ -3,6 +3,7 @@ package io.holdfast.spring.boot;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -22,11 +23,13 @@ final class StartupWaits
 
   private final Thread starter = Thread.currentThread();
   private final Thread hook = new Thread(this::watch, "holdfast-startup-hook");
+  private volatile @Nullable ConfigurableListableBeanFactory ownBeans;
   private volatile boolean over;
 
   /** Runs before any other bean is created. */
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+    ownBeans = beans;
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
@@ -66,7 +69,10 @@ final class StartupWaits
 
   @Override
   public void onApplicationEvent(ContextRefreshedEvent event) {
-    destroy();
+    // The events of child contexts arrive here too.
+    if (event.getApplicationContext().getAutowireCapableBeanFactory() == ownBeans) {
+      destroy();
+    }
   }
 
   @Override

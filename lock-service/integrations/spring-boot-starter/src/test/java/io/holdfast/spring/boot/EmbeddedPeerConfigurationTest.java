@@ -30,6 +30,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class EmbeddedPeerConfigurationTest {
@@ -160,7 +161,7 @@ class EmbeddedPeerConfigurationTest {
 
   @Test
   @Timeout(120)
-  void aShutdownEndsTheWaitForTheCluster() throws IOException {
+  void aShutdownEndsTheWaitForTheClusterAlsoAfterAChildContextHasStarted() throws IOException {
     assertFails(
         alone()
             .withPropertyValues("holdfast.embedded.ready-timeout=1h")
@@ -172,6 +173,9 @@ class EmbeddedPeerConfigurationTest {
                             "sigterm",
                             (HoldfastClientCustomizer)
                                 options -> {
+                                  try (var child = new GenericApplicationContext(context)) {
+                                    child.refresh();
+                                  }
                                   Thread hook = context.getBean(StartupWaits.class).hook();
                                   assertThat(Runtime.getRuntime().removeShutdownHook(hook))
                                       .isTrue();
