@@ -105,7 +105,7 @@
                 </copy>
                 <copy todir="${licenses.directory}" file="${project.basedir}/../../LICENSE"/>
                 <copy todir="${licenses.directory}/third-party">
-                  <fileset dir="${project.basedir}/../dist/licenses"/>
+                  <fileset dir="${project.basedir}/../dist/licenses" excludes="LGPL-2.1.txt"/>
                 </copy>
               </target>
             </configuration>

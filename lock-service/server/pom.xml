@@ -19,8 +19,6 @@
       NoDescriptorsTest, PowerCutTest, ShellExampleTest, StreamTest
     </integration.tests>
     <integration.forks>2</integration.forks>
-    <!-- The tests use the sender that the command line and holdfast-embedded ship. -->
-    <maven.test.dependency.excludes>io.opentelemetry:opentelemetry-exporter-sender-okhttp</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>
@@ -115,11 +113,6 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>

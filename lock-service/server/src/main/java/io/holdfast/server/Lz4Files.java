@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import net.jpountz.util.Native;
 import net.jpountz.xxhash.XXHashFactory;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,9 @@ final class Lz4Files {
       return;
     }
     XXHashFactory unused = XXHashFactory.fastestInstance();
+    if (!Native.isLoaded()) {
+      return; // A mapped library then belongs to the application's own copy of lz4-java.
+    }
     try {
       Matcher name = UNPACKED.matcher(Files.readString(MAPPINGS, StandardCharsets.ISO_8859_1));
       if (name.find()) {

@@ -1,15 +1,18 @@
 package io.holdfast.server.embedded;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.Resources;
 import com.google.common.net.InetAddresses;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.server.config.ConfigKey;
 import io.holdfast.server.config.ConfigKeys;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 class EmbeddedPeerTest {
@@ -122,21 +126,60 @@ class EmbeddedPeerTest {
     }
   }
 
-  @Test
-  void aNettyThatLacksWhatVertxUsesIsRefusedByName() {
+  @ParameterizedTest
+  @ValueSource(strings = {"IoHandlerFactory", "ACCEPT_QUERY"})
+  void aNettyThatLacksWhatVertxUsesIsRefusedByName(String missing) throws IOException {
+    byte[] headers =
+        Resources.toByteArray(HttpHeaderNames.class.getResource("HttpHeaderNames.class"));
+    byte[] renamed =
+        new String(headers, ISO_8859_1)
+            .replace(missing, "X".repeat(missing.length()))
+            .getBytes(ISO_8859_1);
     ClassLoader older =
         new ClassLoader(getClass().getClassLoader()) {
           @Override
           protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (name.endsWith(".IoHandlerFactory")) {
+            if (name.endsWith(missing)) {
               throw new ClassNotFoundException(name);
+            }
+            if (name.equals(HttpHeaderNames.class.getName())) {
+              definePackage(
+                  HttpHeaderNames.class.getPackageName(),
+                  null,
+                  null,
+                  null,
+                  null,
+                  "4.2.15",
+                  null,
+                  null);
+              return defineClass(name, renamed, 0, renamed.length);
             }
             return super.loadClass(name, resolve);
           }
         };
     assertThatIllegalStateException()
         .isThrownBy(() -> NettyVersion.require(older))
-        .withMessageContainingAll("needs Netty 4.2.16", "has Netty 4.", "holdfast-embedded");
+        .withMessageContainingAll("needs Netty 4.2.16", "has Netty 4.2.15", "holdfast-embedded");
+  }
+
+  /** An interrupt closes the file that the thread writes next. */
+  @Test
+  void aPeerWhoseStorageHasFailedIsOpenButNotLive() throws Exception {
+    try (EmbeddedPeer peer =
+        singleNode().clientOptions(it -> it.requestTimeout(Duration.ofSeconds(1))).start()) {
+      peer.awaitReady();
+      Thread.getAllStackTraces().keySet().stream()
+          .filter(thread -> thread.getName().equals("holdfast-storage-log"))
+          .filter(thread -> thread.getThreadGroup().getName().equals("holdfast-embedded-1"))
+          .forEach(Thread::interrupt);
+      while (!peer.status().contains("ClosedByInterruptException")) {
+        peer.client().lock("a").acquireAsync(Duration.ZERO).handle((lease, failed) -> true).get();
+      }
+      assertThat(peer.isLive()).isFalse();
+      assertThatIllegalStateException()
+          .isThrownBy(peer::awaitReady)
+          .withMessageContaining("has failed");
+    }
   }
 
   @Test

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An embedded peer leaves its host's JVM as it was. Needs a fresh JVM, without Logback. */
 class GoodGuestIT {
-  /** Of the trace exporter's java.net.http.HttpClient, which cannot be closed before Java 21. */
-  private static final String EXPORTER_THREAD = "thread left: HttpClient-N-SelectorManager";
+  /** Of the trace exporter's HTTP client, the JDK's or OkHttp, which ends them only later. */
+  private static final String EXPORTER_THREAD =
+      "thread left: (HttpClient-N-SelectorManager|OkHttp TaskRunner)";
 
   @Test
   void thePeerChangesNothingGlobalNeverCollectsAndLeavesNoThread(@TempDir Path directory)
@@ -49,7 +50,7 @@ class GoodGuestIT {
       boolean ended = host.waitFor(120, TimeUnit.SECONDS);
       List<String> lines = Files.readAllLines(output);
       assertThat(ended).as("the JVM ends by itself: %s", lines).isTrue();
-      assertThat(lines.stream().filter(line -> !line.equals(EXPORTER_THREAD)))
+      assertThat(lines.stream().filter(line -> !line.matches(EXPORTER_THREAD)))
           .as("standard error: %s", Files.readString(errors))
           .containsExactly("metrics: true", "token: 1", "main returns");
       assertThat(Files.readAllLines(gcLog))
