@@ -157,7 +157,7 @@ func (c *conn) greet() error {
 	case !welcome.OK:
 		return errors.New(welcome.Message)
 	case welcome.Cluster == "":
-		return errors.New("the peer reports no cluster identity: it is starting, or below feature level 4")
+		return errors.New("the peer reports no cluster identity: it is starting, healing, or below feature level 4")
 	}
 	return nil
 }

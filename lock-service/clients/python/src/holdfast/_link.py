@@ -291,7 +291,8 @@ class Link:
             return reply if reply["error"] in CREDENTIAL_ERRORS else None
         if reply and "cluster" not in reply:
             connection.close(
-                "the peer reports no cluster identity: it is starting, or below feature level 4"
+                "the peer reports no cluster identity:"
+                " it is starting, healing, or below feature level 4"
             )
         elif reply:
             connection.welcomed(reply)

@@ -59,6 +59,20 @@ final class MemberReplaceCommand extends MemberCommand.Base {
 
   @Override
   JsonNode ask(HttpApi http) throws InterruptedException {
+    Thread onSignal = new Thread(() -> report("interrupted; run the command again to continue"));
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try {
+      return replace(http);
+    } finally {
+      try {
+        Runtime.getRuntime().removeShutdownHook(onSignal);
+      } catch (IllegalStateException signalled) {
+        // The hook is running.
+      }
+    }
+  }
+
+  private JsonNode replace(HttpApi http) throws InterruptedException {
     Replacement replacement =
         new Replacement(name(oldPeer), name(newPeer), peerAddress, clientAddress);
     if (replacement.oldPeer().equals(replacement.newPeer())) {

@@ -63,7 +63,10 @@ record Replacement(String oldPeer, String newPeer, String peerAddress, String cl
       case AWAIT_CHANGE -> "waiting for another membership change";
       case AWAIT_STOP ->
           "waiting for " + oldPeer + " to stop, because " + newPeer + " takes its address";
-      case ADD -> "adding " + newPeer + " as a learner";
+      case ADD ->
+          fresh.isMissingNode()
+              ? "adding " + newPeer + " as a learner"
+              : newPeer + " is a member with other addresses";
       case AWAIT_CATCH_UP ->
           responds(fresh)
               ? "waiting for " + newPeer + " to catch up (lag " + fresh.path("lag").asLong() + ")"

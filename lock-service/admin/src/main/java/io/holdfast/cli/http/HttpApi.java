@@ -256,8 +256,11 @@ public final class HttpApi {
               + " FILE and --tls-key FILE");
     }
     if (e instanceof SSLHandshakeException) {
-      // The other handshake failures are about certificates or protocols, and say so.
-      String hint = e.getCause() instanceof IOException ? CHECK_PORT : "";
+      // A peer port has another CA. The other handshake failures say what is wrong.
+      String hint =
+          e.getCause() instanceof IOException || message.contains("PKIX path building")
+              ? CHECK_PORT
+              : "";
       return new Problem(
           Problem.Kind.REFUSED, "no TLS connection to " + address + ": " + message + hint);
     }

@@ -610,8 +610,9 @@ public final class Acquisition {
     withdraw();
     completion.failed(
         uncertain
-            ? CallFailure.unknown(what + "; if it is granted later, it is released immediately")
-            : CallFailure.unavailable(what + "; the request was not applied"));
+            ? CallFailure.unknown(
+                what + "; if it is granted later, it is released, or expires with the session")
+            : CallFailure.unavailable(what + "; this acquire itself was not applied"));
   }
 
   /**

@@ -152,7 +152,7 @@ final class Call {
                     + trouble
                     + "; the request may or may not take effect")
             : CallFailure.unavailable(
-                "no peer responded in time" + trouble + "; the request was not applied"));
+                "no peer responded in time" + trouble + "; this request itself was not applied"));
   }
 
   /** Whether an attempt without an answer may have changed something. */

@@ -298,7 +298,7 @@ final class Founding {
         + " waiting for "
         + silent
         + ". If they are also new and cannot be started, 'holdfast server --found'"
-        + " bootstraps without them; never do so if one of them may hold data";
+        + " (cluster.found = true) bootstraps without them; never do so if one of them may hold data";
   }
 
   private List<PeerId> answering(Holding answer) {

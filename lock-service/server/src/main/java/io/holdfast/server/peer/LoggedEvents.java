@@ -92,7 +92,7 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
                   + ". Peers listen on their configured address but connect to the stored ones."
                   + " Next step: correct cluster.peers, or store the new addresses with 'holdfast"
                   + " member move'; if there is no leader, first restart every peer with"
-                  + " cluster.override-addresses = true");
+                  + " cluster.override-addresses = true. A peer that was just moved needs none of this");
     }
     return Optional.of(
         difference
