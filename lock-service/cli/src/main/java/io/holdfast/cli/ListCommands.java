@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.cli.text.Durations;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.text.Durations;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;

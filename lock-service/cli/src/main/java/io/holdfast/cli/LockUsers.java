@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.cli.text.Durations;
 import java.time.Duration;
 
 /** Shows who holds a lock, who waits for it, and for how long. */

@@ -1,6 +1,8 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.http.Problem;
+import io.holdfast.cli.text.Durations;
+import io.holdfast.cli.text.MaskingWriter;
 import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
 import io.holdfast.raft.spi.StorageException;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
+import io.holdfast.cli.text.Durations;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;

@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.cli.text.Durations;
 import io.holdfast.locks.MachineCounts;
 import io.holdfast.raft.PeerId;
 import io.holdfast.server.OfflineRestore;

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.text.MaskingWriter;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

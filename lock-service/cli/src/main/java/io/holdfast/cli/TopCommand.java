@@ -3,6 +3,8 @@ package io.holdfast.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
+import io.holdfast.cli.text.Durations;
+import io.holdfast.cli.text.MaskingWriter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

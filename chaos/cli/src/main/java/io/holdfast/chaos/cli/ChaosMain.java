@@ -1,6 +1,6 @@
 package io.holdfast.chaos.cli;
 
-import io.holdfast.cli.MaskingWriter;
+import io.holdfast.cli.text.MaskingWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

@@ -4,15 +4,11 @@ import io.holdfast.chaos.clients.ClientFault;
 import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.clients.ExistingCluster;
-import io.holdfast.chaos.clients.Relay;
 import io.holdfast.chaos.clients.SystemDriver;
 import io.holdfast.chaos.driver.LockDriver;
-import io.holdfast.chaos.holdfast.Holdfast;
-import io.holdfast.chaos.holdfast.JavaDriver;
-import io.holdfast.chaos.holdfast.StreamDialect;
+import io.holdfast.chaos.holdfast.workload.ForcedReleaseWorkload;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
-import io.holdfast.chaos.workload.ForcedReleaseWorkload;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.Workloads;
 import java.io.IOException;
@@ -130,8 +126,9 @@ final class ClientSetup implements AutoCloseable {
   }
 
   private void checkEndpoints(SystemUnderTest system) {
-    if ((caFile != null || tokenFile != null) && !(isExternal() && system instanceof Holdfast)) {
-      throw wrong("--tls-ca and --auth-token-file need --endpoints of a Holdfast cluster");
+    boolean hasProgram = driver != null || !system.driverCommand().isEmpty();
+    if ((caFile != null || tokenFile != null) && !(isExternal() && hasProgram)) {
+      throw wrong("--tls-ca and --auth-token-file need --endpoints and a driver that takes them");
     }
     if (caFile != null && !Files.isReadable(caFile)) {
       throw wrong("--tls-ca " + caFile + " cannot be read");
@@ -156,7 +153,8 @@ final class ClientSetup implements AutoCloseable {
     if (driver != null) {
       return DriverProcess.shell(driver);
     }
-    return system instanceof Holdfast ? JavaDriver.command() : SystemDriver.command(system);
+    List<String> own = system.driverCommand();
+    return own.isEmpty() ? SystemDriver.command(system) : own;
   }
 
   private ClientProcesses.Access access(SystemUnderTest system) {
@@ -175,8 +173,7 @@ final class ClientSetup implements AutoCloseable {
       fields.put("caFile", caFile.toAbsolutePath().toString());
       return new ClientProcesses.Access(null, fields, prefix);
     }
-    return new ClientProcesses.Access(
-        system instanceof Holdfast ? new StreamDialect() : Relay.Dialect.OPAQUE, fields, prefix);
+    return new ClientProcesses.Access(system.dialect(), fields, prefix);
   }
 
   LockDriver.Factory driver(SystemUnderTest system) {

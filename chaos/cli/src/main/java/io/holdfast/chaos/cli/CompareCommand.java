@@ -2,8 +2,8 @@ package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
-import io.holdfast.cli.Durations;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

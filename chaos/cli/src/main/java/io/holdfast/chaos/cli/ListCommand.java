@@ -1,14 +1,13 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.clients.ClientFault;
-import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.IndexPage;
 import io.holdfast.chaos.report.ResultsPage;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunStatus;
-import io.holdfast.chaos.run.SimulatedConductor;
+import io.holdfast.chaos.simulation.SimulatedConductor;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.Workloads;
@@ -136,7 +135,7 @@ final class ListCommand implements Callable<Integer> {
     for (ClientFault fault : ClientFault.all()) {
       print.printf("  %-16s %s%n", fault.faultName(), fault.description());
     }
-    if (system instanceof Holdfast) {
+    if (SimulatedConductor.simulates(system)) {
       print.println("--on " + SimulatedConductor.ON);
       print.println("  " + String.join(", ", SimulatedConductor.faults()));
     }

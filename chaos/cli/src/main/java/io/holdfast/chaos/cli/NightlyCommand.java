@@ -8,7 +8,7 @@ import io.holdfast.chaos.report.Night;
 import io.holdfast.chaos.report.Night.Attempt;
 import io.holdfast.chaos.report.ResultsPage;
 import io.holdfast.chaos.report.RunFolder;
-import io.holdfast.cli.Durations;
+import io.holdfast.cli.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

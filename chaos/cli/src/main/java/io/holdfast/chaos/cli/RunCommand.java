@@ -1,21 +1,19 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.driver.LockDriver;
-import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.planted.PlantedBugException;
-import io.holdfast.chaos.processes.ProcessTestbed;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
 import io.holdfast.chaos.run.RunSettings;
-import io.holdfast.chaos.run.SimulatedConductor;
+import io.holdfast.chaos.simulation.SimulatedConductor;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import io.holdfast.chaos.workload.Workloads;
-import io.holdfast.cli.Durations;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -327,24 +325,13 @@ final class RunCommand implements Callable<Integer> {
 
   /** Where the peers run; empty for a simulation, which has no real cluster. */
   private Optional<Testbed> testbed(SystemUnderTest system) {
-    if (former != null) {
-      if (!(system instanceof Holdfast)
-          || !on.equals("processes")
-          || bug != null
-          || !Files.isReadable(former)) {
-        throw wrong("--upgrade-from needs a readable archive, --on processes and no --bug");
+    if (former != null && (bug != null || !Files.isReadable(former))) {
+      throw wrong("--upgrade-from needs a readable archive and no --bug");
+    }
+    if (on.equals(SimulatedConductor.ON) && SimulatedConductor.simulates(system)) {
+      if (former != null || bug != null) {
+        throw wrong(variant() + ": simulation does not support planted bugs or upgrades");
       }
-      return Optional.of(ProcessTestbed.upgradingFrom(former.toAbsolutePath()));
-    }
-    if (bug != null && (!(system instanceof Holdfast) || on.equals(SimulatedConductor.ON))) {
-      throw wrong(
-          "--bug "
-              + bug
-              + ": "
-              + (system instanceof Holdfast ? on : systemName)
-              + " does not support planted bugs");
-    }
-    if (system instanceof Holdfast && on.equals(SimulatedConductor.ON)) {
       return Optional.empty();
     }
     Testbed plain =
@@ -353,10 +340,20 @@ final class RunCommand implements Callable<Integer> {
                 () ->
                     wrong("--on " + on + " is unknown; expected one of " + Testbeds.names(system)));
     try {
+      if (former != null) {
+        return Optional.of(plain.upgradingFrom(former.toAbsolutePath()));
+      }
       return Optional.of(bug == null ? plain : plain.withPlanted(PlantedBugs.archive(bug)));
     } catch (PlantedBugException impossible) {
-      throw wrong("--bug " + bug + ": " + impossible.getMessage());
+      throw wrong(variant() + ": " + impossible.getMessage());
+    } catch (UnsupportedOperationException unable) {
+      throw wrong(variant() + ": " + system.name() + " on " + unable.getMessage());
     }
+  }
+
+  /** The option that gives the peers other classes. */
+  private String variant() {
+    return former == null ? "--bug " + bug : "--upgrade-from " + former;
   }
 
   private List<Workload> chosenWorkloads(

@@ -1,12 +1,10 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.containers.ContainerTestbed;
-import io.holdfast.chaos.containers.DockerLogging;
-import io.holdfast.chaos.containers.HoldfastContainerTestbed;
 import io.holdfast.chaos.holdfast.Holdfast;
+import io.holdfast.chaos.holdfast.containers.DockerLogging;
 import io.holdfast.chaos.nemesis.Testbed;
-import io.holdfast.chaos.processes.ProcessTestbed;
-import io.holdfast.chaos.run.SimulatedConductor;
+import io.holdfast.chaos.simulation.SimulatedConductor;
 import io.holdfast.chaos.system.SystemUnderTest;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +44,8 @@ final class Testbeds {
 
   /** Those of a system, its default first. */
   static List<Testbed> of(SystemUnderTest system) {
-    return system instanceof Holdfast
-        ? List.of(new ProcessTestbed(), new HoldfastContainerTestbed(system))
-        : List.of(new ContainerTestbed(system));
+    List<Testbed> own = system.testbeds();
+    return own.isEmpty() ? List.of(new ContainerTestbed(system)) : own;
   }
 
   static Optional<Testbed> named(SystemUnderTest system, String name) {
@@ -65,6 +62,6 @@ final class Testbeds {
   /** The values of {@code --on} for a system. */
   static String names(SystemUnderTest system) {
     String real = of(system).stream().map(Testbed::name).collect(Collectors.joining(", "));
-    return system instanceof Holdfast ? real + ", " + SimulatedConductor.ON : real;
+    return SimulatedConductor.simulates(system) ? real + ", " + SimulatedConductor.ON : real;
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.clients;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
@@ -43,7 +44,7 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
    * @param lockPrefix put before every lock name; the history does not show it
    */
   public record Access(
-      Relay.@Nullable Dialect dialect, Map<String, String> openFields, String lockPrefix) {}
+      @Nullable Dialect dialect, Map<String, String> openFields, String lockPrefix) {}
 
   private final Access access;
   private final Path logs;

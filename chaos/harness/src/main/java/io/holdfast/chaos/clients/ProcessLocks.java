@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.clients.DriverProcess.Call;
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.driver.OutcomeException;
@@ -70,7 +71,7 @@ final class ProcessLocks implements LockDriver {
 
   static ProcessLocks open(ClientHost host, List<String> peers, Setup setup, Executor loop) {
     ProcessLocks client = new ProcessLocks(host, setup, loop);
-    Relay.Dialect dialect = setup.access().dialect();
+    Dialect dialect = setup.access().dialect();
     try {
       client.relay =
           dialect == null ? null : Relay.to(peers, dialect, (peer, to, data) -> client.passes());

@@ -1,20 +1,19 @@
 package io.holdfast.chaos.clients;
 
+import io.holdfast.chaos.driver.Dialect;
+import io.holdfast.chaos.driver.Dialect.Source;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy between one client and all peers, with a loopback port for each peer. It lets the
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Relay implements AutoCloseable {
   private static final String LOOPBACK = "127.0.0.1";
   private static final int CONNECT_MILLIS_MAX = 2_000;
-  private static final int CHUNK_BYTES = 16 * 1024;
 
   /** Where data is going. */
   public enum Direction {
@@ -42,30 +40,6 @@ public final class Relay implements AutoCloseable {
      * @return false to drop the data and break the connection
      */
     boolean passes(String peer, Direction direction, byte[] data) throws InterruptedException;
-  }
-
-  /** Reads one direction of a connection piece by piece. */
-  @FunctionalInterface
-  public interface Source {
-    /** The next piece; null at the end. */
-    byte @Nullable [] next() throws IOException;
-  }
-
-  /**
-   * Reads what a peer sends. Where peers tell clients their addresses, it must replace them, or the
-   * client leaves the relay.
-   */
-  @FunctionalInterface
-  public interface Dialect {
-    /** Changes nothing. */
-    Dialect OPAQUE = (in, addresses) -> chunks(in);
-
-    /**
-     * The answers on one connection.
-     *
-     * @param addresses the relay's address for each real one
-     */
-    Source answers(InputStream in, Map<String, String> addresses);
   }
 
   private final Dialect dialect;
@@ -102,15 +76,6 @@ public final class Relay implements AutoCloseable {
       Daemons.start("relay-accept", () -> relay.accept(listener, peer));
     }
     return relay;
-  }
-
-  /** Reads a stream as the bytes arrive. */
-  public static Source chunks(InputStream in) {
-    byte[] buffer = new byte[CHUNK_BYTES];
-    return () -> {
-      int length = in.read(buffer);
-      return length < 0 ? null : Arrays.copyOf(buffer, length);
-    };
   }
 
   /** Resolves {@code host:port}; an IPv6 host stands in brackets. */
@@ -165,7 +130,7 @@ public final class Relay implements AutoCloseable {
           Daemons.start(
               "relay-to-client",
               () -> pump(client, server, () -> copy(answers, client, peer, Direction.TO_CLIENT)));
-          copy(chunks(client.getInputStream()), server, peer, Direction.TO_PEER);
+          copy(Dialect.chunks(client.getInputStream()), server, peer, Direction.TO_PEER);
         });
   }
 

@@ -30,7 +30,7 @@ import org.testcontainers.utility.MountableFile;
  * A cluster in Docker containers. Addresses are fixed and belong to containers that no fault ends,
  * so that a peer comes back at the same address and behind the same packet filter.
  */
-class ContainerCluster implements ClusterUnderTest {
+public class ContainerCluster implements ClusterUnderTest {
   private static final int SUBNET_TRIES = 20;
   private static final int FIRST_HOST = 10;
   private static final int PEERS_MAX = 9;
@@ -52,7 +52,7 @@ class ContainerCluster implements ClusterUnderTest {
   private boolean closed;
 
   /** A cluster that has nothing in Docker until {@link #create}. */
-  ContainerCluster(SystemUnderTest system, int size, Map<String, String> settings)
+  protected ContainerCluster(SystemUnderTest system, int size, Map<String, String> settings)
       throws IOException {
     if (size < 1 || size > PEERS_MAX) {
       throw new IllegalArgumentException(
@@ -67,7 +67,7 @@ class ContainerCluster implements ClusterUnderTest {
   }
 
   /** Makes everything but the peers themselves. If anything fails, removes all of it again. */
-  final ContainerCluster create() throws IOException, InterruptedException {
+  public final ContainerCluster create() throws IOException, InterruptedException {
     Labels.sweepOrphans(engine);
     boolean made = false;
     try {
@@ -116,7 +116,7 @@ class ContainerCluster implements ClusterUnderTest {
   }
 
   /** The container of a peer, not yet started. */
-  GenericContainer<?> newNode(int peer) {
+  protected GenericContainer<?> newNode(int peer) {
     GenericContainer<?> node =
         PeerContainers.idle(image)
             .withCommand(system.command(describe(peer)).toArray(String[]::new));
@@ -128,7 +128,8 @@ class ContainerCluster implements ClusterUnderTest {
     return node;
   }
 
-  final SystemUnderTest.Peer describe(int peer) {
+  /** What the system is told about a peer. */
+  protected final SystemUnderTest.Peer describe(int peer) {
     return new SystemUnderTest.Peer(peer, List.copyOf(hosts), settings);
   }
 
@@ -159,7 +160,8 @@ class ContainerCluster implements ClusterUnderTest {
     return engine;
   }
 
-  PeerContainers containers(int peer) {
+  /** The containers of a peer, for faults that work in them. */
+  public PeerContainers containers(int peer) {
     PeerContainers found = containers.get(peer);
     if (found == null) {
       throw new IllegalArgumentException("there is no peer " + peer);
@@ -168,7 +170,7 @@ class ContainerCluster implements ClusterUnderTest {
   }
 
   /** Why nothing can be done to the disks; empty when it can. */
-  Optional<String> noLoopDisksWhy() {
+  public Optional<String> noLoopDisksWhy() {
     return disks.isPresent() ? Optional.empty() : Optional.of(noLoopDisksWhy);
   }
 

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  * @param whyNot why a cluster cannot have it, or empty
  * @param attack does it
  */
-record ContainerNemesis(
+public record ContainerNemesis(
     String name,
     Scope scope,
     String description,
@@ -24,7 +24,7 @@ record ContainerNemesis(
     implements Nemesis {
   /** Makes the fault. */
   @FunctionalInterface
-  interface Attack {
+  public interface Attack {
     Made on(ContainerCluster cluster, RandomGenerator choices)
         throws IOException, InterruptedException;
   }

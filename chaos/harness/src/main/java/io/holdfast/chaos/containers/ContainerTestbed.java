@@ -46,7 +46,7 @@ public final class ContainerTestbed implements Testbed {
   }
 
   /** The faults that need containers and work with every system. */
-  static List<Nemesis> containerFaults() {
+  public static List<Nemesis> containerFaults() {
     return Stream.of(NetworkFaults.all(), DiskFaults.all(), PowerFaults.all())
         .flatMap(List::stream)
         .toList();

@@ -192,16 +192,7 @@ final class DiskFaults {
           }
           return "a write blocks";
         },
-        () -> thaw(engine, peer));
-  }
-
-  /** The file system is not frozen any more. */
-  static void thaw(DockerEngine engine, PeerContainers peer)
-      throws IOException, InterruptedException {
-    DockerEngine.Output thawed = engine.run(peer.disk(), "fsfreeze", "-u", "/data");
-    if (!thawed.succeeded() && !thawed.output().contains("Invalid argument")) {
-      throw new IOException("the disk could not be thawed: " + thawed.output());
-    }
+        peer::thawDisk);
   }
 
   private static Made stutter(ContainerCluster cluster, RandomGenerator choices)

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
+import org.testcontainers.utility.MountableFile;
 
 /**
  * The containers of one peer: a holder that owns the network address, the packet filter and the
@@ -22,7 +23,7 @@ import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
  * <p>Some engines put all containers into one control group, which gets the processor time of one
  * process. Where possible, each container competes for itself.
  */
-final class PeerContainers {
+public final class PeerContainers {
 
   private final DockerEngine engine;
   private final PeerPlan plan;
@@ -156,7 +157,7 @@ final class PeerContainers {
   }
 
   /** Replaces the peer's container, and keeps the log output of the old one. */
-  void replace(GenericContainer<?> next) throws IOException, InterruptedException {
+  public void replace(GenericContainer<?> next) throws IOException, InterruptedException {
     kill();
     formerLog = log();
     if (isMade()) {
@@ -186,13 +187,50 @@ final class PeerContainers {
   }
 
   /** Runs a script in the peer's network, as root. If it fails, that is an error. */
-  String inNetwork(String script) throws IOException, InterruptedException {
+  public String inNetwork(String script) throws IOException, InterruptedException {
     return engine.must(holder(), "sh", "-ec", script);
   }
 
   /** The same at the peer's disk. */
-  String atDisk(String script) throws IOException, InterruptedException {
+  public String atDisk(String script) throws IOException, InterruptedException {
     return engine.must(disk(), "sh", "-ec", script);
+  }
+
+  /** Starts a script in the peer's network, as root, and does not wait for it. */
+  public void launchInNetwork(String script) throws IOException, InterruptedException {
+    engine.launch(holder(), script);
+  }
+
+  /** Runs a command in the peer's own container, as the user with this number. It must succeed. */
+  public String inPeer(int user, String... command) throws IOException, InterruptedException {
+    DockerEngine.Output said = engine.runAs(Integer.toString(user), node(), command);
+    if (!said.succeeded()) {
+      throw new IOException(String.join(" ", command) + " failed: " + said.output());
+    }
+    return said.output();
+  }
+
+  /** Copies a file or folder into the peer's own container. */
+  public void copyToPeer(MountableFile source, String target) throws IOException {
+    DockerEngine.ask("a copy to " + target, () -> node().copyFileToContainer(source, target));
+  }
+
+  /** Copies a file or folder to a path under {@code /data}; the peer need not run. */
+  public void copyToDisk(MountableFile source, String target) throws IOException {
+    DockerEngine.ask("a copy to " + target, () -> disk().copyFileToContainer(source, target));
+  }
+
+  /** Mounts the disk again after a power cut, for {@link #atDisk}. */
+  public void mountDisk() throws IOException {
+    engine.start(disk());
+  }
+
+  /** Undoes {@code fsfreeze}, if the disk is frozen. */
+  public void thawDisk() throws IOException, InterruptedException {
+    DockerEngine.Output thawed = engine.run(disk(), "fsfreeze", "-u", "/data");
+    if (!thawed.succeeded() && !thawed.output().contains("Invalid argument")) {
+      throw new IOException("the disk could not be thawed: " + thawed.output());
+    }
   }
 
   /** The published {@code host:port} that leads to the peer. */

@@ -34,12 +34,12 @@ public final class Readiness {
 
   /** A condition that may need I/O. */
   @FunctionalInterface
-  interface Probe<T> {
+  public interface Probe<T> {
     Optional<T> look() throws IOException, InterruptedException;
   }
 
   /** Probes in quick succession, to catch a short moment; empty after the timeout. */
-  static <T> Optional<T> catchMoment(Duration timeout, Probe<T> probe)
+  public static <T> Optional<T> catchMoment(Duration timeout, Probe<T> probe)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     Optional<T> found = probe.look();
@@ -51,7 +51,7 @@ public final class Readiness {
   }
 
   /** The leader, as soon as there is one. */
-  static int leader(ClusterUnderTest cluster) throws IOException, InterruptedException {
+  public static int leader(ClusterUnderTest cluster) throws IOException, InterruptedException {
     return catchMoment(LEADER_TIMEOUT, cluster::leader)
         .orElseThrow(
             () ->

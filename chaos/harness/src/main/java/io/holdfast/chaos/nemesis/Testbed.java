@@ -39,6 +39,16 @@ public interface Testbed {
     throw new UnsupportedOperationException(name() + " does not support planted bugs");
   }
 
+  /**
+   * The same, with peers that begin with another program, and one fault: their upgrade.
+   *
+   * @param former archive of that program's classes
+   * @throws UnsupportedOperationException if its peers cannot be given other classes
+   */
+  default Testbed upgradingFrom(Path former) {
+    throw new UnsupportedOperationException(name() + " does not support upgrades");
+  }
+
   /** Parses lines of the form {@code key = value}. */
   static Map<String, String> keys(List<String> settings) {
     Map<String, String> keys = new TreeMap<>();

@@ -26,18 +26,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Turns the course of a run into its record. */
-final class Assessment {
+public final class Assessment {
   private final RunSettings settings;
   private final RunFolder folder;
   private final List<Problem> problems;
 
-  Assessment(RunSettings settings, RunFolder folder, List<Problem> problems) {
+  public Assessment(RunSettings settings, RunFolder folder, List<Problem> problems) {
     this.settings = settings;
     this.folder = folder;
     this.problems = problems;
   }
 
-  RunRecord assess(String startedAt, Conductor.Course course) throws IOException {
+  public RunRecord assess(String startedAt, Conductor.Course course) throws IOException {
     History history =
         HistoryReader.read(folder.history(), Optional.of(Format.JSON_LINES)).history();
     Figures figures = new Figures(history);

@@ -71,7 +71,7 @@ public final class Conductor {
   }
 
   /** Results of the run's phases, for the record. */
-  record Course(
+  public record Course(
       long warmUpMillis,
       long healMillis,
       long endMillis,

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Injects the planned faults, verifies and heals them. Each lane of the plan has its own thread.
  */
-final class FaultDriver implements AutoCloseable {
+public final class FaultDriver implements AutoCloseable {
   /** A verification waits this long, because a cut shows only by the messages it loses. */
   private static final long VERIFY_MILLIS_MIN = 700;
 
@@ -74,7 +74,7 @@ final class FaultDriver implements AutoCloseable {
   }
 
   /** A fault that was made, or tried. */
-  record Made(
+  public record Made(
       Planned planned,
       long startMillis,
       long stopMillis,

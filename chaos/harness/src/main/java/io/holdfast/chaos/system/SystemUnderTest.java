@@ -3,8 +3,10 @@ package io.holdfast.chaos.system;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
+import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,6 +89,27 @@ public interface SystemUnderTest {
   /** Workloads of its own. One with the name of a common workload replaces that. */
   default List<Workload> workloads() {
     return List.of();
+  }
+
+  /**
+   * The places where its peers can run, the default first. Empty means containers, as the other
+   * methods describe them.
+   */
+  default List<Testbed> testbeds() {
+    return List.of();
+  }
+
+  /**
+   * The command of a program that speaks the driver protocol, for clients that run as processes.
+   * Empty means that the harness serves {@link #driver} itself, without credentials.
+   */
+  default List<String> driverCommand() {
+    return List.of();
+  }
+
+  /** How to read the peers' answers, if they name addresses that clients then connect to. */
+  default Dialect dialect() {
+    return Dialect.OPAQUE;
   }
 
   /** Versions and settings for the report. */

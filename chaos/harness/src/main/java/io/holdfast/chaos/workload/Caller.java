@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * One sequential client: does lock operations one after the other and records each. After an
  * unknown outcome it goes on as a new process, with a new owner.
  */
-final class Caller {
+public final class Caller {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final WorkloadContext context;
@@ -28,7 +28,7 @@ final class Caller {
   private long process;
   private long unknown;
 
-  Caller(WorkloadContext context, LockDriver driver) {
+  public Caller(WorkloadContext context, LockDriver driver) {
     this.context = context;
     this.driver = driver;
     this.process = context.recorder().newProcess();
@@ -39,39 +39,39 @@ final class Caller {
    *
    * @param process which must release it
    */
-  record Held(Hold hold, long process, LockRequest wish) {}
+  public record Held(Hold hold, long process, LockRequest wish) {}
 
-  LockDriver driver() {
+  public LockDriver driver() {
     return driver;
   }
 
-  long process() {
+  public long process() {
     return process;
   }
 
   /** Closes the clients of callers. */
-  static CompletableFuture<Void> closeAll(Stream<Caller> callers) {
+  public static CompletableFuture<Void> closeAll(Stream<Caller> callers) {
     return CompletableFuture.allOf(
         callers.map(caller -> caller.driver.close()).toArray(CompletableFuture[]::new));
   }
 
   /** The owner name of this process; reads identify the process by it. */
-  String owner() {
+  public String owner() {
     return "p" + process;
   }
 
   /** The number of operations so far with an unknown outcome. */
-  long unknown() {
+  public long unknown() {
     return unknown;
   }
 
   /** From now on earlier holds and waits belong to another process. */
-  void becomeAnother() {
+  public void becomeAnother() {
     process = context.recorder().newProcess();
   }
 
   /** Acquires and records it; empty if it was refused, not granted or unknown. */
-  CompletableFuture<Optional<Held>> acquire(LockRequest wish) {
+  public CompletableFuture<Optional<Held>> acquire(LockRequest wish) {
     String function = wish.timeout().isZero() ? "tryAcquire" : "acquire";
     long asking = process;
     OpenOperation open =
@@ -153,7 +153,7 @@ final class Caller {
    *
    * @return whether it is certain
    */
-  boolean certify(Held held) {
+  public boolean certify(Held held) {
     if (held.hold().remainingNanos() <= 0) {
       return false;
     }
@@ -172,7 +172,7 @@ final class Caller {
   }
 
   /** A lost hold needs no release; its client goes on as a new process. */
-  CompletableFuture<Void> giveBack(Held held) {
+  public CompletableFuture<Void> giveBack(Held held) {
     if (held.hold().remainingNanos() > 0) {
       return release(held);
     }
@@ -182,7 +182,7 @@ final class Caller {
   }
 
   /** Releases and records it. Never fails. */
-  CompletableFuture<Void> release(Held held) {
+  public CompletableFuture<Void> release(Held held) {
     OpenOperation open =
         context
             .recorder()
@@ -213,7 +213,7 @@ final class Caller {
   }
 
   /** Reads who holds the lock, and records it. Never fails. */
-  CompletableFuture<Void> read(String lock) {
+  public CompletableFuture<Void> read(String lock) {
     if (!context.canRead()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -17,7 +17,8 @@ import java.util.random.RandomGenerator;
  *
  * @param manner what they do besides
  */
-record ExclusiveWorkload(String name, String description, Manner manner) implements Workload {
+public record ExclusiveWorkload(String name, String description, Manner manner)
+    implements Workload {
   private static final int LOCKS = 3;
   private static final double OPERATIONS_PER_ROUND = 2;
   private static final long WAIT_MILLIS_MAX = 2_000;
@@ -34,7 +35,7 @@ record ExclusiveWorkload(String name, String description, Manner manner) impleme
    * @param pauses holds during which the client is paused for longer than its TTL
    * @param crashes holds during which the client dies
    */
-  record Manner(double reads, double longHolds, double pauses, double crashes) {}
+  public record Manner(double reads, double longHolds, double pauses, double crashes) {}
 
   @Override
   public Set<Capability> needs() {
@@ -61,7 +62,7 @@ record ExclusiveWorkload(String name, String description, Manner manner) impleme
   }
 
   /** Begins with other clients than the environment's, which are opened by name. */
-  Running start(WorkloadContext context, Function<String, LockDriver> drivers) {
+  public Running start(WorkloadContext context, Function<String, LockDriver> drivers) {
     return new Competition(this, context, drivers);
   }
 

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * After the healing a new client must get every lock within a bound, once the TTL of possible old
  * holders is over (liveness).
  */
-final class FinalAcquires {
+public final class FinalAcquires {
   /** The time on top of twice the TTL; much more than an election and a reconnection need. */
   private static final Duration BOUND = Duration.ofSeconds(15);
 
@@ -21,13 +21,13 @@ final class FinalAcquires {
   private final Loops loops;
   private final WorkloadContext context;
 
-  FinalAcquires(Loops loops) {
+  public FinalAcquires(Loops loops) {
     this.loops = loops;
     this.context = loops.context;
   }
 
   /** Acquires, reads and releases each lock in turn. */
-  CompletableFuture<Void> all(Caller caller, List<String> locks) {
+  public CompletableFuture<Void> all(Caller caller, List<String> locks) {
     CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
     for (String lock : locks) {
       chain = chain.thenCompose(done -> one(caller, lock));
@@ -44,7 +44,7 @@ final class FinalAcquires {
   }
 
   /** Acquires a lock and passes it to {@code use}, or records a problem. */
-  CompletableFuture<Void> with(
+  public CompletableFuture<Void> with(
       Caller caller, String lock, Duration ttl, Function<Held, CompletableFuture<Void>> use) {
     Duration wait = ttl.multipliedBy(2).plus(BOUND);
     return until(context.environment().nowNanos() + wait.toNanos(), caller, lock, use);

@@ -12,19 +12,19 @@ import java.util.function.Supplier;
  * Runs rounds of sequential clients, each at its time, until it is told to end. Running workloads
  * extend it.
  */
-class Loops {
-  final WorkloadContext context;
+public class Loops {
+  protected final WorkloadContext context;
   private final String workload;
   private final List<CompletableFuture<Void>> ends = new ArrayList<>();
   private boolean draining;
 
-  Loops(WorkloadContext context, String workload) {
+  public Loops(WorkloadContext context, String workload) {
     this.context = context;
     this.workload = workload;
   }
 
   /** Whether no new round will begin. */
-  final boolean isDraining() {
+  public final boolean isDraining() {
     return draining;
   }
 
@@ -34,7 +34,7 @@ class Loops {
    * @param round one round; completes when it is over
    * @param operations about how many operations a round has, by which the rate is kept
    */
-  final void repeat(Supplier<CompletableFuture<Void>> round, double operations) {
+  public final void repeat(Supplier<CompletableFuture<Void>> round, double operations) {
     CompletableFuture<Void> end = new CompletableFuture<>();
     ends.add(end);
     WorkloadContext.Load load = context.load();
@@ -80,7 +80,7 @@ class Loops {
   }
 
   /** Tells of an error that is no operation. */
-  final void problem(String sentence) {
+  public final void problem(String sentence) {
     context.problem(workload, sentence);
   }
 
@@ -91,13 +91,13 @@ class Loops {
   }
 
   /** Goes on with what was found; if nothing was, it is over at once. */
-  static <T> CompletableFuture<Void> ifPresent(
+  public static <T> CompletableFuture<Void> ifPresent(
       Optional<T> found, Function<T, CompletableFuture<Void>> next) {
     return found.map(next).orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   /** Waits. */
-  final CompletableFuture<Void> pause(long nanos) {
+  public final CompletableFuture<Void> pause(long nanos) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     context.environment().after(nanos, () -> over.complete(null));
     return over;

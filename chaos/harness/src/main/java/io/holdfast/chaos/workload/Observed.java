@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /** Checks that observers of an election were told of leaders in their order. */
-final class Observed {
+public final class Observed {
   private Observed() {}
 
-  static List<String> violations(History history) {
+  public static List<String> violations(History history) {
     List<String> wrong = new ArrayList<>();
     Map<Long, Long> lastSeen = new HashMap<>();
     for (int id = 0; id < history.size(); id++) {
@@ -38,7 +38,7 @@ final class Observed {
     return history.functions().get(history.functionId(id)).equals("observe");
   }
 
-  static long token(Object value) {
+  public static long token(Object value) {
     if (value instanceof LockValue lock) {
       return lock.token();
     }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public record WorkloadContext(
     Environment environment, Recorder recorder, Load load, String prefix, Problems problems) {
   /** Tells of an error that is no operation. */
-  void problem(String workload, String sentence) {
+  public void problem(String workload, String sentence) {
     problems.add(new Problems.Problem(workload, environment.nowNanos(), sentence));
   }
 
@@ -35,7 +35,7 @@ public record WorkloadContext(
   }
 
   /** The source of the peer that answers a call which is about to be made. */
-  Supplier<Optional<Object>> peerOf(Answers answers, Answers.Call call, String lock) {
+  public Supplier<Optional<Object>> peerOf(Answers answers, Answers.Call call, String lock) {
     // Discards a late answer to an earlier call.
     Optional<String> unused = answers.take(call, lock);
     return () -> answers.take(call, lock).map(this::peerAt);
@@ -46,7 +46,7 @@ public record WorkloadContext(
     return index < 0 ? endpoint : index + 1;
   }
 
-  boolean has(Capability capability) {
+  public boolean has(Capability capability) {
     return environment.capabilities().contains(capability);
   }
 

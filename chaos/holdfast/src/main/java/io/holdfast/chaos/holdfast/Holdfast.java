@@ -1,14 +1,18 @@
 package io.holdfast.chaos.holdfast;
 
-import io.holdfast.chaos.cluster.PeerProbe;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
-import io.holdfast.chaos.containers.ChaosImages;
-import io.holdfast.chaos.containers.ContainerSettings;
+import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.driver.LockDriver;
+import io.holdfast.chaos.holdfast.cluster.PeerProbe;
+import io.holdfast.chaos.holdfast.containers.ChaosImages;
+import io.holdfast.chaos.holdfast.containers.ContainerSettings;
+import io.holdfast.chaos.holdfast.containers.HoldfastContainerTestbed;
+import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
+import io.holdfast.chaos.holdfast.workload.JavaLocks;
+import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.processes.ProcessTestbed;
 import io.holdfast.chaos.system.SystemUnderTest;
-import io.holdfast.chaos.workload.HoldfastWorkloads;
-import io.holdfast.chaos.workload.JavaLocks;
 import io.holdfast.chaos.workload.Workload;
 import java.io.IOException;
 import java.util.List;
@@ -87,5 +91,20 @@ public final class Holdfast implements SystemUnderTest {
   @Override
   public List<Workload> workloads() {
     return HoldfastWorkloads.ALL.all();
+  }
+
+  @Override
+  public List<Testbed> testbeds() {
+    return List.of(new ProcessTestbed(), new HoldfastContainerTestbed(this));
+  }
+
+  @Override
+  public List<String> driverCommand() {
+    return JavaDriver.command();
+  }
+
+  @Override
+  public Dialect dialect() {
+    return new StreamDialect();
   }
 }

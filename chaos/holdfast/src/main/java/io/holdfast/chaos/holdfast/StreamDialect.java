@@ -2,7 +2,7 @@ package io.holdfast.chaos.holdfast;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.holdfast.chaos.clients.Relay;
+import io.holdfast.chaos.driver.Dialect;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  * Keeps a client of the stream protocol behind its relay: the addresses that peers announce in
  * their frames become the relay's. Plain HTTP passes unchanged.
  */
-public final class StreamDialect implements Relay.Dialect {
+public final class StreamDialect implements Dialect {
   private static final String ADDRESS = "\"clientAddress\":\"";
 
   /** It has no state. */
   public StreamDialect() {}
 
   @Override
-  public Relay.Source answers(InputStream raw, Map<String, String> addresses) {
+  public Source answers(InputStream raw, Map<String, String> addresses) {
     DataInputStream in = new DataInputStream(new BufferedInputStream(raw));
-    return new Relay.Source() {
-      private Relay.@Nullable Source rest;
+    return new Source() {
+      private @Nullable Source rest;
 
       @Override
       public byte @Nullable [] next() throws IOException {
@@ -34,7 +34,7 @@ public final class StreamDialect implements Relay.Dialect {
         }
         String head = head(in);
         boolean framed = head.startsWith("HTTP/1.1 101") && head.contains("holdfast/1");
-        rest = framed ? () -> frame(in, addresses) : Relay.chunks(in);
+        rest = framed ? () -> frame(in, addresses) : Dialect.chunks(in);
         return head.isEmpty() ? null : head.getBytes(ISO_8859_1);
       }
     };

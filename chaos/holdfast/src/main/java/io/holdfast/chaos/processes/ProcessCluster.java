@@ -2,13 +2,13 @@ package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
-import io.holdfast.chaos.cluster.DataDirectories;
-import io.holdfast.chaos.cluster.HoldfastCluster;
 import io.holdfast.chaos.cluster.Links;
 import io.holdfast.chaos.cluster.Links.Link;
-import io.holdfast.chaos.cluster.PeerProbe;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
+import io.holdfast.chaos.holdfast.cluster.DataDirectories;
+import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
+import io.holdfast.chaos.holdfast.cluster.PeerProbe;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;

@@ -1,7 +1,7 @@
 package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
-import io.holdfast.chaos.nemesis.HoldfastNemeses;
+import io.holdfast.chaos.holdfast.nemesis.HoldfastNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import java.io.IOException;
@@ -25,12 +25,8 @@ public final class ProcessTestbed implements Testbed {
     this.nemeses = nemeses;
   }
 
-  /**
-   * Peers that begin with another program, and one fault: their upgrade to the present one.
-   *
-   * @param former archive of that program's classes
-   */
-  public static ProcessTestbed upgradingFrom(Path former) {
+  @Override
+  public Testbed upgradingFrom(Path former) {
     return new ProcessTestbed(Optional.of(former), List.of(new UpgradeNemesis(former)));
   }
 

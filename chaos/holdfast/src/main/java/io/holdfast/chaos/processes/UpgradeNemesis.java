@@ -2,7 +2,7 @@ package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
-import io.holdfast.chaos.cluster.PeerProbe;
+import io.holdfast.chaos.holdfast.cluster.PeerProbe;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
 import io.holdfast.chaos.nemesis.Readiness;

@@ -3,12 +3,13 @@ package io.holdfast.chaos.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.holdfast.Holdfast;
+import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
+import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.run.Conductor;
 import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.RunSettings;
-import io.holdfast.chaos.workload.HoldfastWorkloads;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.io.InputStream;
@@ -84,7 +85,7 @@ class ProcessRunTest {
         InputStream archive = new GZIPInputStream(Objects.requireNonNull(packed))) {
       Files.copy(archive, former);
     }
-    ProcessTestbed testbed = ProcessTestbed.upgradingFrom(former);
+    Testbed testbed = new ProcessTestbed().upgradingFrom(former);
     RunRecord record = run(testbed, List.of("fenced-lock"), List.of("upgrade"), 12);
 
     assertThat(record.reasons()).isEmpty();
@@ -101,8 +102,7 @@ class ProcessRunTest {
     return run(new ProcessTestbed(), workloads, faults, seconds);
   }
 
-  private RunRecord run(
-      ProcessTestbed testbed, List<String> workloads, List<String> faults, int seconds)
+  private RunRecord run(Testbed testbed, List<String> workloads, List<String> faults, int seconds)
       throws Exception {
     Stream<Workload> chosen =
         workloads.stream().map(name -> HoldfastWorkloads.ALL.named(name).orElseThrow());

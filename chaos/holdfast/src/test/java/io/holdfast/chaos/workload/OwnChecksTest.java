@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
+import io.holdfast.chaos.holdfast.workload.Watched;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.HistoryReader;

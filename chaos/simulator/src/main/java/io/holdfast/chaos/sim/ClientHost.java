@@ -1,8 +1,8 @@
 package io.holdfast.chaos.sim;
 
 import io.holdfast.chaos.driver.Answers;
-import io.holdfast.chaos.workload.AnswerListener;
-import io.holdfast.chaos.workload.CurrentSession;
+import io.holdfast.chaos.holdfast.workload.AnswerListener;
+import io.holdfast.chaos.holdfast.workload.CurrentSession;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.spi.ClientRuntime;

@@ -1,6 +1,6 @@
 package io.holdfast.chaos.sim;
 
-import io.holdfast.chaos.workload.HoldfastWorkloads;
+import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;

@@ -2,9 +2,9 @@ package io.holdfast.chaos.sim;
 
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.ClientOptions;
-import io.holdfast.chaos.workload.HoldfastEnvironment;
-import io.holdfast.chaos.workload.HttpCaller;
-import io.holdfast.chaos.workload.TestClient;
+import io.holdfast.chaos.holdfast.workload.HoldfastEnvironment;
+import io.holdfast.chaos.holdfast.workload.HttpCaller;
+import io.holdfast.chaos.holdfast.workload.TestClient;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.raft.sim.PeerClock;

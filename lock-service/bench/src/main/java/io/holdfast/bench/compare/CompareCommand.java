@@ -1,7 +1,7 @@
 package io.holdfast.bench.compare;
 
-import io.holdfast.cli.bench.ProcessCpu;
 import io.holdfast.cli.cluster.Folders;
+import io.holdfast.cli.cluster.ProcessCpu;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Worker;
-import io.holdfast.cli.bench.ProcessCpu;
+import io.holdfast.cli.cluster.ProcessCpu;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.holdfast.bench.worker;
 
-import io.holdfast.cli.bench.ProcessCpu;
+import io.holdfast.cli.cluster.ProcessCpu;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,0 +1,5 @@
+/** Holdfast's lock drivers, and the workloads for its own features. */
+@NullMarked
+package io.holdfast.chaos.holdfast.workload;
+
+import org.jspecify.annotations.NullMarked;

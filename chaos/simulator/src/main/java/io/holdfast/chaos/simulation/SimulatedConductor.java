@@ -1,0 +1,136 @@
+package io.holdfast.chaos.simulation;
+
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.holdfast.Holdfast;
+import io.holdfast.chaos.report.RunFolder;
+import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.run.Assessment;
+import io.holdfast.chaos.run.Conductor;
+import io.holdfast.chaos.run.FaultDriver;
+import io.holdfast.chaos.run.FaultPlan;
+import io.holdfast.chaos.run.Progress;
+import io.holdfast.chaos.run.Provenance;
+import io.holdfast.chaos.run.RunSettings;
+import io.holdfast.chaos.sim.Fault;
+import io.holdfast.chaos.sim.SimObserver;
+import io.holdfast.chaos.sim.SimOptions;
+import io.holdfast.chaos.sim.SimOutcome;
+import io.holdfast.chaos.sim.SimRun;
+import io.holdfast.chaos.sim.SimulatedWorkloads;
+import io.holdfast.chaos.system.SystemUnderTest;
+import io.holdfast.chaos.workload.Problems;
+import io.holdfast.chaos.workload.Problems.Problem;
+import io.holdfast.raft.sim.Violation;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the workloads of an attack against the simulated cluster, in virtual time, and writes the
+ * same folder as an attack on a real one. A violated invariant of the simulator makes the run
+ * invalid too.
+ */
+public final class SimulatedConductor {
+  /** The name in {@code --on}. */
+  public static final String ON = "simulation";
+
+  private final RunSettings settings;
+  private final Progress progress;
+  private final RunFolder folder;
+  private final Problems problems = new Problems();
+
+  /** A run that has not begun. */
+  public SimulatedConductor(RunSettings settings, Progress progress) {
+    this.settings = settings;
+    this.progress = progress;
+    this.folder = new RunFolder(settings.folder());
+  }
+
+  /** Whether this is the system whose code the simulator runs. */
+  public static boolean simulates(SystemUnderTest system) {
+    return system.name().equals(new Holdfast().name());
+  }
+
+  /** The names of the simulator's faults. */
+  public static List<String> faults() {
+    return Arrays.stream(Fault.values()).map(Fault::title).toList();
+  }
+
+  /**
+   * Runs it.
+   *
+   * @return the record, which is in the folder as well
+   * @throws IOException when the folder cannot be written
+   */
+  public RunRecord run() throws IOException {
+    String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    Files.createDirectories(settings.folder());
+    progress.say("run directory " + settings.folder());
+    progress.say("seed " + settings.seed() + "; simulating " + settings.peers() + " peers");
+    Set<Fault> faults =
+        Arrays.stream(Fault.values())
+            .filter(fault -> settings.faults().contains(fault.title()))
+            .collect(Collectors.toSet());
+    SimOptions options =
+        SimOptions.DRAWN
+            .withPeers(settings.peers())
+            .withFaultMillis(settings.timeLimit().toMillis())
+            .withFaults(faults);
+    SimObserver observer = new SimObserver();
+    SimOutcome outcome;
+    try (Writer history = Files.newBufferedWriter(folder.history(), StandardCharsets.UTF_8)) {
+      outcome =
+          SimRun.run(
+              settings.seed(),
+              options,
+              new SimulatedWorkloads(settings.workloads(), settings.load(), problems, history),
+              observer);
+    }
+    Files.writeString(folder.samples(), observer.samples());
+    Violation violation = outcome.violation();
+    if (violation != null) {
+      problems.add(
+          new Problem(
+              "simulator", violation.atNanos(), violation.check() + ": " + violation.message()));
+    }
+    progress.say("checking the history");
+    return new Assessment(settings, folder, problems.all())
+        .assess(startedAt, course(outcome, observer));
+  }
+
+  private Conductor.Course course(SimOutcome outcome, SimObserver observer) {
+    long limit = settings.timeLimit().toMillis();
+    List<Fact> facts = Provenance.facts(settings.system().name(), SimRun.class);
+    facts.add(new Fact("trace hash", outcome.hashText()));
+    facts.add(new Fact("events", Long.toString(outcome.events())));
+    facts.add(new Fact("entries committed", Long.toString(outcome.entries())));
+    facts.add(new Fact("simulated", outcome.schedule().get(0)));
+    return new Conductor.Course(
+        0,
+        limit,
+        outcome.virtualNanos() / 1_000_000,
+        observer.faults().stream().map(SimulatedConductor::made).toList(),
+        observer.leaders(),
+        outcome.isClean() ? "those that recovered are identical" : "not compared",
+        List.of(),
+        facts);
+  }
+
+  private static FaultDriver.Made made(SimObserver.Injected fault) {
+    long lasts = fault.stopMillis() - fault.startMillis();
+    return new FaultDriver.Made(
+        new FaultPlan.Planned(fault.name(), fault.startMillis(), lasts, fault.seed(), 0),
+        fault.startMillis(),
+        fault.stopMillis(),
+        fault.description(),
+        "simulated; the end is the scheduled one",
+        null);
+  }
+}

@@ -1,0 +1,74 @@
+package io.holdfast.cli.text;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.StringJoiner;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads durations such as {@code 500ms}, {@code 10s}, {@code 2m}, {@code 1h}. */
+public final class Durations implements ITypeConverter<Duration> {
+  /** Stands for a wait without an end. */
+  public static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
+
+  @Override
+  public Duration convert(String text) {
+    String given = text.toLowerCase(Locale.ROOT);
+    if (given.equals("forever")) {
+      return FOREVER;
+    }
+    if (given.equals("0")) {
+      return Duration.ZERO;
+    }
+    return parse(given);
+  }
+
+  /**
+   * A number with a unit.
+   *
+   * @throws TypeConversionException if it is none
+   */
+  public static Duration parse(String text) {
+    if (!text.matches("\\d{1,12}(ms|s|m|h)")) {
+      throw new TypeConversionException(
+          "'" + text + "' is not a duration: write a number with a unit, as in 500ms, 10s, 2m, 1h");
+    }
+    return text.endsWith("ms")
+        ? Duration.ofMillis(Long.parseLong(text.substring(0, text.length() - 2)))
+        : Duration.parse("PT" + text);
+  }
+
+  /**
+   * Writes a duration for people, rounded down, in the largest unit of which it has at least two.
+   */
+  public static String rounded(Duration time) {
+    if (time.toMinutes() < 2) {
+      return time.toSeconds() + " s";
+    }
+    if (time.toHours() < 2) {
+      return time.toMinutes() + " min";
+    }
+    return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
+  }
+
+  /** Writes a duration for people, exactly: {@code 24 h}, {@code 1 min 30 s}, {@code 500 ms}. */
+  public static String exact(long millis) {
+    Duration time = Duration.ofMillis(millis);
+    long[] parts = {
+      time.toHours(), time.toMinutesPart(), time.toSecondsPart(), time.toMillisPart()
+    };
+    String[] units = {"h", "min", "s", "ms"};
+    StringJoiner text = new StringJoiner(" ").setEmptyValue("0 s");
+    for (int i = 0; i < parts.length; i++) {
+      if (parts[i] != 0) {
+        text.add(parts[i] + " " + units[i]);
+      }
+    }
+    return text.toString();
+  }
+
+  /** The value of {@code waitMillis} in a request. */
+  public static long waitMillis(Duration wait) {
+    return wait.equals(FOREVER) ? -1 : wait.toMillis();
+  }
+}
