@@ -40,7 +40,10 @@ final class Signatures {
           ".*/internal/.*|io/holdfast/checker/(?!(history|input|model|report|verdict)/[^/]+$).+/.*"
               + "|io/holdfast/server/(?!embedded/).*");
 
-  /** Of the harness, these types are public, with those that their signatures name. */
+  /** The harness lists its public types here. */
+  private static final String EXPORTED = "META-INF/holdfast/exported.txt";
+
+  /** In a release without that list: these, with the types that their signatures name. */
   private static final Pattern HARNESS_ROOTS =
       Pattern.compile(
           "io/holdfast/chaos/((system|driver)/.*|run/Attack|containers/Images|report/RunRecord)");
@@ -84,8 +87,11 @@ final class Signatures {
       }
     }
     Set<String> harness = new TreeSet<>();
-    types.keySet().stream()
-        .filter(HARNESS_ROOTS.asMatchPredicate())
+    Path list = classes.resolve(EXPORTED);
+    (Files.exists(list)
+            ? Files.readAllLines(list).stream()
+                .map(it -> "io/holdfast/chaos/" + it.replace('.', '/'))
+            : types.keySet().stream().filter(HARNESS_ROOTS.asMatchPredicate()))
         .forEach(root -> reach(root, types, harness));
     return types.values().stream()
         .filter(type -> harness.contains(type.name) || !HARNESS_TYPE.matcher(type.name).matches())
