@@ -33,6 +33,7 @@
   </scm>
 
   <modules>
+    <module>fixtures</module>
     <module>checker</module>
     <module>lock-service</module>
     <module>chaos</module>
@@ -65,6 +66,7 @@
     <archunit.version>1.5.0</archunit.version>
     <asm.version>9.9.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <eclipse-collections.version>11.1.0</eclipse-collections.version>
     <elsa.version>3.0.0-M5</elsa.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -114,6 +116,11 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-fixtures</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.holdfast</groupId>

@@ -21,5 +21,10 @@
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -169,6 +169,11 @@
       <artifactId>holdfast-cli</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -199,7 +204,6 @@
             <configuration>
               <sources>
                 <source>src/contract/java</source>
-                <source>../jdbc/src/servers/java</source>
               </sources>
             </configuration>
           </execution>

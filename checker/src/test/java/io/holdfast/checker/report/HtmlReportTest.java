@@ -3,7 +3,6 @@ package io.holdfast.checker.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.holdfast.browser.Browser;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.LockValue;
@@ -16,6 +15,7 @@ import io.holdfast.checker.verdict.Method;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.fixtures.Browser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

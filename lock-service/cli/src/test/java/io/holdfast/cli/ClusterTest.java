@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.bench.Load;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -514,23 +514,13 @@ class ClusterTest {
   }
 
   /** Waits until every lock of the load has been granted so many times more. */
-  private static void awaitGrants(Load load, long more) throws InterruptedException {
-    Map<String, Long> first = load.holds().newestTokens();
-    CountDownLatch never = new CountDownLatch(1);
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (first.isEmpty()) {
-      first = load.holds().newestTokens();
-      assertThat(System.nanoTime()).isLessThan(deadline);
-      assertThat(never.await(5, TimeUnit.MILLISECONDS)).isFalse();
-    }
-    while (!first.entrySet().stream()
-        .allMatch(
-            lock ->
-                load.holds().newestTokens().getOrDefault(lock.getKey(), 0L)
-                    >= lock.getValue() + more)) {
-      assertThat(System.nanoTime()).isLessThan(deadline);
-      assertThat(never.await(5, TimeUnit.MILLISECONDS)).isFalse();
-    }
+  private static void awaitGrants(Load load, long more) {
+    Map<String, Long> first =
+        await("a grant").until(() -> load.holds().newestTokens(), tokens -> !tokens.isEmpty());
+    first.forEach(
+        (lock, token) ->
+            await(more + " grants of " + lock)
+                .until(() -> load.holds().newestTokens().getOrDefault(lock, 0L) >= token + more));
   }
 
   private static String append(String text, Path file) {

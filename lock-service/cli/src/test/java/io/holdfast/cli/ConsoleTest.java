@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.browser.Browser;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.http.HttpApi;
@@ -14,6 +13,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockInfo;
 import io.holdfast.client.Session;
+import io.holdfast.fixtures.Browser;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;

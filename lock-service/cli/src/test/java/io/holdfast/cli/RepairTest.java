@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One cluster in this process goes through the repairs of docs/operations.md. */
 @Timeout(300)
 class RepairTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path folder;
   private final StringWriter out = new StringWriter();
@@ -45,13 +45,13 @@ class RepairTest {
     ClusterPlan ports = ClusterPlan.onFreePorts("unused", folder, 5);
     List.of(1, 2, 3).forEach(id -> places.put(id, ports.peer(id)));
     List.of(1, 2, 3).forEach(id -> start(id, false));
-    running.get(3).awaitReady(PATIENCE);
+    running.get(3).awaitReady(TIMEOUT);
     replaceTheThird(ports.peer(4));
     moveTheSecond(ports.peer(5));
 
     long token = 0;
     for (int i = 0; i < 120; i++) { // more than a snapshot's worth
-      try (Lease lease = running.get(2).client().lock("job").acquire(PATIENCE)) {
+      try (Lease lease = running.get(2).client().lock("job").acquire(TIMEOUT)) {
         token = lease.token();
       }
     }
@@ -75,13 +75,13 @@ class RepairTest {
   }
 
   private void moveTheSecond(ClusterPlan.PeerPlan place) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (member("move", null, "2", place) != 0) { // refused until the others hold the last change
       assertThat(System.nanoTime() - deadline).as(err.toString()).isNegative();
     }
     running.remove(2).close();
     places.put(2, place);
-    start(2, false).awaitReady(PATIENCE);
+    start(2, false).awaitReady(TIMEOUT);
     running.remove(1).close(); // The majority needs the moved peer now.
   }
 
@@ -135,7 +135,7 @@ class RepairTest {
             .set("cluster.id", "new")
             .start();
     running.put(1, peer);
-    assertThat(peer.client().lock("job").acquire(PATIENCE).token())
+    assertThat(peer.client().lock("job").acquire(TIMEOUT).token())
         .isGreaterThan(token + (1L << 31));
   }
 
@@ -158,7 +158,7 @@ class RepairTest {
             .set("cluster.join", Boolean.toString(joins))
             .set("snapshot.log-entries", "100")
             .set("raft.election-timeout-max-millis", "2000")
-            .clientOptions(client -> client.requestTimeout(PATIENCE).sessionTtl(PATIENCE))
+            .clientOptions(client -> client.requestTimeout(TIMEOUT).sessionTtl(TIMEOUT))
             .start();
     running.put(id, peer);
     return peer;

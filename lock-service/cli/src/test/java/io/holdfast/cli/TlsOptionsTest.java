@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.holdfast.fixtures.Identity;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -15,9 +15,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -35,8 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The command line and a server that speaks TLS only and demands a certificate. */
 @Timeout(60)
 class TlsOptionsTest {
-  private static final char[] PASSWORD = "secret".toCharArray();
-
   @TempDir private static Path folder;
   private static HttpsServer server;
   private static volatile String authorization;
@@ -46,15 +42,7 @@ class TlsOptionsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    Path store = folder.resolve("own.p12");
-    makeCertificate(store);
-    KeyStore own = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(store)) {
-      own.load(in, PASSWORD);
-    }
-    write("own.pem", "CERTIFICATE", own.getCertificate("own").getEncoded());
-    write("own.key", "PRIVATE KEY", own.getKey("own", PASSWORD).getEncoded());
-
+    Identity.create(folder, "own");
     server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(
         new HttpsConfigurator(
@@ -78,38 +66,6 @@ class TlsOptionsTest {
           exchange.close();
         });
     server.start();
-  }
-
-  private static void makeCertificate(Path store) throws IOException, InterruptedException {
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                "own",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=localhost",
-                "-ext",
-                "san=dns:localhost",
-                "-storetype",
-                "PKCS12",
-                "-storepass",
-                String.valueOf(PASSWORD),
-                "-keystore",
-                store.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(keytool.waitFor()).as(output).isZero();
-  }
-
-  private static void write(String file, String kind, byte[] content) throws IOException {
-    String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-    Files.writeString(
-        folder.resolve(file),
-        "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n");
   }
 
   @AfterAll

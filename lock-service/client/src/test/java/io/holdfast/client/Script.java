@@ -13,8 +13,8 @@ import io.holdfast.api.RequestId;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.api.ServerLimits;
 import io.holdfast.api.ServerMessage;
+import io.holdfast.client.internal.manual.ManualLoop;
 import io.holdfast.client.spi.Connector;
-import io.holdfast.client.testing.ManualRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -33,7 +33,7 @@ final class Script implements Connector {
   static final long TTL_MILLIS = 10_000;
   static final long TTL_MILLIS_MIN = 1_000;
 
-  final ManualRuntime runtime = new ManualRuntime(7);
+  final ManualLoop runtime = new ManualLoop(7);
   final List<Line> lines = new ArrayList<>();
   final Set<String> unreachable = new LinkedHashSet<>();
   Executor callbacks = runtime.callbacks();

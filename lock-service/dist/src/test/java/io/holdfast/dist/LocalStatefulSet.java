@@ -1,5 +1,8 @@
 package io.holdfast.dist;
 
+import static io.holdfast.fixtures.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
@@ -7,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.holdfast.cli.cluster.Folders;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
+import io.holdfast.fixtures.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -188,7 +192,7 @@ final class LocalStatefulSet implements AutoCloseable {
         pods.keySet().stream()
             .map(ordinal -> URI.create("http://" + addresses.get(ordinal) + ":7070"))
             .toList(),
-        Patience.LONGEST,
+        Waits.TIMEOUT,
         null,
         Optional.empty());
   }
@@ -201,36 +205,38 @@ final class LocalStatefulSet implements AutoCloseable {
 
   /** Waits until a pod has noted that the cluster exists. */
   void awaitFounded() {
-    Patience patience = new Patience();
-    while (!noted) {
-      patience.lose(() -> "no pod has noted the cluster; " + log(0));
-    }
+    await("a pod notes the cluster")
+        .untilAsserted(() -> assertThat(noted).as(() -> log(0)).isTrue());
   }
 
   private JsonNode members() throws InterruptedException {
     try {
       return service().call("GET", "/v1/members", null, Duration.ZERO);
     } catch (Problem problem) {
-      throw new AssertionError(problem.getMessage() + "; " + log(0), problem);
+      throw new IllegalStateException(problem.getMessage() + "; " + log(0), problem);
     }
   }
 
   /** The numbers of the voters, as soon as there are so many and no other member. */
-  List<Integer> voters(int count) throws InterruptedException {
-    Patience patience = new Patience();
-    while (true) {
-      JsonNode members = members();
-      List<Integer> voters = new ArrayList<>();
-      for (JsonNode member : members.path("members")) {
-        if (member.path("role").asText().equals("voter")) {
-          voters.add(Integer.parseInt(member.path("peer").asText().replace("peer-", "")));
-        }
-      }
-      if (voters.size() == count && members.path("members").size() == count) {
-        return voters;
-      }
-      patience.lose(() -> members + "; " + log(count - 1));
-    }
+  List<Integer> voters(int count) {
+    List<Integer> voters = new ArrayList<>();
+    await(count + " voters")
+        .pollInterval(Duration.ofMillis(50))
+        .untilAsserted(
+            () -> {
+              JsonNode members = members();
+              voters.clear();
+              for (JsonNode member : members.path("members")) {
+                if (member.path("role").asText().equals("voter")) {
+                  voters.add(Integer.parseInt(member.path("peer").asText().replace("peer-", "")));
+                }
+              }
+              assertThat(voters)
+                  .as(() -> members + "; " + log(count - 1))
+                  .hasSize(count)
+                  .hasSameSizeAs(members.path("members"));
+            });
+    return voters;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.holdfast.dist;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,6 +13,7 @@ import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import io.holdfast.fixtures.Waits;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,6 +44,8 @@ class MonitoringTest {
   /** Before the names of the rules that do not wait for minutes. */
   private static final String QUICK = "Quick";
 
+  private static final Duration POLL = Duration.ofMillis(50);
+
   @TempDir private Path folder;
 
   private interface Fault {
@@ -61,7 +65,7 @@ class MonitoringTest {
     try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), plan.peer(WATCHED).directory());
         LocalCluster cluster = new LocalCluster(plan, List.of("-XX:TieredStopAtLevel=1"))) {
       cluster.startAll();
-      cluster.awaitReady(Patience.LONGEST);
+      cluster.awaitReady(Waits.TIMEOUT);
       List<Thread> clients =
           Stream.generate(() -> new Thread(() -> load(plan, over), "client")).limit(2).toList();
       clients.forEach(Thread::start);
@@ -87,7 +91,7 @@ class MonitoringTest {
         limitFiles(cluster, "--fsize=1");
         fires(prometheus, "PeerDegraded", () -> {});
         cluster.peer(WATCHED).orElseThrow().kill();
-        cluster.start(WATCHED).awaitReady(Patience.LONGEST);
+        cluster.start(WATCHED).awaitReady(Waits.TIMEOUT);
         cluster.peer(1).orElseThrow().kill();
         fires(prometheus, "PeerDown", () -> {});
         cluster.peer(2).orElseThrow().kill();
@@ -128,28 +132,28 @@ class MonitoringTest {
 
   /** The alert is silent before its fault, and fires while the fault goes on. */
   private static void fires(Prometheus prometheus, String alert, Fault fault) throws Exception {
-    Patience patience = new Patience();
-    while (true) {
-      SortedSet<String> firing = prometheus.firing();
-      if (firing.contains(QUICK + alert)) {
-        return;
-      }
-      fault.happen();
-      patience.lose(() -> alert + " does not fire; firing: " + firing);
-    }
+    await(alert + " fires")
+        .pollInterval(POLL)
+        .untilAsserted(
+            () -> {
+              SortedSet<String> firing = prometheus.firing();
+              if (!firing.contains(QUICK + alert)) {
+                fault.happen();
+              }
+              assertThat(firing).contains(QUICK + alert);
+            });
   }
 
   private static void panelsHaveData(Prometheus prometheus) throws Exception {
     JsonNode dashboard = new ObjectMapper().readTree(FILES.resolve("dashboard.json").toFile());
-    Patience patience = new Patience();
     int queries = 0;
     for (JsonNode panel : dashboard.path("panels")) {
       for (JsonNode target : panel.path("targets")) {
         String query =
             target.path("expr").asText().replace("$job", JOB).replace("$__rate_interval", "5s");
-        while (!hasNumber(prometheus.query(query))) {
-          patience.lose(() -> panel.path("title") + ": " + query);
-        }
+        await(panel.path("title") + ": " + query)
+            .pollInterval(POLL)
+            .until(() -> hasNumber(prometheus.query(query)));
         queries++;
       }
     }

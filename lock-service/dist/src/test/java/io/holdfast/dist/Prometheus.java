@@ -2,9 +2,8 @@ package io.holdfast.dist;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.cluster.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -29,10 +28,7 @@ final class Prometheus implements AutoCloseable {
    * @param rules files with alerts
    */
   Prometheus(Path folder, String job, List<String> peers, List<Path> rules) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = Ports.reserve();
     Path configuration = folder.resolve("prometheus.yaml");
     Files.writeString(
         configuration,

@@ -1,5 +1,6 @@
 package io.holdfast.dist;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -61,10 +62,7 @@ class StatefulSetTest {
       set.awaitFounded();
       set.loseNode(0);
       String told = "this disk is empty and no leader responds";
-      Patience patience = new Patience();
-      while (!set.log(0).contains(told)) {
-        patience.lose(() -> set.log(0));
-      }
+      await("the pod refuses").untilAsserted(() -> assertThat(set.log(0)).contains(told));
       assertThat(set.log(0)).contains("restore a backup", "holdfast-founded");
     }
   }

@@ -3,6 +3,7 @@ package io.holdfast.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.server.config.Config;
@@ -10,8 +11,6 @@ import io.holdfast.server.config.ConfigSources;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -177,17 +176,10 @@ class HealingIT {
   }
 
   private void plan(int count) throws IOException {
-    List<ServerSocket> ports = new ArrayList<>();
-    for (int i = 0; i < 2 * count; i++) {
-      ports.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-    }
     for (int id = 1; id <= count; id++) {
-      int clientPort = ports.get(2 * id - 1).getLocalPort();
-      members.add(id + "=127.0.0.1:" + ports.get(2 * id - 2).getLocalPort() + ":" + clientPort);
+      int clientPort = Ports.reserve();
+      members.add(id + "=127.0.0.1:" + Ports.reserve() + ":" + clientPort);
       endpoints.add("127.0.0.1:" + clientPort);
-    }
-    for (ServerSocket port : ports) {
-      port.close();
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.holdfast.api.Op;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigSources;
 import io.holdfast.service.TracedRequest;
@@ -11,10 +12,8 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.data.StatusData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -98,7 +97,7 @@ class PeerSpansTest {
     collector.start();
     List<String> flags =
         List.of(
-            "cluster.peers=1=127.0.0.1:" + freePort() + ":" + freePort(),
+            "cluster.peers=1=127.0.0.1:" + Ports.reserve() + ":" + Ports.reserve(),
             "peer.id=1",
             "data.dir=" + folder,
             "traces.endpoint=http://127.0.0.1:" + collector.getAddress().getPort() + "/v1/traces");
@@ -117,11 +116,5 @@ class PeerSpansTest {
       collector.stop(0);
     }
     assertThat(String.join("", collected)).contains("holdfast.serve", "holdfast.commit", "peer-1");
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

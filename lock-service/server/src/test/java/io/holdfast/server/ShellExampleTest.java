@@ -1,16 +1,16 @@
 package io.holdfast.server;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigSources;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +45,7 @@ class ShellExampleTest {
   private void startServer(Path folder, int clientPort) throws Exception {
     List<String> flags =
         List.of(
-            "cluster.peers=1=127.0.0.1:" + freePort() + ":" + clientPort,
+            "cluster.peers=1=127.0.0.1:" + Ports.reserve() + ":" + clientPort,
             "peer.id=1",
             "data.dir=" + folder);
     server =
@@ -62,7 +61,7 @@ class ShellExampleTest {
 
   @BeforeEach
   void start(@TempDir Path folder) throws Exception {
-    startServer(folder, freePort());
+    startServer(folder, Ports.reserve());
   }
 
   @AfterEach
@@ -75,12 +74,6 @@ class ShellExampleTest {
     if (!closed) {
       closed = true;
       server.close();
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 
@@ -208,11 +201,11 @@ class ShellExampleTest {
   /** A killed process has no command line any more, even before it is reaped. */
   private static void awaitEnd(List<ProcessHandle> processes) {
     assertThat(processes).isNotEmpty();
-    while (processes.stream()
-        .anyMatch(one -> one.info().commandLine().orElse("").contains("sleep 600"))) {
-      assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
-      LockSupport.parkNanos(10_000_000);
-    }
+    await("the commands end")
+        .until(
+            () ->
+                processes.stream()
+                    .noneMatch(one -> one.info().commandLine().orElse("").contains("sleep 600")));
   }
 
   @Test

@@ -1,14 +1,9 @@
 package io.holdfast.cli.cluster;
 
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /**
@@ -19,13 +14,6 @@ import java.util.stream.Collectors;
  */
 public record ClusterPlan(
     String clusterId, Path directory, List<PeerPlan> peers, List<String> settings) {
-
-  private static final int LISTENING_PORT_MIN = 15_000;
-
-  /** The lowest port that Linux gives to an outgoing connection by default. */
-  private static final int OUTGOING_PORT_MIN = 32_768;
-
-  private static final int PORTS_TRIED_MAX = 100;
 
   /** The address every local peer binds and is reached at. */
   static final String HOST = "127.0.0.1";
@@ -64,45 +52,15 @@ public record ClusterPlan(
     return new ClusterPlan(clusterId, directory, List.copyOf(peers), List.of());
   }
 
-  /** Peers 1 to {@code count} on ports that are free now. */
+  /** Peers 1 to {@code count} on {@linkplain Ports reserved ports}. */
   public static ClusterPlan onFreePorts(String clusterId, Path directory, int count)
       throws IOException {
-    List<ServerSocket> probes = new ArrayList<>();
-    try {
-      List<PeerPlan> peers = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        ServerSocket peer = onFreePort();
-        probes.add(peer);
-        ServerSocket client = onFreePort();
-        probes.add(client);
-        Path folder = directory.resolve("peer-" + (i + 1));
-        peers.add(new PeerPlan(i + 1, peer.getLocalPort(), client.getLocalPort(), folder));
-      }
-      return new ClusterPlan(clusterId, directory, List.copyOf(peers), List.of());
-    } finally {
-      for (ServerSocket probe : probes) {
-        probe.close();
-      }
+    List<PeerPlan> peers = new ArrayList<>();
+    for (int id = 1; id <= count; id++) {
+      Path folder = directory.resolve("peer-" + id);
+      peers.add(new PeerPlan(id, Ports.reserve(), Ports.reserve(), folder));
     }
-  }
-
-  /**
-   * Avoids ports that the system chooses for outgoing connections: a peer that restarts must find
-   * its own port free.
-   */
-  private static ServerSocket onFreePort() throws IOException {
-    int triesLeft = PORTS_TRIED_MAX;
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(LISTENING_PORT_MIN, OUTGOING_PORT_MIN);
-      try {
-        return new ServerSocket(port, 1, host());
-      } catch (BindException taken) {
-        triesLeft--;
-        if (triesLeft == 0) {
-          throw taken;
-        }
-      }
-    }
+    return new ClusterPlan(clusterId, directory, List.copyOf(peers), List.of());
   }
 
   /** The same plan with further configuration lines for every peer. */
@@ -125,7 +83,7 @@ public record ClusterPlan(
     List<Integer> taken = new ArrayList<>();
     for (PeerPlan peer : peers) {
       for (int port : new int[] {peer.peerPort(), peer.clientPort()}) {
-        if (isTaken(port)) {
+        if (Ports.isTaken(port)) {
           taken.add(port);
         }
       }
@@ -146,19 +104,5 @@ public record ClusterPlan(
     lines.add("data.dir = " + peer.dataDirectory());
     lines.addAll(settings);
     return String.join("\n", lines) + "\n";
-  }
-
-  private static boolean isTaken(int port) {
-    try (ServerSocket probe = new ServerSocket()) {
-      probe.setReuseAddress(true);
-      probe.bind(new InetSocketAddress(host(), port));
-      return false;
-    } catch (IOException e) {
-      return true;
-    }
-  }
-
-  private static InetAddress host() {
-    return InetAddress.getLoopbackAddress();
   }
 }

@@ -21,8 +21,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -166,7 +164,7 @@ public final class HttpApi {
         Duration taken = Duration.ofNanos(System.nanoTime() - begun);
         needed = shorter(timeout, taken.plus(RETRY_DELAY));
       }
-      pause();
+      Thread.sleep(RETRY_DELAY.toMillis());
     }
   }
 
@@ -411,12 +409,5 @@ public final class HttpApi {
       return json;
     }
     throw Problem.of(status, json);
-  }
-
-  private static void pause() throws InterruptedException {
-    boolean neverOpens = new CountDownLatch(1).await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
-    if (neverOpens) {
-      throw new IllegalStateException("a latch opened without a count-down");
-    }
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.jdbc;
 
+import io.holdfast.cli.cluster.Ports;
+import io.holdfast.fixtures.MariaServer;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -10,7 +12,7 @@ import java.util.stream.Stream;
 
 /** A database on a MariaDB server of the test's own. */
 final class MariaDatabase implements TestDatabase {
-  private final MariaServer server = new MariaServer();
+  private final MariaServer server = new MariaServer(Ports.reserve());
   private final String url = server.url();
   private final Connection observer;
 

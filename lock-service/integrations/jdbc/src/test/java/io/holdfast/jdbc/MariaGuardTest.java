@@ -1,5 +1,7 @@
 package io.holdfast.jdbc;
 
+import io.holdfast.fixtures.MariaServer;
+
 class MariaGuardTest extends GuardContract {
   MariaGuardTest() {
     super(MariaGuardTest::start);

@@ -1,5 +1,7 @@
 package io.holdfast.jdbc;
 
+import io.holdfast.cli.cluster.Ports;
+import io.holdfast.fixtures.PostgresServer;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -7,7 +9,7 @@ import java.sql.SQLException;
 
 /** A database on a PostgreSQL server of the test's own. */
 final class PostgresDatabase implements TestDatabase {
-  private final PostgresServer server = new PostgresServer();
+  private final PostgresServer server = new PostgresServer(Ports.reserve());
   private final String url = server.url();
   private final Connection observer;
 

@@ -1,5 +1,6 @@
 package io.holdfast.jdbc;
 
+import io.holdfast.fixtures.PostgresServer;
 import org.junit.jupiter.api.Test;
 
 class PostgresGuardTest extends GuardContract {

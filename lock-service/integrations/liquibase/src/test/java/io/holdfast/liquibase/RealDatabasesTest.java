@@ -2,10 +2,11 @@ package io.holdfast.liquibase;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
-import io.holdfast.jdbc.MariaServer;
-import io.holdfast.jdbc.PostgresServer;
+import io.holdfast.fixtures.MariaServer;
+import io.holdfast.fixtures.PostgresServer;
 import io.holdfast.testing.InMemoryHoldfast;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -65,7 +66,7 @@ class RealDatabasesTest {
   @Test
   void theNextMigrationWaitsForTheStatementOfAHolderThatLostItsLease() throws Exception {
     PostgresServer.assumeInstalled();
-    try (PostgresServer server = new PostgresServer();
+    try (PostgresServer server = new PostgresServer(Ports.reserve());
         Connection gate = DriverManager.getConnection(server.url());
         Connection dying = DriverManager.getConnection(server.url());
         Connection living = DriverManager.getConnection(server.url())) {
@@ -97,7 +98,7 @@ class RealDatabasesTest {
   @Test
   void oneChangelogTableHasOneLockHoweverItIsNamed() throws Exception {
     MariaServer.assumeInstalled();
-    try (MariaServer server = new MariaServer();
+    try (MariaServer server = new MariaServer(Ports.reserve());
         Connection admin = DriverManager.getConnection(server.url())) {
       ask(admin, "create database shop");
       try (Connection one = DriverManager.getConnection(server.url() + "shop");

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.client.ClusterInfo;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.jdbc.PostgresServer;
+import io.holdfast.fixtures.PostgresServer;
 import io.holdfast.spring.boot.HoldfastAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,7 +112,7 @@ class LeaderKillsTest {
   @Test
   void noUpdateIsLost() throws Exception {
     PostgresServer.assumeInstalled();
-    try (PostgresServer postgres = new PostgresServer();
+    try (PostgresServer postgres = new PostgresServer(Ports.reserve());
         LocalCluster cluster =
             new LocalCluster(ClusterPlan.onFreePorts("spring", folder, 3), List.of())) {
       JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(postgres.url()));

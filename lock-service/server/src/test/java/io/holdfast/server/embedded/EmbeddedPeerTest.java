@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Resources;
 import com.google.common.net.InetAddresses;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.server.config.ConfigKey;
@@ -185,21 +186,17 @@ class EmbeddedPeerTest {
   @Test
   void threePeersFormAClusterThatOutlivesOneOfThem() throws Exception {
     List<EmbeddedPeerBuilder> builders = new ArrayList<>();
-    List<ServerSocket> ports = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       builders.add(EmbeddedPeer.builder().id(id).directory(directory.resolve("peer-" + id)));
     }
     for (int id = 1; id <= 3; id++) {
-      ServerSocket peerPort = listen();
-      ServerSocket clientPort = listen();
-      ports.addAll(List.of(peerPort, clientPort));
+      int peerPort = Ports.reserve();
+      int clientPort = Ports.reserve();
       for (EmbeddedPeerBuilder builder : builders) {
-        builder.peer(id, HOST, peerPort.getLocalPort(), clientPort.getLocalPort());
+        builder.peer(id, HOST, peerPort, clientPort);
       }
     }
     for (int i = 0; i < 3; i++) {
-      ports.get(2 * i).close();
-      ports.get(2 * i + 1).close();
       EmbeddedPeer peer = start(builders.get(i));
       if (i == 0) {
         assertThatThrownBy(() -> peer.awaitReady(Duration.ofMillis(50)))

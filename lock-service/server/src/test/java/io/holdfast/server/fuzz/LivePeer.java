@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.FrameCodec;
 import io.holdfast.raft.message.Message;
@@ -13,11 +14,10 @@ import io.holdfast.raft.message.Sender;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigSources;
-import io.holdfast.server.transport.TestCertificates;
+import io.holdfast.server.transport.TestPeerTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -71,19 +71,19 @@ final class LivePeer implements AutoCloseable {
 
   LivePeer(Path folder, boolean tls) throws Exception {
     this.folder = folder;
-    peerPort = freePort();
+    peerPort = Ports.reserve();
     List<String> flags =
         new ArrayList<>(
             List.of(
                 "cluster.id=" + CLUSTER,
-                "cluster.peers=1=127.0.0.1:" + peerPort + ":" + freePort(),
+                "cluster.peers=1=127.0.0.1:" + peerPort + ":" + Ports.reserve(),
                 "peer.id=1",
                 "data.dir=" + folder.resolve("data")));
     if (tls) {
-      TestCertificates.create(folder);
-      flags.addAll(TestCertificates.flags(folder));
+      TestPeerTls.create(folder);
+      flags.addAll(TestPeerTls.flags(folder));
     }
-    peerSockets = tls ? TestCertificates.sockets(folder) : new DefaultSocketFactory();
+    peerSockets = tls ? TestPeerTls.sockets(folder) : new DefaultSocketFactory();
     server =
         HoldfastServer.start(Config.load(new ConfigSources(Optional.empty(), Map.of(), flags)));
     addSecondPeer();
@@ -106,12 +106,6 @@ final class LivePeer implements AutoCloseable {
       if (status == 400) {
         throw new IllegalStateException(answer.body());
       }
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

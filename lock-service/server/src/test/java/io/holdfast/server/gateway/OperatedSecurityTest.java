@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.SessionRow;
+import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.PemFile;
@@ -83,9 +84,8 @@ class OperatedSecurityTest {
 
   @Test
   void aNewCertificateIsShownWithoutARestartAndAWrongOneIsNot() throws Exception {
-    TestCertificates certificates = new TestCertificates(directory);
-    TestCertificates.Identity former = certificates.create("former");
-    TestCertificates.Identity next = certificates.create("next");
+    Identity former = Identity.create(directory, "former");
+    Identity next = Identity.create(directory, "next");
     Path certificate = Files.copy(former.certificateFile(), directory.resolve("server.pem"));
     Path key = Files.copy(former.keyFile(), directory.resolve("server.key"));
     settings.tls =
@@ -224,11 +224,9 @@ class OperatedSecurityTest {
         .orElseThrow();
   }
 
-  private static void assertServedTo(GatewayHarness harness, TestCertificates.Identity trusted)
-      throws Exception {
+  private static void assertServedTo(GatewayHarness harness, Identity trusted) throws Exception {
     URI uri = URI.create("https://127.0.0.1:" + harness.gateway.port() + "/v1/cluster");
-    HttpClient client =
-        HttpClient.newBuilder().sslContext(TestCertificates.context(trusted)).build();
+    HttpClient client = HttpClient.newBuilder().sslContext(trusted.trusted()).build();
     HttpResponse<String> answer =
         client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     assertThat(answer.statusCode()).isEqualTo(200);

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
+import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -110,7 +111,7 @@ class SecretsTest {
   @Test
   void aRequestInTheClearToAPortWithTlsIsNotQuoted() throws Exception {
     GatewayHarness.Settings settings = new GatewayHarness.Settings();
-    TestCertificates.Identity server = new TestCertificates(directory).create("server");
+    Identity server = Identity.create(directory, "server");
     settings.tls =
         Optional.of(
             new GatewaySettings.Tls(

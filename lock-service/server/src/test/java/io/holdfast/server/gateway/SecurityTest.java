@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.Principals;
@@ -120,13 +121,14 @@ class SecurityTest {
   /** It says that it has no room for any byte of an answer, and asks again and again. */
   @Test
   void whoTakesNoAnswersOverHttpTwoIsCutOffBeforeTheyFillTheHeap() throws Exception {
-    TestCertificates.Identity server = new TestCertificates(directory).create("server");
+    Identity server = Identity.create(directory, "server");
     settings.tls = Optional.of(tls(server, ClientCertificates.NONE, Optional.empty()));
     settings.clientBytes = 1 << 20;
     try (GatewayHarness harness = new GatewayHarness(settings.build());
         SSLSocket socket =
             (SSLSocket)
-                TestCertificates.context(server)
+                server
+                    .trusted()
                     .getSocketFactory()
                     .createSocket("127.0.0.1", harness.gateway.port())) {
       SSLParameters parameters = socket.getSSLParameters();
@@ -183,10 +185,10 @@ class SecurityTest {
 
   @Test
   void overTlsBothVersionsOfHttpAreServedAndNothingInTheClear() throws Exception {
-    TestCertificates.Identity server = new TestCertificates(directory).create("server");
+    Identity server = Identity.create(directory, "server");
     settings.tls = Optional.of(tls(server, ClientCertificates.NONE, Optional.empty()));
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
-      SSLContext context = TestCertificates.context(server);
+      SSLContext context = server.trusted();
       for (HttpClient.Version version : HttpClient.Version.values()) {
         HttpClient client = HttpClient.newBuilder().sslContext(context).version(version).build();
         HttpResponse<String> answer = client.send(secure(harness), strings());
@@ -222,23 +224,18 @@ class SecurityTest {
 
   @Test
   void aClientCertificateIsAskedForAndTellsWhoItIs() throws Exception {
-    TestCertificates certificates = new TestCertificates(directory);
-    TestCertificates.Identity server = certificates.create("server");
-    TestCertificates.Identity worker = certificates.create("worker");
-    TestCertificates.Identity stranger = certificates.create("stranger");
+    Identity server = Identity.create(directory, "server");
+    Identity worker = Identity.create(directory, "worker");
+    Identity stranger = Identity.create(directory, "stranger");
     settings.tls =
         Optional.of(
             tls(server, ClientCertificates.REQUIRED, Optional.of(worker.certificateFile())));
     settings.principals = Optional.of(principals());
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
-      HttpClient known =
-          HttpClient.newBuilder().sslContext(TestCertificates.context(server, worker)).build();
+      HttpClient known = HttpClient.newBuilder().sslContext(server.trustedBy(worker)).build();
       assertThat(known.send(secure(harness), strings()).statusCode()).isEqualTo(200);
       assertThat(harness.peer.takeAsked().principal()).isEqualTo("worker");
-      for (SSLContext context :
-          new SSLContext[] {
-            TestCertificates.context(server), TestCertificates.context(server, stranger)
-          }) {
+      for (SSLContext context : new SSLContext[] {server.trusted(), server.trustedBy(stranger)}) {
         HttpClient unknown = HttpClient.newBuilder().sslContext(context).build();
         assertThatThrownBy(() -> unknown.send(secure(harness), strings()))
             .isInstanceOf(IOException.class);
@@ -248,7 +245,7 @@ class SecurityTest {
 
   @Test
   void aWrongKeyFileIsNamedWhenThePortIsOpened() throws Exception {
-    TestCertificates.Identity server = new TestCertificates(directory).create("server");
+    Identity server = Identity.create(directory, "server");
     settings.tls =
         Optional.of(
             new GatewaySettings.Tls(
@@ -263,7 +260,7 @@ class SecurityTest {
   }
 
   private static GatewaySettings.Tls tls(
-      TestCertificates.Identity server, ClientCertificates wanted, Optional<Path> authority) {
+      Identity server, ClientCertificates wanted, Optional<Path> authority) {
     return new GatewaySettings.Tls(server.certificateFile(), server.keyFile(), wanted, authority);
   }
 

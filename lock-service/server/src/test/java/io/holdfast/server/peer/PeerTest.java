@@ -11,6 +11,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RequestMessage;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.locks.Limit;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Entry;
@@ -28,8 +29,6 @@ import io.holdfast.service.ClientChannel;
 import io.holdfast.service.PeerServiceSettings;
 import io.holdfast.service.PeerState;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,16 +55,9 @@ class PeerTest {
   @BeforeEach
   void choosePorts() throws IOException {
     List<Member> chosen = new ArrayList<>();
-    List<ServerSocket> held = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(socket);
       chosen.add(
-          new Member(
-              new PeerId(i), "127.0.0.1:" + socket.getLocalPort(), "127.0.0.1:" + (20_000 + i)));
-    }
-    for (ServerSocket socket : held) {
-      socket.close();
+          new Member(new PeerId(i), "127.0.0.1:" + Ports.reserve(), "127.0.0.1:" + (20_000 + i)));
     }
     members = chosen;
   }

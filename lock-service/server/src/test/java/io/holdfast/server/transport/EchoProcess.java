@@ -20,7 +20,7 @@ final class EchoProcess {
     UnaryOperator<TransportSettings> change =
         args[2].equals("-")
             ? UnaryOperator.identity()
-            : settings -> settings.withTls(TestCertificates.at(Path.of(args[2]), "peer"));
+            : settings -> settings.withTls(TestPeerTls.at(Path.of(args[2]), "peer"));
     try (TestPeer peer =
         TestPeer.start(Integer.parseInt(args[0]), Integer.parseInt(args[1]), change)) {
       peer.echo();

@@ -34,7 +34,7 @@ class FailingProcessTest {
 
   @Test
   void aStoppedPeerCostsTheOthersNothingUnderTls(@TempDir Path certificates) throws Exception {
-    TestCertificates.create(certificates);
+    TestPeerTls.create(certificates);
     stoppedPeer(certificates, 6);
   }
 
@@ -46,7 +46,7 @@ class FailingProcessTest {
   @Test
   void aKilledPeerIsNoticedAtOnceAndTalksAgainWhenItIsBackUnderTls(@TempDir Path certificates)
       throws Exception {
-    TestCertificates.create(certificates);
+    TestPeerTls.create(certificates);
     killedPeer(certificates);
   }
 
@@ -127,7 +127,7 @@ class FailingProcessTest {
   private static UnaryOperator<TransportSettings> settings(@Nullable Path certificates) {
     return certificates == null
         ? UnaryOperator.identity()
-        : settings -> settings.withTls(TestCertificates.at(certificates, "peer"));
+        : settings -> settings.withTls(TestPeerTls.at(certificates, "peer"));
   }
 
   private static void connect(TestPeer one, TestPeer two, int portOfThree) throws IOException {

@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.raft.PeerId;
@@ -35,8 +36,8 @@ class HostileBytesTest {
 
   @Test
   void garbageNeverStopsTheTransportUnderTls(@TempDir Path certificates) throws Exception {
-    TestCertificates.create(certificates);
-    throwGarbage(settings -> settings.withTls(TestCertificates.at(certificates, "peer")));
+    TestPeerTls.create(certificates);
+    throwGarbage(settings -> settings.withTls(TestPeerTls.at(certificates, "peer")));
   }
 
   private static void throwGarbage(UnaryOperator<TransportSettings> change) throws Exception {
@@ -57,7 +58,7 @@ class HostileBytesTest {
           one.roundTrip(two.id, i);
         }
       }
-      Await.until("broken connections", () -> one.transport.metrics().brokenConnections() > 0);
+      await("broken connections").until(() -> one.transport.metrics().brokenConnections() > 0);
       // Silent connections do not keep out a peer that connects anew.
       two.transport.drop(one.id);
       one.transport.drop(two.id);
@@ -92,7 +93,7 @@ class HostileBytesTest {
       // A frame behind one of an unknown version, in one packet, is found and delivered.
       socket.getOutputStream().write(packet(unknownVersion, frame));
       awaitRefused(one, Reason.UNKNOWN_VERSION, 2);
-      Await.until("the good frame arrives", () -> !one.received.isEmpty());
+      await("the good frame arrives").until(() -> !one.received.isEmpty());
     }
   }
 
@@ -120,18 +121,16 @@ class HostileBytesTest {
       assertThat(before.backlog()).isGreaterThan(1_000);
 
       one.transport.drop(deafId);
-      Await.until(
-          "what waited for the dropped connection is thrown away",
-          () -> one.metricsOf(deafId).sent().inFlightBytes() == 0);
+      await("what waited for the dropped connection is thrown away")
+          .until(() -> one.metricsOf(deafId).sent().inFlightBytes() == 0);
       assertThat(one.metricsOf(deafId).dropped().stale()).isPositive();
       assertThat(one.metricsOf(two.id).dropped().total()).isZero();
     }
   }
 
   private static void awaitRefused(TestPeer peer, Reason reason, long count) {
-    Await.until(
-        "refused as " + reason,
-        () -> peer.transport.metrics().refusedFrames().get(reason) == count);
+    await("refused as " + reason)
+        .until(() -> peer.transport.metrics().refusedFrames().get(reason) == count);
   }
 
   private static void throwAt(Socket socket, byte[] bytes) {

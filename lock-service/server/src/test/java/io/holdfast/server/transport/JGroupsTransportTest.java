@@ -1,8 +1,10 @@
 package io.holdfast.server.transport;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.CodecException.Reason;
@@ -65,7 +67,7 @@ class JGroupsTransportTest {
       assertThat(metrics.dropped().total()).isZero();
       assertThat(metrics.connections().opened()).isEqualTo(1);
       assertThat(two.metricsOf(one.id).received().frames()).isEqualTo(BURST);
-      Await.until("nothing is in flight", () -> one.metricsOf(two.id).sent().inFlightBytes() == 0);
+      await("nothing is in flight").until(() -> one.metricsOf(two.id).sent().inFlightBytes() == 0);
     }
   }
 
@@ -85,15 +87,15 @@ class JGroupsTransportTest {
   }
 
   @Test
-  void messagesToPeersThatAreNotThereAreDroppedAndCounted() {
+  void messagesToPeersThatAreNotThereAreDroppedAndCounted() throws IOException {
     try (TestPeer one = TestPeer.start(1)) {
-      one.transport.connect(List.of(TestPeer.member(2, freePort())));
+      one.transport.connect(List.of(TestPeer.member(2, Ports.reserve())));
       for (long number = 0; number < BURST; number++) {
         one.ping(new PeerId(2), number);
         one.ping(new PeerId(3), number);
       }
-      Await.until(
-          "all are dropped", () -> one.metricsOf(new PeerId(2)).dropped().unreachable() == BURST);
+      await("all are dropped")
+          .until(() -> one.metricsOf(new PeerId(2)).dropped().unreachable() == BURST);
       assertThat(one.transport.metrics().sentToStrangers()).isEqualTo(BURST);
     }
   }
@@ -132,9 +134,8 @@ class JGroupsTransportTest {
       stranger.transport.connect(List.of(one.member()));
       three.transport.connect(List.of(one.member()));
       stranger.send(one.id, new TimeoutNow(9));
-      Await.until(
-          "the frame is refused",
-          () -> one.transport.metrics().refusedFrames().get(Reason.FOREIGN_CLUSTER) == 1);
+      await("the frame is refused")
+          .until(() -> one.transport.metrics().refusedFrames().get(Reason.FOREIGN_CLUSTER) == 1);
       three.send(one.id, new TimeoutNow(3));
       assertThat(one.next()).isEqualTo(new TestPeer.Received(three.id, new TimeoutNow(3)));
       assertThat(one.metricsOf(stranger.id).received().frames()).isZero();
@@ -148,9 +149,8 @@ class JGroupsTransportTest {
       // The address of peer 3 belongs to peer 2 by now.
       one.transport.connect(List.of(TestPeer.member(3, two.transport.port())));
       one.send(new PeerId(3), new TimeoutNow(9));
-      Await.until(
-          "the frame is refused",
-          () -> two.transport.metrics().refusedFrames().get(Reason.WRONG_RECEIVER) == 1);
+      await("the frame is refused")
+          .until(() -> two.transport.metrics().refusedFrames().get(Reason.WRONG_RECEIVER) == 1);
       assertThat(two.received).isEmpty();
     }
   }
@@ -186,7 +186,7 @@ class JGroupsTransportTest {
       TestPeer.connect(one, two);
       filter.cut(Set.of(two.id), Set.of());
       two.ping(one.id, 1);
-      Await.until("lost on arrival", () -> one.metricsOf(two.id).dropped().cut() == 1);
+      await("lost on arrival").until(() -> one.metricsOf(two.id).dropped().cut() == 1);
       one.ping(two.id, 2);
       assertThat(TestPeer.number(two.next().message())).isEqualTo(2);
 
@@ -225,12 +225,12 @@ class JGroupsTransportTest {
       TestPeer.connect(one, two);
       Runnable pingUntilHeard =
           () ->
-              Await.until(
-                  "a ping after the error",
-                  () -> {
-                    two.ping(one.id, 1);
-                    return !one.received.isEmpty();
-                  });
+              await("a ping after the error")
+                  .until(
+                      () -> {
+                        two.ping(one.id, 1);
+                        return !one.received.isEmpty();
+                      });
       assertThat(LoggedLines.during(JGroupsTransport.class.getName(), pingUntilHeard))
           .anyMatch(line -> line.startsWith("unexpected error on a peer connection"));
     }
@@ -274,9 +274,8 @@ class JGroupsTransportTest {
       while (isTaken(full.getLocalSocketAddress(), waiting)) {}
       one.transport.connect(List.of(TestPeer.member(2, full.getLocalPort())));
       one.ping(new PeerId(2), 1);
-      Await.until(
-          "the message is dropped",
-          () -> one.metricsOf(new PeerId(2)).dropped().unreachable() == 1);
+      await("the message is dropped")
+          .until(() -> one.metricsOf(new PeerId(2)).dropped().unreachable() == 1);
     } finally {
       for (Socket socket : waiting) {
         socket.close();
@@ -306,20 +305,13 @@ class JGroupsTransportTest {
   }
 
   @Test
-  void aClosedTransportDropsWhatItIsGiven() {
+  void aClosedTransportDropsWhatItIsGiven() throws IOException {
     TestPeer one = TestPeer.start(1);
-    one.transport.connect(List.of(TestPeer.member(2, freePort())));
+    one.transport.connect(List.of(TestPeer.member(2, Ports.reserve())));
     one.close();
     one.ping(new PeerId(2), 1);
     one.transport.drop(new PeerId(2));
     one.close();
     assertThat(one.metricsOf(new PeerId(2)).sent().frames()).isZero();
-  }
-
-  /** A port on which no process listens. */
-  private static int freePort() {
-    try (TestPeer someone = TestPeer.start(60_000)) {
-      return someone.transport.port();
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +31,7 @@ class TlsTransportTest {
 
   @BeforeAll
   static void createCertificates() throws IOException, InterruptedException {
-    TestCertificates.create(certificates);
+    TestPeerTls.create(certificates);
   }
 
   @Test
@@ -100,12 +101,12 @@ class TlsTransportTest {
     try (TestPeer one = start(1, "peer");
         TestPeer stranger = start(2, "stranger")) {
       TestPeer.connect(one, stranger);
-      Await.until(
-          "both say that a connection ended",
-          () -> {
-            stranger.ping(one.id, 666);
-            return said.size() >= 2;
-          });
+      await("both say that a connection ended")
+          .until(
+              () -> {
+                stranger.ping(one.id, 666);
+                return said.size() >= 2;
+              });
       assertThat(said).anyMatch(it -> it.endsWith("is 127.0.0.1:" + one.transport.port() + ")"));
       assertThat(said).allMatch(it -> it.contains("(the other side is 127.0.0.1:"));
     } finally {
@@ -118,17 +119,17 @@ class TlsTransportTest {
         intruder;
         TestPeer three = start(3, "peer")) {
       TestPeer.connect(one, intruder, three);
-      Await.until(
-          "connections of the intruder end",
-          () -> {
-            intruder.ping(one.id, 666);
-            return one.transport.metrics().brokenConnections() > 2;
-          });
+      await("connections of the intruder end")
+          .until(
+              () -> {
+                intruder.ping(one.id, 666);
+                return one.transport.metrics().brokenConnections() > 2;
+              });
       three.ping(one.id, 3);
       assertThat(TestPeer.number(one.next().message())).isEqualTo(3);
       // Nor does anything reach the intruder.
       one.ping(intruder.id, 4);
-      Await.until("lost", () -> one.metricsOf(intruder.id).sent().inFlightBytes() == 0);
+      await("lost").until(() -> one.metricsOf(intruder.id).sent().inFlightBytes() == 0);
       assertThat(intruder.received).isEmpty();
     }
   }
@@ -154,25 +155,24 @@ class TlsTransportTest {
     UnaryOperator<TransportSettings> known =
         settings ->
             settings.withTls(
-                TestCertificates.at(certificates, "peer", Map.of(new PeerId(1), "CN=peer")));
+                TestPeerTls.at(certificates, "peer", Map.of(new PeerId(1), "CN=peer,O=Example")));
     try (TestPeer one = TestPeer.start(1, 0, known);
         TestPeer two = start(2, "peer")) {
       TestPeer.connect(one, two);
       // Both have the one certificate there is, which stands for peer 1 only.
-      Await.until(
-          "frames of the impostor are refused",
-          () -> {
-            two.ping(one.id, 666);
-            one.ping(two.id, 667);
-            return one.transport.metrics().receivedFromStrangers() > 2;
-          });
+      await("frames of the impostor are refused")
+          .until(
+              () -> {
+                two.ping(one.id, 666);
+                one.ping(two.id, 667);
+                return one.transport.metrics().receivedFromStrangers() > 2;
+              });
       assertThat(one.received).isEmpty();
       assertThat(two.received).isEmpty();
     }
   }
 
   private static TestPeer start(int id, String owner) {
-    return TestPeer.start(
-        id, 0, settings -> settings.withTls(TestCertificates.at(certificates, owner)));
+    return TestPeer.start(id, 0, settings -> settings.withTls(TestPeerTls.at(certificates, owner)));
   }
 }

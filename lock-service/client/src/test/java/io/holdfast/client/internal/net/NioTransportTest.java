@@ -12,11 +12,10 @@ import io.holdfast.client.Lease;
 import io.holdfast.client.LossReason;
 import io.holdfast.client.UnavailableException;
 import io.holdfast.client.spi.Connector;
+import io.holdfast.fixtures.Identity;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +33,11 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.StreamHandler;
 import javax.net.ServerSocketFactory;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The client over real sockets on loopback. */
 @Timeout(240)
@@ -267,8 +265,8 @@ class NioTransportTest {
   }
 
   @Test
-  void tlsCarriesTheSameMessages() throws Exception {
-    SSLContext tls = TestCertificate.context();
+  void tlsCarriesTheSameMessages(@TempDir Path directory) throws Exception {
+    SSLContext tls = selfSigned(directory);
     try (LoopbackPeer peer = new LoopbackPeer(tls.getServerSocketFactory(), LoopbackPeer.UPGRADED);
         HoldfastClient client =
             HoldfastClient.builder()
@@ -288,8 +286,8 @@ class NioTransportTest {
   }
 
   @Test
-  void certificateNobodyTrustsIsRefused() throws Exception {
-    SSLContext serverSide = TestCertificate.context();
+  void certificateNobodyTrustsIsRefused(@TempDir Path directory) throws Exception {
+    SSLContext serverSide = selfSigned(directory);
     BlockingQueue<String> reasons = new LinkedBlockingQueue<>();
     ClientListener listener =
         new ClientListener() {
@@ -339,48 +337,8 @@ class NioTransportTest {
     }
   }
 
-  /** A self-signed certificate for localhost, made by the JDK's own tool. */
-  private static final class TestCertificate {
-    static SSLContext context() throws Exception {
-      Path directory = Files.createTempDirectory("holdfast-tls");
-      Path file = directory.resolve("key.p12");
-      Process keytool =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                  "-genkeypair",
-                  "-alias",
-                  "test",
-                  "-keyalg",
-                  "EC",
-                  "-dname",
-                  "CN=localhost",
-                  "-ext",
-                  "SAN=dns:localhost",
-                  "-validity",
-                  "365",
-                  "-storetype",
-                  "PKCS12",
-                  "-keystore",
-                  file.toString(),
-                  "-storepass",
-                  "changeit")
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      assertThat(keytool.waitFor()).isZero();
-      char[] password = "changeit".toCharArray();
-      KeyStore store = KeyStore.getInstance(file.toFile(), password);
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, password);
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      Files.delete(file);
-      Files.delete(directory);
-      return context;
-    }
+  private static SSLContext selfSigned(Path directory) throws Exception {
+    Identity own = Identity.create(directory, "own");
+    return own.trustedBy(own);
   }
 }

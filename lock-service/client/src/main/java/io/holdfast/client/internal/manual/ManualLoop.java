@@ -1,4 +1,4 @@
-package io.holdfast.client.testing;
+package io.holdfast.client.internal.manual;
 
 import io.holdfast.client.spi.ClientRuntime;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * them, one at a time, so a test with one thread is the same every time. Several clients may share
  * it. Safe for use by many threads.
  */
-public final class ManualRuntime implements ClientRuntime {
+public final class ManualLoop implements ClientRuntime {
   private final ReentrantLock lock = new ReentrantLock();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
@@ -29,7 +29,7 @@ public final class ManualRuntime implements ClientRuntime {
   private volatile long sleptNanos;
 
   /** Time zero; the seed draws all that is random. */
-  public ManualRuntime(long seed) {
+  public ManualLoop(long seed) {
     this.random = new SplittableRandom(seed);
   }
 
