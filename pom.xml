@@ -49,11 +49,11 @@
     <!-- How Java modules name the jar; each published module has its own. -->
     <module.name>io.holdfast.unnamed</module.name>
 
-    <!-- A module's test classes that run under Failsafe although their names do not end in IT: those that start
-         processes, a browser or a database server, and slow ones. -->
-    <integration.tests/>
+    <!-- Surefire and Failsafe scan the same classes. Failsafe runs those with the JUnit tag 'slow', Surefire the rest. -->
+    <test.classes>**/Test*.java,**/*Test.java,**/*Tests.java,**/*IT.java</test.classes>
     <!-- The JUnit tags that Surefire and Failsafe leave out. '.ci/run nightly' runs those tests. -->
     <excludedGroups>nightly</excludedGroups>
+    <unit.excludedGroups>${excludedGroups},slow</unit.excludedGroups>
     <!-- How many of a module's integration tests run at once. Those that start processes mostly wait. -->
     <integration.forks>1</integration.forks>
     <!-- Most test JVMs end before C2 pays for its compilations. Modules whose tests compute for long clear this. -->
@@ -529,9 +529,10 @@
           <configuration>
             <argLine>-Xmx1g ${test.compiler}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <excludes>
-              <exclude>**/*$*,${integration.tests}</exclude>
-            </excludes>
+            <includes>
+              <include>${test.classes}</include>
+            </includes>
+            <excludedGroups>${unit.excludedGroups}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -545,11 +546,9 @@
             <!-- Not the jar: a module that has only tests builds none. -->
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <includes>
-              <include>**/*IT.java,${integration.tests}</include>
+              <include>${test.classes}</include>
             </includes>
-            <excludes>
-              <exclude>**/*$*</exclude>
-            </excludes>
+            <excludedGroups>${excludedGroups},!slow</excludedGroups>
           </configuration>
           <executions>
             <execution>
@@ -665,6 +664,18 @@
   </build>
 
   <profiles>
+    <!-- A class that -Dtest names runs under Surefire even if it is slow. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.excludedGroups>${excludedGroups}</unit.excludedGroups>
+      </properties>
+    </profile>
     <!-- Names the tools of .ci/lint; not for building. -->
     <profile>
       <id>lint</id>

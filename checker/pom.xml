@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.holdfast.checker</module.name>
-    <integration.tests>DifferentialTest, HtmlReportTest</integration.tests>
   </properties>
 
   <dependencies>

@@ -14,7 +14,6 @@
   <properties>
     <module.name>io.holdfast.chaos.cli</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <integration.tests>SimulateCommandTest</integration.tests>
     <program.directory>${project.basedir}/../target</program.directory>
   </properties>
 

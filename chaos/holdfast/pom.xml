@@ -14,7 +14,6 @@
   <properties>
     <module.name>io.holdfast.chaos.holdfast</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <integration.tests>FormerVersionTest, ProcessRunTest</integration.tests>
   </properties>
 
   <dependencies>

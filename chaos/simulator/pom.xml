@@ -14,7 +14,6 @@
   <properties>
     <module.name>io.holdfast.chaos.simulator</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <integration.tests>BugHunterTest, DeterminismTest, SeedsTest</integration.tests>
     <test.compiler/>
   </properties>
 

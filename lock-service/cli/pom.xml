@@ -14,11 +14,6 @@
   <properties>
     <module.name>io.holdfast.cli</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <integration.tests>
-      ClusterTest, ConsoleTest, DemoTest, DocumentedCommandsTest, FrozenPeerTest, GeneratedClientTest,
-      InMemoryContractTest, JobGuardTest, LoadTest, LockSignalsTest, MembershipTest, OperatedPeerTest, ReachTest,
-      RepairTest, SmallHeapTest, SnapshotTest, TlsOptionsTest
-    </integration.tests>
     <integration.forks>2</integration.forks>
   </properties>
 

@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.holdfast.raft</module.name>
-    <integration.tests>SpecificationTest</integration.tests>
   </properties>
 
   <dependencies>

@@ -14,10 +14,6 @@
 
   <properties>
     <module.name>io.holdfast.server</module.name>
-    <integration.tests>
-      DamagedBitsTest, DamagedSectorsTest, FailingProcessTest, FuzzTargetTest, HostileBytesTest, KilledProcessTest,
-      NoDescriptorsTest, PowerCutTest, ShellExampleTest, StreamTest
-    </integration.tests>
     <integration.forks>2</integration.forks>
   </properties>
 

@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.holdfast.jdbc</module.name>
-    <integration.tests>MariaGuardTest, PostgresGuardTest</integration.tests>
   </properties>
 
   <dependencies>

@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.holdfast.liquibase</module.name>
-    <integration.tests>RealDatabasesTest</integration.tests>
   </properties>
 
   <dependencies>

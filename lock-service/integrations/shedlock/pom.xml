@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.holdfast.shedlock</module.name>
-    <integration.tests>ShedLockOnPeersTest</integration.tests>
   </properties>
 
   <dependencies>

@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.holdfast.spring</module.name>
-    <integration.tests>LeaderKillsTest</integration.tests>
   </properties>
 
   <dependencies>

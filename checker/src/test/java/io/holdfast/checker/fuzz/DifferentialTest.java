@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The checker against every order of the second definitions, on many small histories of every
  * model. {@code -Dholdfast.randomHistories=1000000} tries as many of each.
  */
+@Tag("slow")
 class DifferentialTest {
   private static final int HISTORIES_PER_MODEL =
       Integer.getInteger("holdfast.randomHistories", 20_000);

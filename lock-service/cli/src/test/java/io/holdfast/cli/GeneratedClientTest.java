@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A client generated from the OpenAPI file, in another language, does what a client has to do. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("nightly")
+@Tag("slow")
 class GeneratedClientTest {
   private static final Path TOOLS = Path.of("target", "client-generator").toAbsolutePath();
   private static final String TYPESCRIPT =

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import picocli.CommandLine;
 
 /** Real peers come and go while locks are held. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class MembershipTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

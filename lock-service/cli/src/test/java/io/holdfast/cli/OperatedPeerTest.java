@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import picocli.CommandLine;
 
 /** What an operator does to a peer that runs, from outside its process. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class OperatedPeerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -19,12 +19,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster in this process goes through the repairs of docs/operations.md. */
 @Timeout(300)
+@Tag("slow")
 class RepairTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -8,12 +8,14 @@ import io.holdfast.client.HoldfastClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code holdfast lock --wait 100ms} when the first answer takes longer than the whole wait. */
 @Timeout(120)
+@Tag("slow")
 class ShortWaitIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

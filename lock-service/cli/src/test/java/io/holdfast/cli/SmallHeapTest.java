@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("nightly")
+@Tag("slow")
 class SmallHeapTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String VALUE = "x".repeat(4096);

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import picocli.CommandLine;
 
 /** A cluster is saved, lost with all its disks, and restored under another name. */
 @Timeout(value = 5, unit = java.util.concurrent.TimeUnit.MINUTES)
+@Tag("slow")
 class SnapshotTest {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 
 /** holdfast-embedded is the same peer as holdfast-server, and shares nothing with its host. */
+@Tag("slow")
 class EmbeddedJarIT {
   private static final Path JAR =
       Release.CHECKOUT.resolve("lock-service/embedded/target/holdfast-embedded.jar");

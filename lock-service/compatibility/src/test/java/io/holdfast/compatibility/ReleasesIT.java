@@ -2,11 +2,13 @@ package io.holdfast.compatibility;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** This build offers what each release offered, and reads what it stored. */
+@Tag("slow")
 class ReleasesIT {
   private static Facts interfaces;
 

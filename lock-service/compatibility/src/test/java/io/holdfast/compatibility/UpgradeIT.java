@@ -17,12 +17,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A rolling upgrade from each release, under that release's own client. */
+@Tag("slow")
 class UpgradeIT {
   private static final Release FIRST = new Release("c5b9ff6");
   private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");

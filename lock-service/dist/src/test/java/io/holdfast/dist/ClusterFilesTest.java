@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Properties;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code bin/holdfast-cluster} writes. */
+@Tag("slow")
 class ClusterFilesTest {
   @TempDir private Path folder;
 

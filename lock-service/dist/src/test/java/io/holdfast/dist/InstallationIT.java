@@ -15,12 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What archive and Debian package contain works outside the checkout. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class InstallationIT {
   @TempDir private static Path parent;
   private static Path home;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus watches a real cluster, to which the faults happen that the alerts are for. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class MonitoringTest {
   private static final Path FILES = Path.of("chart", "files").toAbsolutePath();
   private static final String JOB = "holdfast-test";

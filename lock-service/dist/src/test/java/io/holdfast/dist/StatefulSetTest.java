@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * night, because it starts many processes.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class StatefulSetTest {
   @TempDir private Path folder;
 

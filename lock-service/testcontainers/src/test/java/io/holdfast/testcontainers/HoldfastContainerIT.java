@@ -10,6 +10,7 @@ import io.holdfast.spring.boot.HoldfastAutoConfiguration;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -21,6 +22,7 @@ import org.springframework.context.annotation.Configuration;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 
+@Tag("slow")
 class HoldfastContainerIT {
   private static final String IMAGE = "holdfast/peer";
   private static boolean built;

@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The conformance suite, with the Java client as it is and with bugs planted in it. */
+@Tag("slow")
 class ConformanceIT {
   private static final Edit NEW_ID_ON_RETRY =
       new Edit(

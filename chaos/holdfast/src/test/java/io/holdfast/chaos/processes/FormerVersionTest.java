@@ -26,12 +26,14 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients and peers of the present program and of the one before feature level 1. */
 @Timeout(300)
+@Tag("slow")
 class FormerVersionTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes, real signals, real time. */
+@Tag("slow")
 class ProcessRunTest {
   private static final Progress SILENT =
       new Progress() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class BugHunterTest {
   private static final int SEEDS = 10;
   private static final List<SimAttack> ATTACKS = List.of(SimAttack.values());

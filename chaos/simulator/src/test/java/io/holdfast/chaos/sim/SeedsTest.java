@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The seeds that found something once, and a fixed number of others. {@code
  * -Dholdfast.simulate.seeds=10000} makes the nightly test run more.
  */
+@Tag("slow")
 class SeedsTest {
   private static final int SEEDS = Integer.getInteger("holdfast.simulate.seeds", 200);
   private static final long FIRST_SEED = Long.getLong("holdfast.simulate.firstSeed", 1);

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first peer is frozen: its kernel takes connections, and no answer comes. */
 @Timeout(60)
+@Tag("slow")
 class FrozenPeerTest {
   /** Longer than a test may take, so that none passes by waiting for it. */
   private static final Duration LONG = Duration.ofMinutes(10);

@@ -20,11 +20,13 @@ import liquibase.database.DatabaseFactory;
 import liquibase.database.jvm.JdbcConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What PostgreSQL and MariaDB do differently from H2. */
 @Timeout(120)
+@Tag("slow")
 class RealDatabasesTest {
   private final InMemoryHoldfast holdfast = new InMemoryHoldfast();
   private final HoldfastClient client = holdfast.newClient();

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Each test begins when the leader has just been killed. Takes minutes, so it runs at night. */
 @Tag("nightly")
+@Tag("slow")
 class ShedLockFailOverIT extends ShedLockSuite {
   private int killed;
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContext;
@@ -38,6 +39,7 @@ import org.springframework.transaction.annotation.Transactional;
  * write within the caller's transaction, while the leader of three real peers is killed again and
  * again. {@code -Dholdfast.spring.seconds=300} sets the length.
  */
+@Tag("slow")
 class LeaderKillsTest {
   private static final Duration LENGTH =
       Duration.ofSeconds(Long.getLong("holdfast.spring.seconds", 5));

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * TLC searches every state of the specifications in docs/spec. With the rules it must find nothing;
  * with a rule taken away it must find the failure that the rule prevents.
  */
+@Tag("slow")
 class SpecificationTest {
   private static final Path SPECIFICATIONS = Path.of("../../docs/spec").toAbsolutePath();
 

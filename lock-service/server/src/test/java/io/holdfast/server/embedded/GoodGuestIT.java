@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An embedded peer leaves its host's JVM as it was. Needs a fresh JVM, without Logback. */
+@Tag("slow")
 class GoodGuestIT {
   /** Of the trace exporter's HTTP client, the JDK's or OkHttp, which ends them only later. */
   private static final String EXPORTER_THREAD =

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reads what the fuzzer has kept, and changes of it: the same ones in every build. */
+@Tag("slow")
 class FuzzTargetTest {
   private static final int MUTATIONS = 20_000;
   private static final long SEED = 42;

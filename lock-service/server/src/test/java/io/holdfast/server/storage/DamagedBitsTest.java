@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One flipped bit anywhere: refused by name, or of no consequence; never a wrong answer. */
+@Tag("slow")
 class DamagedBitsTest {
   private static final int FLIPS_PER_FILE = Integer.getInteger("holdfast.storage.flips", 250);
 

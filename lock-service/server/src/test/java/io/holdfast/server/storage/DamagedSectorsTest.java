@@ -20,12 +20,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Each sector zeroed, stale and flipped, each file cut at each sector and deleted: the store is
  * refused, or all that was acknowledged is there.
  */
+@Tag("slow")
 class DamagedSectorsTest {
   /** Of a full segment of production size, every so many sectors are damaged. */
   private static final int STRIDE = Integer.getInteger("holdfast.storage.sectorStride", 1_999);

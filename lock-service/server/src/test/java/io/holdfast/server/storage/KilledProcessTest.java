@@ -12,10 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process on a real disk, killed with SIGKILL while it writes. */
+@Tag("slow")
 class KilledProcessTest {
   private static final int KILLS = Integer.getInteger("holdfast.storage.kills", 10);
   private static final long SEED = Long.getLong("holdfast.storage.seed", 500);

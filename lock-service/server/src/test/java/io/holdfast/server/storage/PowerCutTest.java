@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random power cuts and kills at every kind of moment. */
+@Tag("slow")
 class PowerCutTest {
   private static final int IMAGES = Integer.getInteger("holdfast.storage.crashImages", 1200);
   private static final long SEED = Long.getLong("holdfast.storage.seed", 7_000);

@@ -15,12 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One peer of three fails as processes do: it is stopped, it is killed, it comes back. */
+@Tag("slow")
 class FailingProcessTest {
   private static final Logger log = LoggerFactory.getLogger(FailingProcessTest.class);
   private static final int LARGE_BYTES = 256 << 10;

@@ -21,10 +21,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stranger who reaches the port of a peer may send anything, or nothing, or not read. */
+@Tag("slow")
 class HostileBytesTest {
   private static final int CONNECTIONS = 300;
   private static final int GRACEFUL_CLOSE = -5;

@@ -11,7 +11,6 @@ import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message;
 import io.holdfast.raft.message.MessageCodec;
 import io.holdfast.raft.message.Sender;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +29,7 @@ class TlsTransportTest {
   @TempDir private static Path certificates;
 
   @BeforeAll
-  static void createCertificates() throws IOException, InterruptedException {
+  static void createCertificates() throws Exception {
     TestPeerTls.create(certificates);
   }
 

@@ -14,12 +14,14 @@ import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** A short campaign against three peers in real containers. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class ContainerCampaignIT {
   private static final long SEED = 20_260_101;
   private static final Duration TIME_LIMIT = Duration.ofSeconds(120);

@@ -26,6 +26,7 @@ import org.testcontainers.DockerClientFactory;
 /** Each fault is made in real containers, seen from outside, healed, and recovered from. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("nightly")
+@Tag("slow")
 class ContainerFaultsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final Testbed TESTBED = new HoldfastContainerTestbed(new Holdfast());
