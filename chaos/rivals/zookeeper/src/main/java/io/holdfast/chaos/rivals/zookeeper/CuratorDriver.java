@@ -1,6 +1,5 @@
 package io.holdfast.chaos.rivals.zookeeper;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.holdfast.chaos.driver.BlockingLockDriver;
@@ -38,7 +37,10 @@ public final class CuratorDriver implements BlockingLockDriver {
     this.ownsSession = ownsSession;
   }
 
-  /** A driver in a session that drivers may share and that the caller closes. */
+  /**
+   * A driver in a session that drivers may share and that the caller closes. It sends no requests
+   * of its own, so a hold is certain only briefly after an acquire.
+   */
   public static CuratorDriver in(CuratorSession session) {
     return new CuratorDriver(session, false);
   }
@@ -53,7 +55,9 @@ public final class CuratorDriver implements BlockingLockDriver {
     @Override
     public BlockingLockDriver connect(List<String> endpoints, ClientOptions options)
         throws InterruptedException {
-      return new CuratorDriver(CuratorSession.open(endpoints, options), true);
+      CuratorSession session = CuratorSession.open(endpoints, options);
+      session.keepConfirming();
+      return new CuratorDriver(session, true);
     }
   }
 
@@ -69,9 +73,12 @@ public final class CuratorDriver implements BlockingLockDriver {
       throw new OutcomeException(true, "NotInTime", "another node was first in the queue");
     }
     Node node = new Node(mutex, session, created.getEphemeralOwner(), created.getCzxid());
-    if (node.remainingNanos() == 0) {
+    if (ownsSession && node.remainingNanos() == 0 && session.isConnected(node.sessionId())) {
+      session.confirm().get();
+    }
+    if (ownsSession ? node.remainingNanos() == 0 : !session.isConnected(node.sessionId())) {
       node.release();
-      throw new OutcomeException(false, "Suspended", "the connection was lost during the acquire");
+      throw new OutcomeException(false, "Suspended", "the session is uncertain after the acquire");
     }
     return Optional.of(node);
   }
@@ -82,6 +89,7 @@ public final class CuratorDriver implements BlockingLockDriver {
     public String createsTheLock(CuratorFramework client, String path, byte @Nullable [] data)
         throws Exception {
       created.setCzxid(0);
+      long sentNanos = System.nanoTime();
       String node =
           client
               .create()
@@ -100,6 +108,7 @@ public final class CuratorDriver implements BlockingLockDriver {
           throw e;
         }
       }
+      session.answered(created.getEphemeralOwner(), sentNanos);
       return node;
     }
   }
@@ -108,7 +117,7 @@ public final class CuratorDriver implements BlockingLockDriver {
       implements Hold {
     @Override
     public long remainingNanos() {
-      return MILLISECONDS.toNanos(session.certainMillis(sessionId));
+      return session.certainNanos(sessionId);
     }
 
     @Override
