@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-pages</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -43,15 +47,6 @@
 
   <build>
     <finalName>holdfast-checker</finalName>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <resource>
-        <directory>../lock-service/style</directory>
-        <targetPath>io/holdfast/checker/report</targetPath>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

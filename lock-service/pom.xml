@@ -25,6 +25,7 @@
     <module>server</module>
     <module>embedded</module>
     <module>admin</module>
+    <module>pages</module>
     <module>cli</module>
     <module>dist</module>
     <module>bench</module>

@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-pages</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-checker</artifactId>
     </dependency>
     <dependency>

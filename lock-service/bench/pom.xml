@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-pages</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-admin</artifactId>
     </dependency>
     <dependency>

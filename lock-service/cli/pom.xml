@@ -20,6 +20,10 @@
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-pages</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-admin</artifactId>
     </dependency>
     <dependency>
@@ -73,12 +77,6 @@
 
   <build>
     <finalName>holdfast-cli</finalName>
-    <resources>
-      <resource>
-        <directory>../style</directory>
-        <targetPath>io/holdfast/cli/bench</targetPath>
-      </resource>
-    </resources>
     <plugins>
       <!-- target/lib is a class path and is shipped: no jar of an earlier build may stay in it. -->
       <plugin>

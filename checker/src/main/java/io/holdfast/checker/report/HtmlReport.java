@@ -11,8 +11,8 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import io.holdfast.pages.Html;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,18 +82,10 @@ public final class HtmlReport {
     // In JSON a "<" can only be inside a string, where its escape means the same. So the browser
     // never sees a tag in the data.
     String data = data().replace("<", "\\u003c");
-    return resource("report.html")
-        .replace(
-            "/*STYLE*/",
-            resource("holdfast.css") + resource("reports.css") + resource("report.css"))
-        .replace(
-            "/*SCRIPT*/",
-            resource("timeline.js")
-                + resource("plots.js")
-                + resource("report.js")
-                + resource("commands.js"))
-        // Last, so that nothing in a history is taken for a placeholder.
-        .replace("/*DATA*/", data);
+    String script = resource("timeline.js") + resource("plots.js") + resource("report.js");
+    // The data is last, so that nothing in a history is taken for a placeholder.
+    String body = resource("report.html").replace("/*SCRIPT*/", script).replace("/*DATA*/", data);
+    return Html.page("Holdfast linearizability report", resource("report.css"), body);
   }
 
   private String data() throws IOException {
@@ -308,12 +300,7 @@ public final class HtmlReport {
     return text.substring(0, end) + "…";
   }
 
-  private static String resource(String name) throws IOException {
-    try (InputStream in = HtmlReport.class.getResourceAsStream(name)) {
-      if (in == null) {
-        throw new IOException("the resource " + name + " is missing from the jar");
-      }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
+  private static String resource(String name) {
+    return Html.resource(HtmlReport.class, name);
   }
 }

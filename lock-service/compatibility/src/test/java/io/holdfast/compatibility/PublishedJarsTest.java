@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** japicmp compares every published jar with the signatures that a release had. */
 class PublishedJarsTest {
-  /** Jars that are published only because holdfast-testing runs them. */
-  private static final String INTERNAL = "io\\.holdfast\\.(raft|locks|service)\\..*";
+  /** Jars that are published only because holdfast-testing or the checker needs them. */
+  private static final String INTERNAL = "io\\.holdfast\\.(raft|locks|service|pages)\\..*";
 
   @TempDir private Path folder;
 

@@ -22,7 +22,7 @@ import javax.tools.ToolProvider;
 /** The peer and the client of a release, compiled from Git history with today's libraries. */
 final class ReleaseBuild {
   private static final List<String> MODULES =
-      List.of("raft", "api", "locks", "service", "server", "client", "admin", "cli");
+      List.of("raft", "api", "locks", "service", "server", "client", "admin", "pages", "cli");
 
   private final Path classes;
 

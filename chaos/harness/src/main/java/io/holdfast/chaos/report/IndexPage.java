@@ -1,7 +1,8 @@
 package io.holdfast.chaos.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.holdfast.chaos.report.Html.Column;
+import io.holdfast.pages.Html;
+import io.holdfast.pages.Html.Column;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ public final class IndexPage {
     body.append(Html.tile(minutes, "total run time")).append("</div>\n");
     body.append(Trends.section(entries.stream().map(Entry::record).toList()));
     body.append(table(entries, link)).append("</main>\n");
-    return Html.page("Chaos runs", body.toString());
+    return RunPage.framed("Chaos runs", body.toString());
   }
 
   private static String table(List<Entry> entries, String link) {
@@ -103,8 +104,7 @@ public final class IndexPage {
   private static List<String> row(Entry entry, String link) {
     RunRecord record = entry.record();
     RunStatus status = RunStatus.of(record);
-    String verdict =
-        "<span class=\"word " + status.style() + "\">" + Html.text(status.label()) + "</span>";
+    String verdict = Html.word(status.style(), status.label());
     String target = link + entry.folder().path().getFileName() + "/report.html";
     String reason = Captions.firstReason(record);
     return List.of(

@@ -1,6 +1,8 @@
 package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.pages.Html;
+import io.holdfast.pages.JunitXml;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +33,17 @@ public record Night(List<Attempt> attempts, List<Fact> skipped) {
 
     String reason() {
       return record == null ? detail : Captions.firstReason(record);
+    }
+
+    String details() {
+      return record == null
+          ? detail
+          : String.join(
+              "\n",
+              RunStatus.of(record).label(),
+              String.join("\n", record.reasons()),
+              "Report: " + detail,
+              "Repeat: " + record.command());
     }
   }
 
@@ -63,9 +76,15 @@ public record Night(List<Attempt> attempts, List<Fact> skipped) {
     return count("unknown") > 0 || attempts.isEmpty() ? "unknown" : "valid";
   }
 
-  /** The results as JUnit XML. */
+  /** One test case for each run. The names contain no seeds, so that CI can track them. */
   public String junitXml() {
-    return JunitReport.of(this);
+    JunitXml xml = new JunitXml("holdfast.chaos");
+    for (Attempt run : attempts) {
+      String name = run.group() + ", round " + run.round();
+      xml.add(name, run.millis(), run.conclusion(), run.reason(), run.details());
+    }
+    skipped.forEach(it -> xml.skip(it.name(), it.value()));
+    return xml.toString();
   }
 
   /** A summary with one row for each group, then the failures. */

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.pages.Html;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

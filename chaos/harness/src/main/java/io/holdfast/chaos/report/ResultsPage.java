@@ -3,6 +3,7 @@ package io.holdfast.chaos.report;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.report.IndexPage.Entry;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.pages.Html;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,11 +1,12 @@
 package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
-import io.holdfast.chaos.report.Html.Column;
 import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.checker.history.History;
+import io.holdfast.pages.Html;
+import io.holdfast.pages.Html.Column;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,7 +61,12 @@ public final class RunPage {
     faults();
     settings();
     body.append(PeerLogs.section(folder, record)).append("</main>\n");
-    return Html.page("Chaos run " + record.id(), body.toString());
+    return framed("Chaos run " + record.id(), body.toString());
+  }
+
+  /** A page in the style of the harness. */
+  static String framed(String title, String body) {
+    return Html.page(title, Html.resource(RunPage.class, "page.css"), body);
   }
 
   private void head() {
@@ -267,7 +273,7 @@ public final class RunPage {
         Html.text(judged.workload())
             + (judged.mustHold() ? "" : " <span class=\"quiet\">expected to fail</span>"),
         Html.text(judged.rule()),
-        Html.word(judged.conclusion()),
+        Html.word(judged.conclusion(), judged.conclusion()),
         judged.workload().equals("cluster")
             ? Captions.count(judged.operations(), "term")
             : Html.count(judged.operations()),
@@ -357,7 +363,6 @@ public final class RunPage {
   }
 
   private void fact(String name, String value) {
-    body.append("<tr><th>").append(Html.text(name)).append("</th><td>");
-    body.append(Html.text(value)).append("</td></tr>\n");
+    body.append(Html.fact(name, value));
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.report;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.holdfast.pages.Html;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -69,16 +70,10 @@ public final class RunSite implements HttpHandler {
     String here = "/" + root.relativize(folder) + "/";
     String items =
         names.stream()
-            .map(
-                name ->
-                    "<li><a href=\""
-                        + Html.text(here + name)
-                        + "\">"
-                        + Html.text(name)
-                        + "</a></li>")
+            .map(name -> "<li>" + Html.link(here + name, Html.text(name)) + "</li>")
             .collect(Collectors.joining("\n"));
     String body = "<header><div><h1>" + Html.text(here) + "</h1></div></header><main>";
-    return Html.page(
+    return RunPage.framed(
         here, body + "<section class=\"card\"><ul>" + items + "</ul></section></main>");
   }
 

@@ -1,9 +1,10 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.pages.Html;
+import io.holdfast.pages.Svg;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -72,35 +73,26 @@ final class Trends {
   private static String chart(List<List<RunRecord>> all) {
     List<List<RunRecord>> commits = all.subList(Math.max(0, all.size() - COMMITS_MAX), all.size());
     long most = Math.max(1, commits.stream().mapToLong(Trends::gapMillis).max().orElse(1));
-    StringBuilder svg =
-        new StringBuilder("<div class=\"wide\"><svg class=\"trends\" viewBox=\"0 0 ");
-    svg.append(WIDTH).append(' ').append(BASE + ROWS.size() * LINE_HEIGHT + 6);
-    svg.append("\" role=\"img\" aria-label=\"Longest time without a grant, by commit\">\n");
-    svg.append(text(0, BASE - 4, "start", "No grant for"));
+    int height = BASE + ROWS.size() * LINE_HEIGHT + 6;
+    Svg svg = Svg.inPage("trends", WIDTH, height, "Longest time without a grant, by commit");
+    svg.text(0, BASE - 4, "start", "No grant for");
     for (int row = 0; row < ROWS.size(); row++) {
-      svg.append(text(0, BASE + (row + 1) * LINE_HEIGHT, "start", ROWS.get(row)));
+      svg.text(0, BASE + (row + 1) * LINE_HEIGHT, "start", ROWS.get(row));
     }
     for (int at = 0; at < commits.size(); at++) {
       column(svg, LEFT + (at + 0.5) * COLUMN_WIDTH, commits.get(at), most);
     }
-    return svg.append("</svg></div>\n").toString();
+    return svg.toString();
   }
 
-  private static void column(StringBuilder svg, double x, List<RunRecord> runs, long most) {
+  private static void column(Svg svg, double x, List<RunRecord> runs, long most) {
     long gap = gapMillis(runs);
     double height = Math.max(1, BAR_HEIGHT * (gap / (double) most));
     int worst =
         runs.stream().mapToInt(it -> STYLES.indexOf(RunStatus.of(it).style())).max().orElse(0);
-    svg.append(
-        String.format(
-            Locale.ROOT,
-            "<rect class=\"run %s\" x=\"%.1f\" y=\"%.1f\" width=\"%d\" height=\"%.1f\"/>",
-            STYLES.get(Math.max(0, worst)),
-            x - BAR_WIDTH / 2.0,
-            BASE - height,
-            BAR_WIDTH,
-            height));
-    svg.append(text(x, BASE - height - 4, "middle", Html.seconds(gap)));
+    String style = "run " + STYLES.get(Math.max(0, worst));
+    svg.rect(style, x - BAR_WIDTH / 2.0, BASE - height, BAR_WIDTH, height, "");
+    svg.text(x, BASE - height - 4, "middle", Html.seconds(gap));
     long valid = runs.stream().filter(it -> it.conclusion().equals("valid")).count();
     long ok = runs.stream().mapToLong(it -> it.outcome().ok()).sum();
     long millis = runs.stream().mapToLong(it -> it.outcome().endMillis()).sum();
@@ -111,21 +103,11 @@ final class Trends {
             valid + " of " + runs.size(),
             Html.count(Math.round(ok * 1000.0 / Math.max(1, millis))) + " ops/s");
     for (int row = 0; row < values.size(); row++) {
-      svg.append(text(x, BASE + (row + 1) * LINE_HEIGHT, "middle", values.get(row)));
+      svg.text(x, BASE + (row + 1) * LINE_HEIGHT, "middle", values.get(row));
     }
   }
 
   private static long gapMillis(List<RunRecord> runs) {
     return runs.stream().mapToLong(it -> it.outcome().longestGapMillis()).max().orElse(0);
-  }
-
-  private static String text(double x, double y, String anchor, String text) {
-    return String.format(
-        Locale.ROOT,
-        "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>%n",
-        x,
-        y,
-        anchor,
-        Html.text(text));
   }
 }

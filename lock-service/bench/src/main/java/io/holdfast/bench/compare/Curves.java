@@ -1,8 +1,9 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.pages.Html;
+import io.holdfast.pages.Svg;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -90,48 +91,40 @@ final class Curves {
     Scale y = new Scale(Math.floor(rates.getMin()), Math.floor(rates.getMax()) + 1, BOTTOM, TOP);
     Scale x =
         new Scale(logarithm(counts.get(0)), logarithm(counts.get(counts.size() - 1)), LEFT, RIGHT);
-    List<String> svg = new ArrayList<>();
-    svg.add(
-        format(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%1$d\""
-                + " role=\"img\" font-family=\"sans-serif\" font-size=\"13\"><title>%s</title>",
-            WIDTH, HEIGHT, title));
-    svg.add("<rect width=\"100%\" height=\"100%\" fill=\"white\"/>");
-    svg.add(text(LEFT, TOP - 18, "start", title));
+    Svg svg = Svg.standalone(WIDTH, HEIGHT, title);
+    svg.text(LEFT, TOP - 18, "start", title);
     axes(svg, x, y);
     for (int i = 0; i < curves.size(); i++) {
       draw(svg, i, x, y);
     }
-    return String.join("\n", svg) + "\n</svg>\n";
+    return svg.toString();
   }
 
-  private void axes(List<String> svg, Scale x, Scale y) {
+  private void axes(Svg svg, Scale x, Scale y) {
     for (int power = (int) y.low(); power <= y.high(); power++) {
       for (int factor : power == y.high() ? new int[] {1} : new int[] {1, 2, 5}) {
         double rate = factor * Math.pow(10, power);
-        svg.add(format("<path d=\"M%d %.1fH%d\" stroke=\"#ddd\"/>", LEFT, y.at(rate), RIGHT));
-        svg.add(text(LEFT - 8, y.at(rate) + 4, "end", Table.whole(rate)));
+        svg.gridLine(LEFT, RIGHT, y.at(rate), Table.whole(rate));
       }
     }
-    counts.forEach(count -> svg.add(text(x.at(count), BOTTOM + 20, "middle", Table.whole(count))));
-    svg.add(text((LEFT + RIGHT) / 2.0, BOTTOM + 40, "middle", counted));
+    counts.forEach(count -> svg.text(x.at(count), BOTTOM + 20, "middle", Table.whole(count)));
+    svg.text((LEFT + RIGHT) / 2.0, BOTTOM + 40, "middle", counted);
   }
 
-  private void draw(List<String> svg, int index, Scale x, Scale y) {
+  private void draw(Svg svg, int index, Scale x, Scale y) {
     Curve curve = curves.get(index);
     String colour = COLOURS.get(index % COLOURS.size());
     List<String> points = new ArrayList<>();
     for (Map.Entry<Integer, Double> point : curve.rates().entrySet()) {
-      points.add(format("%.1f,%.1f", x.at(point.getKey()), y.at(point.getValue())));
-      svg.add(dot(x.at(point.getKey()), y.at(point.getValue()), colour));
+      points.add(Html.format("%.1f,%.1f", x.at(point.getKey()), y.at(point.getValue())));
+      dot(svg, x.at(point.getKey()), y.at(point.getValue()), colour);
     }
     svg.add(
-        format(
-            "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>",
-            String.join(" ", points), colour));
+        "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>",
+        String.join(" ", points), colour);
     int line = TOP + index * LEGEND_STEP;
-    svg.add(dot(RIGHT + 30, line, colour));
-    svg.add(text(RIGHT + 42, line + 4, "start", curve.label()));
+    dot(svg, RIGHT + 30, line, colour);
+    svg.text(RIGHT + 42, line + 4, "start", curve.label());
   }
 
   /** Maps the powers of ten from {@code low} to {@code high} to pixels. */
@@ -146,15 +139,7 @@ final class Curves {
     return Math.log10(Math.max(1, value));
   }
 
-  private static String dot(double x, double y, String colour) {
-    return format("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"4\" fill=\"%s\"/>", x, y, colour);
-  }
-
-  private static String text(double x, double y, String anchor, String text) {
-    return format("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>", x, y, anchor, text);
-  }
-
-  private static String format(String pattern, Object... values) {
-    return String.format(Locale.ROOT, pattern, values);
+  private static void dot(Svg svg, double x, double y, String colour) {
+    svg.add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"4\" fill=\"%s\"/>", x, y, colour);
   }
 }

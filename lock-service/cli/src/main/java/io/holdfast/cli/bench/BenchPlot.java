@@ -1,9 +1,8 @@
 package io.holdfast.cli.bench;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.holdfast.pages.Html;
+import io.holdfast.pages.Svg;
+import io.holdfast.pages.Svg.Point;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,9 +44,9 @@ public final class BenchPlot {
    * A line in a chart.
    *
    * @param style a class of the style sheet
-   * @param points in units of the axes; where the second is not a number, the line has a gap
+   * @param points in units of the axes; a {@code y} of NaN is a gap
    */
-  private record Curve(String style, List<double[]> points) {}
+  private record Curve(String style, List<Point> points) {}
 
   private record Axis(double max, List<String> labels) {}
 
@@ -57,33 +56,14 @@ public final class BenchPlot {
     Load.Outcome outcome = report.outcome();
     body.append("<header><div><h1>");
     body.append(String.format(Locale.ROOT, "%,.0f pairs per second", outcome.pairsPerSecond()));
-    body.append("</h1><p>").append(escaped(subtitle())).append("</p></div></header>\n<main>\n");
+    body.append("</h1><p>").append(Html.text(subtitle())).append("</p></div></header>\n<main>\n");
     verdict(body);
     tiles(body);
     charts(body);
     body.append("<section class=\"card\"><h2>Summary</h2><pre>");
-    body.append(escaped(report.text())).append("</pre></section>\n");
+    body.append(Html.text(report.text())).append("</pre></section>\n");
     repeat(body);
-    return """
-    <!DOCTYPE html>
-    <html lang="en">
-    <head>
-    <meta charset="utf-8">
-    <meta name="viewport" content="width=device-width, initial-scale=1">
-    <title>Holdfast bench</title>
-    <link rel="icon" href="data:,">
-    <style>
-    %s%s</style>
-    </head>
-    <body>
-    %s</main>
-    <script>
-    %s</script>
-    </body>
-    </html>
-    """
-        .formatted(
-            resource("holdfast.css"), resource("reports.css"), body, resource("commands.js"));
+    return Html.page("Holdfast bench", "", body + "</main>\n");
   }
 
   private String subtitle() {
@@ -114,7 +94,7 @@ public final class BenchPlot {
         isGood
             ? "Every grant was checked: no lock was held twice, and each token was greater than the"
                 + " one before."
-            : "Safety violation: " + escaped(outcome.firstViolation().orElse("see below")));
+            : "Safety violation: " + Html.text(outcome.firstViolation().orElse("see below")));
     body.append("</p></section>\n");
   }
 
@@ -122,18 +102,13 @@ public final class BenchPlot {
     Load.Outcome outcome = report.outcome();
     Histogram latency = outcome.latencyMicros();
     body.append("<div class=\"tiles\">\n");
-    tile(body, millis(latency, 50) + " ms", "p50 latency");
-    tile(body, millis(latency, 99) + " ms", "p99 latency");
-    tile(body, millis(latency, 100) + " ms", "peak latency");
+    body.append(Html.tile(millis(latency, 50) + " ms", "p50 latency"));
+    body.append(Html.tile(millis(latency, 99) + " ms", "p99 latency"));
+    body.append(Html.tile(millis(latency, 100) + " ms", "peak latency"));
     String gap = String.format(Locale.ROOT, "%,.0f ms", outcome.longestGapMillis());
-    tile(body, gap, "longest time without a grant");
-    tile(body, String.format(Locale.ROOT, "%,d", outcome.errors()), "errors");
+    body.append(Html.tile(gap, "longest time without a grant"));
+    body.append(Html.tile(String.format(Locale.ROOT, "%,d", outcome.errors()), "errors"));
     body.append("</div>\n");
-  }
-
-  private static void tile(StringBuilder body, String figure, String what) {
-    body.append("<div class=\"tile\"><b>").append(figure).append("</b><span>").append(what);
-    body.append("</span></div>\n");
   }
 
   private void charts(StringBuilder body) {
@@ -160,23 +135,18 @@ public final class BenchPlot {
 
   private void repeat(StringBuilder body) {
     body.append("<section class=\"card\"><h2>Reproduce</h2><p><code class=\"command\">");
-    body.append(escaped(origin.command())).append("</code></p><table class=\"facts\">\n");
-    fact(body, "Measured at", origin.startedAt());
-    fact(body, "Version", origin.version());
-    fact(body, "Client machine", origin.machine());
+    body.append(Html.text(origin.command())).append("</code></p><table class=\"facts\">\n");
+    body.append(Html.fact("Measured at", origin.startedAt()));
+    body.append(Html.fact("Version", origin.version()));
+    body.append(Html.fact("Client machine", origin.machine()));
     body.append("</table></section>\n");
-  }
-
-  private static void fact(StringBuilder body, String name, String value) {
-    body.append("<tr><th scope=\"row\">").append(name).append("</th><td>").append(escaped(value));
-    body.append("</td></tr>\n");
   }
 
   private static Curve over(
       List<Load.Second> course, String style, ToDoubleFunction<Load.Second> value) {
-    List<double[]> points = new ArrayList<>();
+    List<Point> points = new ArrayList<>();
     for (int i = 0; i < course.size(); i++) {
-      points.add(new double[] {i + 0.5, value.applyAsDouble(course.get(i))});
+      points.add(new Point(i + 0.5, value.applyAsDouble(course.get(i))));
     }
     return new Curve(style, points);
   }
@@ -194,16 +164,15 @@ public final class BenchPlot {
   }
 
   /** The axis of percentiles counts nines, so that the tail has room. */
-  private List<double[]> percentiles() {
-    List<double[]> points = new ArrayList<>();
+  private List<Point> percentiles() {
+    List<Point> points = new ArrayList<>();
     int steps = 20 * (NINES.size() - 1);
     for (int i = 0; i <= steps; i++) {
       double nines = (double) i * (NINES.size() - 1) / steps;
       double percentile = 100 * (1 - Math.pow(10, -nines));
       points.add(
-          new double[] {
-            nines, report.outcome().latencyMicros().getValueAtPercentile(percentile) / 1e3
-          });
+          new Point(
+              nines, report.outcome().latencyMicros().getValueAtPercentile(percentile) / 1e3));
     }
     return points;
   }
@@ -223,66 +192,35 @@ public final class BenchPlot {
   }
 
   private static void chart(
-      StringBuilder svg, String title, String legend, Axis across, List<Curve> curves) {
+      StringBuilder body, String title, String legend, Axis across, List<Curve> curves) {
     double top =
-        niceCeiling(
+        Svg.roundUp(
             curves.stream()
                 .flatMap(curve -> curve.points().stream())
-                .mapToDouble(point -> point[1])
+                .mapToDouble(Point::y)
                 .filter(value -> !Double.isNaN(value))
                 .max()
                 .orElse(1));
-    svg.append("<section class=\"card\"><h2>").append(title).append("</h2>\n");
+    body.append("<section class=\"card\"><h2>").append(title).append("</h2>\n");
     if (!legend.isEmpty()) {
-      svg.append("<p class=\"legend\">").append(legend).append("</p>\n");
+      body.append("<p class=\"legend\">").append(legend).append("</p>\n");
     }
-    svg.append(
-        String.format(
-            "<div class=\"wide\"><svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">%n",
-            WIDTH, HEIGHT, title));
+    Svg svg = Svg.inPage("", WIDTH, HEIGHT, title);
     for (int i = 0; i <= GRID_LINES; i++) {
       double value = top * i / GRID_LINES;
-      double y = y(value, top);
-      svg.append(
-          String.format(
-              Locale.ROOT,
-              "<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>%n",
-              LEFT,
-              WIDTH - RIGHT,
-              y,
-              y));
-      svg.append(text(LEFT - 8, y + 4, "end", number(value)));
+      svg.gridLine(LEFT, WIDTH - RIGHT, y(value, top), number(value));
     }
     for (int i = 0; i < across.labels().size(); i++) {
       double at = across.max() * i / (across.labels().size() - 1);
       String anchor = i == across.labels().size() - 1 ? "end" : i == 0 ? "start" : "middle";
-      svg.append(text(x(at, across), HEIGHT - BOTTOM + 16, anchor, across.labels().get(i)));
+      svg.text(x(at, across), HEIGHT - BOTTOM + 16, anchor, across.labels().get(i));
     }
-    curves.forEach(curve -> svg.append(line(curve, across, top)));
-    svg.append("</svg></div></section>\n");
-  }
-
-  private static String line(Curve curve, Axis across, double top) {
-    StringBuilder path = new StringBuilder();
-    boolean isDrawing = false;
-    for (double[] point : curve.points()) {
-      boolean isKnown = !Double.isNaN(point[1]);
-      if (isKnown) {
-        // A second between two gaps is a dot.
-        path.append(
-            String.format(
-                Locale.ROOT,
-                "%s%.1f %.1f",
-                isDrawing ? "L" : "M",
-                x(point[0], across),
-                y(point[1], top)));
-        path.append(isDrawing ? " " : "h0.1 ");
-      }
-      isDrawing = isKnown;
+    for (Curve curve : curves) {
+      svg.curve(
+          curve.style(),
+          curve.points().stream().map(it -> new Point(x(it.x(), across), y(it.y(), top))).toList());
     }
-    return String.format(
-        "<path class=\"%s\" stroke-linecap=\"round\" d=\"%s\"/>%n",
-        curve.style(), path.toString().strip());
+    body.append(svg).append("</section>\n");
   }
 
   private static double x(double value, Axis across) {
@@ -293,47 +231,8 @@ public final class BenchPlot {
     return TOP + (HEIGHT - TOP - BOTTOM) * (1 - value / top);
   }
 
-  private static String text(double x, double y, String anchor, String content) {
-    return String.format(
-        Locale.ROOT,
-        "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>%n",
-        x,
-        y,
-        anchor,
-        content);
-  }
-
   private static String number(double value) {
     return String.format(
         Locale.ROOT, value == Math.rint(value) ? "%,.0f" : value < 0.1 ? "%.3f" : "%,.2f", value);
-  }
-
-  /** The next of 1, 2, 4 or 8 times a power of ten, so that quarters are round numbers. */
-  static double niceCeiling(double value) {
-    if (value <= 0) {
-      return 1;
-    }
-    double power = Math.pow(10, Math.floor(Math.log10(value)));
-    for (double step : new double[] {1, 2, 4, 8}) {
-      if (value <= step * power) {
-        return step * power;
-      }
-    }
-    return 10 * power;
-  }
-
-  private static String escaped(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
-  }
-
-  private static String resource(String name) {
-    try (InputStream in = BenchPlot.class.getResourceAsStream(name)) {
-      if (in == null) {
-        throw new IllegalStateException("the jar is missing the resource " + name);
-      }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

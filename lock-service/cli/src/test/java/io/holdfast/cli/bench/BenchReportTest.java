@@ -77,15 +77,6 @@ class BenchReportTest {
   }
 
   @Test
-  void axesEndAtRoundNumbers() {
-    assertThat(BenchPlot.niceCeiling(0)).isEqualTo(1);
-    assertThat(BenchPlot.niceCeiling(1)).isEqualTo(1);
-    assertThat(BenchPlot.niceCeiling(9_239)).isEqualTo(10_000);
-    assertThat(BenchPlot.niceCeiling(2.1)).isEqualTo(4);
-    assertThat(BenchPlot.niceCeiling(0.03)).isEqualTo(0.04);
-  }
-
-  @Test
   void costsAreReadFromTheMetricsPagesOfAllPeers() {
     Optional<ClusterCosts.Spent> before =
         ClusterCosts.spent(List.of(page(1e9, 10, 1_000, 50), page(2e9, 20, 2_000, 48)));

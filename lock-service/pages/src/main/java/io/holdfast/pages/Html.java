@@ -1,19 +1,19 @@
-package io.holdfast.chaos.report;
+package io.holdfast.pages;
 
-import io.holdfast.checker.report.HtmlReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Pieces of pages. */
-final class Html {
+/** Pieces of pages. A parameter is plain text unless it is said to be HTML. */
+public final class Html {
   private Html() {}
 
   /** Escapes text for a page, attributes included. */
-  static String text(String raw) {
+  public static String text(String raw) {
     return raw.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")
@@ -21,28 +21,31 @@ final class Html {
         .replace("'", "&#39;");
   }
 
-  /** A page with everything it needs inside it. */
-  static String page(String title, String body) {
+  /** As {@link String#format} in the root locale, with every string among the values escaped. */
+  public static String format(String markup, Object... values) {
+    Object[] escaped =
+        Arrays.stream(values).map(it -> it instanceof String raw ? text(raw) : it).toArray();
+    return String.format(Locale.ROOT, markup, escaped);
+  }
+
+  /** A page that loads nothing: the common style sheet, further CSS, and the body's HTML. */
+  public static String page(String title, String css, String body) {
     return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
         + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>"
         + text(title)
         + "</title>\n<link rel=\"icon\" href=\"data:,\">\n<style>\n"
-        + style()
+        + resource(Html.class, "holdfast.css")
+        + resource(Html.class, "reports.css")
+        + css
         + "</style>\n</head>\n<body>\n"
         + body
         + "<script>\n"
-        + resource(HtmlReport.class, "commands.js")
+        + resource(Html.class, "commands.js")
         + "</script>\n</body>\n</html>\n";
   }
 
-  /** The checker's pages and these are read side by side, so they look alike. */
-  private static String style() {
-    return resource(HtmlReport.class, "holdfast.css")
-        + resource(HtmlReport.class, "reports.css")
-        + resource(Html.class, "page.css");
-  }
-
-  private static String resource(Class<?> beside, String name) {
+  /** The text of a resource in the package of a class. */
+  public static String resource(Class<?> beside, String name) {
     try (InputStream in = beside.getResourceAsStream(name)) {
       if (in == null) {
         throw new IllegalStateException("the jar is missing the resource " + name);
@@ -53,40 +56,48 @@ final class Html {
     }
   }
 
-  static String word(String conclusion) {
-    return "<span class=\"word " + conclusion + "\">" + conclusion + "</span>";
+  /** A verdict in the colour of a style. */
+  public static String word(String style, String label) {
+    return format("<span class=\"word %s\">%s</span>", style, label);
   }
 
-  static String tile(String figure, String what) {
-    return "<div class=\"tile\"><b>" + text(figure) + "</b><span>" + text(what) + "</span></div>\n";
+  /** A large figure with its caption. */
+  public static String tile(String figure, String what) {
+    return format("<div class=\"tile\"><b>%s</b><span>%s</span></div>\n", figure, what);
   }
 
-  static String link(String target, String html) {
+  /** A row of a table of the style {@code facts}. */
+  public static String fact(String name, String value) {
+    return format("<tr><th scope=\"row\">%s</th><td>%s</td></tr>\n", name, value);
+  }
+
+  /** A link around HTML. */
+  public static String link(String target, String html) {
     return "<a href=\"" + text(target) + "\">" + html + "</a>";
   }
 
   /** A legend entry in a style of the page. */
-  static String swatch(String kind, String what) {
-    return "<span><i class=\"" + kind + "\"></i>" + what + "</span> ";
+  public static String swatch(String kind, String what) {
+    return format("<span><i class=\"%s\"></i>%s</span> ", kind, what);
   }
 
   /** A column of a table; the style is a class of the style sheet, or empty. */
-  record Column(String title, String style) {
-    static Column of(String title) {
+  public record Column(String title, String style) {
+    public static Column of(String title) {
       return new Column(title, "");
     }
 
-    static Column number(String title) {
+    public static Column number(String title) {
       return new Column(title, "number nowrap");
     }
 
-    static Column nowrap(String title) {
+    public static Column nowrap(String title) {
       return new Column(title, "nowrap");
     }
   }
 
   /** A table of cells that are HTML already. */
-  static String table(List<Column> columns, List<List<String>> rows) {
+  public static String table(List<Column> columns, List<List<String>> rows) {
     StringBuilder html = new StringBuilder("<div class=\"wide\"><table><tr>");
     columns.forEach(column -> html.append(cell("th", column, text(column.title()))));
     html.append("</tr>\n");
@@ -105,19 +116,20 @@ final class Html {
   }
 
   /** A point on the run's clock. */
-  static String time(long millis) {
+  public static String time(long millis) {
     return String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
   }
 
   /** Writes milliseconds for people; a dash if there are none. */
-  static String seconds(long millis) {
+  public static String seconds(long millis) {
     if (millis < 0) {
       return "–";
     }
     return millis < 1_000 ? millis + " ms" : String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
   }
 
-  static String count(long number) {
+  /** A number with separators. */
+  public static String count(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 }
