@@ -1,5 +1,6 @@
 package io.holdfast.chaos.holdfast.workload;
 
+import io.holdfast.chaos.clients.DriverServer;
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
@@ -10,18 +11,23 @@ import io.holdfast.client.DistributedLock;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LockInfo;
+import io.holdfast.client.LossReason;
 import io.holdfast.client.RefusedException;
 import io.holdfast.client.Session;
 import io.holdfast.client.SessionLostException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Locks through the Java client. */
-public final class JavaLocks implements LockDriver {
+public sealed class JavaLocks implements LockDriver permits ExtendedJavaLocks {
   /** Opens clients of a real cluster. */
   public static final Factory FACTORY =
       new Factory() {
@@ -69,24 +75,60 @@ public final class JavaLocks implements LockDriver {
   }
 
   @Override
-  public CompletableFuture<Optional<Hold>> acquire(LockRequest wish) {
-    return session.get().thenCompose(open -> acquire(open, wish));
+  public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
+    return inSession(
+        open -> lock(open, request).tryAcquireAsync(request.timeout()),
+        lease -> CompletableFuture.completedFuture(lease.map(LeaseHold::new)));
   }
 
-  private static CompletableFuture<Optional<Hold>> acquire(Session session, LockRequest wish) {
-    DistributedLock named = session.lock(wish.lock()).owner(wish.owner());
-    DistributedLock lock = wish.cached() ? named.cached() : named;
-    DistributedLock asked =
-        switch (wish.mode()) {
-          case EXCLUSIVE -> lock;
-          case SHARED -> lock.shared();
-          case SEMAPHORE -> lock.semaphore(wish.limit(), wish.permits());
-        };
-    return asked.tryAcquireAsync(wish.timeout()).thenApply(lease -> lease.map(LeaseHold::new));
+  CompletableFuture<Session> session() {
+    return session.get();
   }
 
-  /** Presents a lease as a hold. */
-  record LeaseHold(Lease lease) implements Hold {
+  static DistributedLock lock(Session session, LockRequest request) {
+    DistributedLock named = session.lock(request.lock()).owner(request.owner());
+    DistributedLock lock = request.cached() ? named.cached() : named;
+    return switch (request.mode()) {
+      case EXCLUSIVE -> lock;
+      case SHARED -> lock.shared();
+      case SEMAPHORE -> lock.semaphore(request.limit(), request.permits());
+    };
+  }
+
+  /**
+   * Cancelling a dependent future does not reach the library's own, so this passes it on. A grant
+   * that was already on its way through this driver is released.
+   */
+  final <T> CompletableFuture<Optional<Hold>> inSession(
+      Function<Session, CompletableFuture<T>> ask,
+      Function<T, CompletableFuture<Optional<Hold>>> finish) {
+    CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
+    var unused =
+        session()
+            .thenCompose(
+                open -> {
+                  CompletableFuture<T> asked = ask.apply(open);
+                  var unusedCancel = result.whenComplete((hold, failure) -> asked.cancel(false));
+                  return asked.thenCompose(finish);
+                })
+            .whenComplete(
+                (hold, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(failure);
+                  } else if (!result.complete(hold) && hold.isPresent()) {
+                    var unusedRelease = hold.get().release();
+                  }
+                });
+    return result;
+  }
+
+  /** Presents a lease as a hold, which {@code end} releases. */
+  record LeaseHold(Lease lease, Supplier<CompletableFuture<Void>> end)
+      implements DriverServer.Notifying {
+    LeaseHold(Lease lease) {
+      this(lease, lease::releaseAsync);
+    }
+
     @Override
     public String lock() {
       return lease.lock();
@@ -104,7 +146,16 @@ public final class JavaLocks implements LockDriver {
 
     @Override
     public CompletableFuture<Void> release() {
-      return lease.releaseAsync();
+      return end.get();
+    }
+
+    @Override
+    public void listen(Runnable atRisk, Consumer<String> lost) {
+      lease.onAtRisk(atRisk).onLost(reason -> lost.accept(word(reason)));
+    }
+
+    static String word(LossReason reason) {
+      return reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 

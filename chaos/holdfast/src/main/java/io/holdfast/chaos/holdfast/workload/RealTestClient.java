@@ -2,6 +2,7 @@ package io.holdfast.chaos.holdfast.workload;
 
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.internal.net.NioConnector;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** A client with its real network code, which a workload can pause and kill. */
 final class RealTestClient implements TestClient {
@@ -22,15 +25,28 @@ final class RealTestClient implements TestClient {
   private volatile boolean dead;
 
   RealTestClient(List<String> endpoints, ClientOptions options, Executor callbacks) {
+    this(
+        endpoints,
+        options,
+        callbacks,
+        HoldfastClient.builder().listener(new ClientListener() {}),
+        null);
+  }
+
+  RealTestClient(
+      List<String> endpoints,
+      ClientOptions options,
+      Executor callbacks,
+      ClientBuilder builder,
+      @Nullable SSLContext tls) {
     this.runtime = NioRuntime.start("chaos-" + options.name());
-    this.connector = new Tracking(new NioConnector(runtime, null));
+    this.connector = new Tracking(new NioConnector(runtime, tls));
     this.client =
-        HoldfastClient.builder()
+        builder
             .endpoints(endpoints.toArray(String[]::new))
             .sessionTtl(options.sessionTtl())
             .requestTimeout(options.requestTimeout())
             .ownerName(options.name())
-            .listener(new ClientListener() {})
             .callbackExecutor(callbacks)
             .transport(runtime, connector)
             .build();
