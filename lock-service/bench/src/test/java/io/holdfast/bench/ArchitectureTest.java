@@ -29,7 +29,7 @@ class ArchitectureTest {
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "io.holdfast.bench.worker",
-            "io.holdfast.cli.bench",
+            "io.holdfast.cli.cluster",
             "org.HdrHistogram",
             "org.jspecify.annotations",
             "java..")

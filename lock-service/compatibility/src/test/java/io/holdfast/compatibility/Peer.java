@@ -2,26 +2,25 @@ package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
+import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /** A {@code holdfast server} process of any release, reached by HTTP. */
-final class Peer implements AutoCloseable {
+final class Peer extends ChildProcess implements AutoCloseable {
   static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
   static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -35,10 +34,8 @@ final class Peer implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private static final long POLL_MILLIS = 50;
 
   private final PeerPlan plan;
-  private final Process process;
 
   record Answer(int status, String text) {
     JsonNode json() throws IOException {
@@ -55,17 +52,17 @@ final class Peer implements AutoCloseable {
    * @param arguments those of {@code java}, to which the configuration file is added
    */
   Peer(PeerPlan plan, List<String> arguments) throws IOException {
+    super("peer " + plan.id(), command(plan, arguments), plan.logFile(), Logged.ALL);
+    this.plan = plan;
+  }
+
+  private static ProcessBuilder command(PeerPlan plan, List<String> arguments) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(RunningJava.program());
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(arguments);
     command.add(plan.configurationFile().toString());
-    this.plan = plan;
-    this.process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(plan.logFile().toFile()))
-            .start();
+    return new ProcessBuilder(command);
   }
 
   /** Writes the configuration files of a cluster on free ports. */
@@ -74,8 +71,7 @@ final class Peer implements AutoCloseable {
     ClusterPlan cluster =
         ClusterPlan.onFreePorts(clusterId, folder, peers).with(SETTINGS).with(List.of(settings));
     for (PeerPlan peer : cluster.peers()) {
-      Files.createDirectories(peer.directory());
-      Files.writeString(peer.configurationFile(), cluster.configurationOf(peer));
+      cluster.writeConfiguration(peer);
     }
     return cluster.peers();
   }
@@ -101,21 +97,7 @@ final class Peer implements AutoCloseable {
 
   /** Polls until the condition holds; fails with the peer's log if it ends or time runs out. */
   void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    IOException failure = null;
-    do {
-      try {
-        if (condition.call()) {
-          return;
-        }
-      } catch (IOException notListening) {
-        failure = notListening;
-      }
-    } while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
-        && System.nanoTime() - deadline < 0);
-    throw new AssertionError(
-        "peer %d: waited until %s%n%s".formatted(plan.id(), what, Files.readString(plan.logFile())),
-        failure);
+    await(what, TIMEOUT, condition);
   }
 
   Answer get(String path) throws IOException, InterruptedException {
@@ -162,8 +144,7 @@ final class Peer implements AutoCloseable {
 
   /** Stops it with SIGTERM. */
   void stop() throws InterruptedException {
-    process.destroy();
-    if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+    if (!stop(TIMEOUT)) {
       throw new AssertionError("peer " + plan.id() + " does not stop");
     }
   }
@@ -171,6 +152,10 @@ final class Peer implements AutoCloseable {
   /** Kills it with SIGKILL. */
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    try {
+      kill();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

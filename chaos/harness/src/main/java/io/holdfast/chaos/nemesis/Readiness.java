@@ -4,7 +4,6 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Waits for peers that are starting. */
@@ -23,11 +22,11 @@ public final class Readiness {
   public static boolean await(ClusterUnderTest cluster, int peer, long millisMax)
       throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
-    CountDownLatch never = new CountDownLatch(1);
     while (!cluster.isReady(peer)) {
-      if (System.nanoTime() - deadline > 0 || never.await(PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (System.nanoTime() - deadline > 0) {
         return false;
       }
+      TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
     }
     return true;
   }

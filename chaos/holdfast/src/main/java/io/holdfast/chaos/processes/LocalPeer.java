@@ -1,13 +1,12 @@
 package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
+import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.cli.cluster.RunningJava;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,17 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** One life of a peer process: from its start to its end. Used by one thread at a time. */
-final class LocalPeer {
+final class LocalPeer extends ChildProcess {
   /** A peer that has just started on a busy machine may need this long. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
 
   private static final long LOOK_MILLIS = 500;
   private static final String NO_CUT = "cut ;";
-  private static final int LOG_TAIL_LINES = 12;
 
   private final PeerPlan plan;
-  private final Process process;
-  private final Writer commands;
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
   /** Commands without an answer yet; answers come in the order of the commands. */
@@ -40,20 +36,16 @@ final class LocalPeer {
   /** The cut that the peer has confirmed last. */
   private String confirmedCut = NO_CUT;
 
-  private LocalPeer(PeerPlan plan, Process process) {
+  private LocalPeer(PeerPlan plan, List<String> command) throws IOException {
+    super("peer " + plan.id(), new ProcessBuilder(command), plan.logFile(), Logged.ERRORS);
     this.plan = plan;
-    this.process = process;
-    this.commands = process.outputWriter(StandardCharsets.UTF_8);
     Thread reader = new Thread(this::readAnswers, "answers-of-peer-" + plan.id());
     reader.setDaemon(true);
     reader.start();
   }
 
-  static LocalPeer start(
-      PeerPlan plan, String configuration, List<String> jvmOptions, Optional<Path> planted)
+  static LocalPeer start(PeerPlan plan, List<String> jvmOptions, Optional<Path> planted)
       throws IOException {
-    Files.createDirectories(plan.directory());
-    Files.writeString(plan.configurationFile(), configuration, StandardCharsets.UTF_8);
     List<String> command = new ArrayList<>();
     command.add(RunningJava.program());
     command.addAll(jvmOptions);
@@ -62,14 +54,11 @@ final class LocalPeer {
     command.add(planted.map(first -> first + File.pathSeparator + real).orElse(real));
     command.add(PeerMain.class.getName());
     command.add(plan.configurationFile().toString());
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(plan.logFile().toFile()));
-    return new LocalPeer(plan, builder.start());
+    return new LocalPeer(plan, command);
   }
 
   private void readAnswers() {
-    try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
+    try (BufferedReader in = output()) {
       String line = in.readLine();
       while (line != null) {
         answers.add(line);
@@ -80,54 +69,18 @@ final class LocalPeer {
     }
   }
 
-  boolean isAlive() {
-    return process.isAlive();
-  }
-
   /** The state that the kernel reports, not the last command. */
   Condition condition() {
-    if (!process.isAlive()) {
+    if (!isAlive()) {
       return Condition.DOWN;
     }
     try {
-      String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
+      String stat = Files.readString(Path.of("/proc", Long.toString(pid()), "stat"));
       char state = stat.charAt(stat.lastIndexOf(')') + 2);
       return state == 'T' || state == 't' ? Condition.PAUSED : Condition.RUNNING;
     } catch (IOException gone) {
-      return process.isAlive() ? Condition.RUNNING : Condition.DOWN;
+      return isAlive() ? Condition.RUNNING : Condition.DOWN;
     }
-  }
-
-  void kill() throws InterruptedException {
-    process.destroyForcibly().waitFor();
-  }
-
-  /** Sends a signal by its name, for example STOP. */
-  void signal(String name) throws IOException, InterruptedException {
-    // The shell's own kill: a minimal system has no program of that name.
-    Process kill =
-        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    int code = kill.waitFor();
-    if (code != 0 && process.isAlive()) {
-      throw new IOException("kill -" + name + " of peer " + plan.id() + " exited with " + code);
-    }
-  }
-
-  /**
-   * Asks the process to stop and waits.
-   *
-   * @return whether it ended in time
-   */
-  boolean stop(long patienceMillis) throws InterruptedException {
-    process.destroy();
-    return process.waitFor(patienceMillis, TimeUnit.MILLISECONDS);
-  }
-
-  void requestStop() {
-    process.destroy();
   }
 
   /** Cuts messages from some peers and messages to some peers. Replaces earlier cuts. */
@@ -155,18 +108,18 @@ final class LocalPeer {
   }
 
   private String ask(String command) throws IOException, InterruptedException {
-    commands.write(command + "\n");
-    commands.flush();
+    input().write(command + "\n");
+    input().flush();
     unanswered++;
     long endNanos = System.nanoTime() + ANSWER_MAX.toNanos();
-    while (process.isAlive() && System.nanoTime() - endNanos < 0) {
+    while (isAlive() && System.nanoTime() - endNanos < 0) {
       String answer = answers.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
       if (answer != null && --unanswered == 0) {
         return answer;
       }
     }
     String why =
-        process.isAlive()
+        isAlive()
             ? " did not answer '" + command + "' within " + ANSWER_MAX.toSeconds() + " s"
             : " ended before it answered '" + command + "'";
     throw new IOException("peer " + plan.id() + why + logTail());
@@ -174,15 +127,5 @@ final class LocalPeer {
 
   private static String numbers(Set<Integer> peers) {
     return peers.stream().sorted().map(String::valueOf).collect(Collectors.joining(","));
-  }
-
-  String logTail() {
-    try {
-      List<String> lines = Files.readAllLines(plan.logFile(), StandardCharsets.UTF_8);
-      List<String> tail = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
-      return ". The end of its log:\n  " + String.join("\n  ", tail);
-    } catch (IOException e) {
-      return ". Its log " + plan.logFile() + " cannot be read: " + e.getMessage();
-    }
   }
 }

@@ -10,9 +10,11 @@ import io.holdfast.chaos.holdfast.cluster.DataDirectories;
 import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
 import io.holdfast.chaos.holdfast.cluster.PeerProbe;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.cli.cluster.Folders;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,14 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Peers as processes of this machine, in a folder that is removed at the end. */
 public final class ProcessCluster implements HoldfastCluster {
-  private static final long STOP_MILLIS_MAX = 15_000;
-  private static final long PROBE_MILLIS = 50;
-
   /** The second half is for even latency, as bin/holdfast has it. */
   private static final List<String> JVM_OPTIONS =
       RunningJava.withCollector(
@@ -130,7 +128,7 @@ public final class ProcessCluster implements HoldfastCluster {
 
   @Override
   public void move(int peer) throws IOException {
-    int port = ClusterPlan.onFreePorts("chaos", plan.directory(), 1).peer(1).peerPort();
+    int port = Ports.reserve();
     List<PeerPlan> places = new ArrayList<>(plan.peers());
     places.set(peer - 1, onPort(plan.peer(peer), port));
     List<PeerPlan> all = new ArrayList<>(tenants.getOrDefault(peer, List.of()));
@@ -199,37 +197,27 @@ public final class ProcessCluster implements HoldfastCluster {
     }
     plan = new ClusterPlan(clusterId, plan.directory(), founders, plan.settings());
     PeerPlan first = founders.get(0);
-    Files.createDirectories(first.directory());
-    Files.writeString(first.configurationFile(), plan.configurationOf(first));
+    plan.writeConfiguration(first);
     DataDirectories.restore(backup, Optional.of(first.configurationFile()), List.of());
   }
 
   /** A new peer is configured with the current members, and waits until they add it. */
-  private String configurationOf(PeerPlan tenant) {
+  private void configure(PeerPlan tenant) throws IOException {
     boolean founder = plan.peers().contains(tenant);
     List<PeerPlan> today = peers().stream().map(this::tenant).toList();
     ClusterPlan now = new ClusterPlan(plan.clusterId(), plan.directory(), today, plan.settings());
-    return (founder ? plan : now.with(List.of("cluster.join = true"))).configurationOf(tenant);
+    (founder ? plan : now.with(List.of("cluster.join = true"))).writeConfiguration(tenant);
   }
 
   @Override
-  public void startAll(Duration patience) throws IOException, InterruptedException {
-    for (int peer : peers()) {
-      start(peer);
-    }
-    long deadline = System.nanoTime() + patience.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
-    for (int peer : peers()) {
-      while (!PeerProbe.isReady(clientAddress(peer))) {
-        LocalPeer life = lives.get(peer);
-        if (life == null || !life.isAlive() || System.nanoTime() - deadline > 0) {
-          String tail = life == null ? "" : life.logTail();
-          throw new IOException("peer " + peer + " is not ready" + tail);
-        }
-        if (never.await(PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
-          throw new IllegalStateException("a latch opened without a count-down");
-        }
+  public void startAll(Duration timeout) throws IOException, InterruptedException {
+    startStopped();
+    try {
+      for (int peer : peers()) {
+        life(peer).await("it is ready", timeout, () -> isReady(peer));
       }
+    } catch (IllegalStateException notReady) {
+      throw new IOException(notReady.getMessage(), notReady);
     }
   }
 
@@ -245,7 +233,8 @@ public final class ProcessCluster implements HoldfastCluster {
       PeerPlan place = tenant(peer);
       Optional<Path> program = Optional.ofNullable(programs.get(peer));
       paused.remove(peer);
-      lives.put(peer, LocalPeer.start(place, configurationOf(place), JVM_OPTIONS, program));
+      configure(place);
+      lives.put(peer, LocalPeer.start(place, JVM_OPTIONS, program));
     }
     links.restore(peer);
   }
@@ -294,12 +283,16 @@ public final class ProcessCluster implements HoldfastCluster {
 
   private void command(int peer, String command) throws IOException, InterruptedException {
     synchronized (lock(peer)) {
-      LocalPeer life = lives.get(peer);
-      if (life == null) {
-        throw new IOException("peer " + peer + " was never started");
-      }
-      life.command(command);
+      life(peer).command(command);
     }
+  }
+
+  private LocalPeer life(int peer) throws IOException {
+    LocalPeer life = lives.get(peer);
+    if (life == null) {
+      throw new IOException("peer " + peer + " was never started");
+    }
+    return life;
   }
 
   private Object lock(int peer) {
@@ -308,7 +301,7 @@ public final class ProcessCluster implements HoldfastCluster {
 
   private void signal(int peer, String name) throws IOException, InterruptedException {
     LocalPeer life = lives.get(peer);
-    if (life != null && life.isAlive()) {
+    if (life != null) {
       life.signal(name);
     }
   }
@@ -317,8 +310,8 @@ public final class ProcessCluster implements HoldfastCluster {
   public void stop(int peer) throws InterruptedException {
     LocalPeer life = lives.get(peer);
     synchronized (lock(peer)) {
-      if (life != null && !life.stop(STOP_MILLIS_MAX)) {
-        life.kill();
+      if (life != null) {
+        life.stop(ChildProcess.STOP_TIMEOUT);
       }
     }
   }
@@ -420,13 +413,8 @@ public final class ProcessCluster implements HoldfastCluster {
       for (LocalPeer life : alive) {
         // A paused process handles SIGTERM only after SIGCONT.
         life.signal("CONT");
-        life.requestStop();
       }
-      for (LocalPeer life : alive) {
-        if (!life.stop(STOP_MILLIS_MAX)) {
-          life.kill();
-        }
-      }
+      ChildProcess.stopAll(alive);
       Folders.delete(plan.directory());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);

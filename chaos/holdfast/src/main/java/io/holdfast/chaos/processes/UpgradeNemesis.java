@@ -2,18 +2,18 @@ package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
-import io.holdfast.chaos.holdfast.cluster.PeerProbe;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
 import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Targets;
+import io.holdfast.cli.cluster.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  */
 record UpgradeNemesis(Path former) implements Nemesis {
   private static final long READY_MILLIS_MAX = 90_000;
-  private static final long REFUSED_MILLIS_MAX = 60_000;
+  private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(60);
 
   @Override
   public String name() {
@@ -104,16 +104,14 @@ record UpgradeNemesis(Path former) implements Nemesis {
       cluster.stop(last());
       cluster.install(last(), Optional.of(former));
       cluster.start(last());
-      CountDownLatch never = new CountDownLatch(1);
-      long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REFUSED_MILLIS_MAX);
-      // Neither is wrong by itself. A peer that serves must reach the state of the others.
-      while (!refuses() && !PeerProbe.isReady(cluster.clientAddress(last()))) {
-        if (System.nanoTime() - deadline > 0 || never.await(100, TimeUnit.MILLISECONDS)) {
-          throw new NemesisException(
-              "upgrade: the old version neither refused the data of peer "
-                  + last()
-                  + " nor became ready within 60 s");
-        }
+      try {
+        // Neither is wrong by itself. A peer that serves must reach the state of the others.
+        Poll.until(REFUSAL_TIMEOUT, () -> refuses() || cluster.isReady(last()));
+      } catch (TimeoutException late) {
+        throw new NemesisException(
+            "upgrade: the old version neither refused the data of peer "
+                + last()
+                + " nor became ready within 60 s");
       }
       String back = refuses() ? "refuses" : "can still read";
       return "all peers are ready, and the old version "

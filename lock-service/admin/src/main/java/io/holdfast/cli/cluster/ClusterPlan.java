@@ -1,6 +1,7 @@
 package io.holdfast.cli.cluster;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +90,12 @@ public record ClusterPlan(
       }
     }
     return taken;
+  }
+
+  /** Creates a peer's folder and writes its configuration file. */
+  public void writeConfiguration(PeerPlan peer) throws IOException {
+    Files.createDirectories(peer.directory());
+    Files.writeString(peer.configurationFile(), configurationOf(peer));
   }
 
   /** The text of one peer's configuration file. */

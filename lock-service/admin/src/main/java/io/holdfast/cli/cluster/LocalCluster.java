@@ -2,8 +2,6 @@ package io.holdfast.cli.cluster;
 
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,8 +13,6 @@ import java.util.function.Function;
 
 /** Peers of one cluster as processes on this machine. Safe for use by several threads. */
 public final class LocalCluster implements AutoCloseable {
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
-
   private final ClusterPlan plan;
   private final Function<PeerPlan, PeerProcess> starter;
   private final SortedMap<Integer, PeerProcess> running = new TreeMap<>();
@@ -73,8 +69,7 @@ public final class LocalCluster implements AutoCloseable {
       throw new IllegalStateException("peer " + id + " is already running");
     }
     PeerPlan peer = plan.peer(id);
-    Files.createDirectories(peer.directory());
-    Files.writeString(peer.configurationFile(), plan.configurationOf(peer), StandardCharsets.UTF_8);
+    plan.writeConfiguration(peer);
     PeerProcess process = starter.apply(peer);
     running.put(id, process);
     return process;
@@ -108,14 +103,6 @@ public final class LocalCluster implements AutoCloseable {
     synchronized (this) {
       closed = true;
     }
-    List<PeerProcess> stopping = alive();
-    stopping.forEach(PeerProcess::requestStop);
-    try {
-      for (PeerProcess peer : stopping) {
-        peer.stop(STOP_PATIENCE);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    ChildProcess.stopAll(alive());
   }
 }

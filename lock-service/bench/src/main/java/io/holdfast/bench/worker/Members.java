@@ -1,10 +1,13 @@
 package io.holdfast.bench.worker;
 
-import java.io.File;
+import io.holdfast.cli.cluster.ChildProcess;
+import io.holdfast.cli.cluster.ChildProcess.Logged;
+import io.holdfast.cli.cluster.Poll;
+import io.holdfast.cli.cluster.Ports;
+import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeoutException;
 
 /** The processes of a system's members. Safe for use by several threads. */
 public final class Members implements AutoCloseable {
@@ -26,12 +30,11 @@ public final class Members implements AutoCloseable {
   private static final List<String> JVM_OPTIONS =
       List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx512m");
 
-  private static final Duration PORT_PATIENCE = Duration.ofSeconds(60);
-  private static final long STOP_PATIENCE_MILLIS = 15_000;
-  private static final int PROBE_INTERVAL_MILLIS = 20;
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final int CONNECT_TIMEOUT_MILLIS = 20;
 
   private final Path directory;
-  private final SortedMap<Integer, Process> processes = new TreeMap<>();
+  private final SortedMap<Integer, ChildProcess> processes = new TreeMap<>();
 
   /**
    * @param directory for each member's own folder and its log
@@ -48,7 +51,7 @@ public final class Members implements AutoCloseable {
   /** The command for a member with this process's own libraries. */
   public static List<String> java(List<String> moreOptions, String mainClass, String... arguments) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(RunningJava.program());
     command.addAll(JVM_OPTIONS);
     command.addAll(moreOptions);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
@@ -58,38 +61,30 @@ public final class Members implements AutoCloseable {
 
   /** Starts a member; what it prints goes to the log in its folder. */
   public void start(int member, List<String> command) throws IOException {
-    File log = log(member);
-    start(
-        member,
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log)));
+    launch(member, command, Logged.ALL);
   }
 
   /** As {@link #start}, but its standard input and output are the caller's to use. */
-  public Process startTalking(int member, List<String> command) throws IOException {
-    File log = log(member);
-    return start(
-        member, new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log)));
+  ChildProcess startTalking(int member, List<String> command) throws IOException {
+    return launch(member, command, Logged.ERRORS);
   }
 
-  private File log(int member) throws IOException {
-    return folder(member).resolve("member.log").toFile();
-  }
-
-  private synchronized Process start(int member, ProcessBuilder builder) throws IOException {
-    Process process = builder.start();
+  private synchronized ChildProcess launch(int member, List<String> command, Logged logged)
+      throws IOException {
+    Path log = folder(member).resolve("member.log");
+    ChildProcess process =
+        new ChildProcess("member " + (member + 1), new ProcessBuilder(command), log, logged);
     processes.put(member, process);
     return process;
   }
 
   /** Ends a member at once (SIGKILL), and waits until it is gone. */
   public void kill(int member) throws InterruptedException {
-    process(member).destroyForcibly().waitFor();
+    process(member).kill();
   }
 
-  private synchronized Process process(int member) {
-    Process process = processes.get(member);
+  private synchronized ChildProcess process(int member) {
+    ChildProcess process = processes.get(member);
     if (process == null) {
       throw new IllegalArgumentException("member " + member + " was never started");
     }
@@ -98,23 +93,16 @@ public final class Members implements AutoCloseable {
 
   /** Of the members that live. */
   public synchronized List<Long> pids() {
-    return processes.values().stream().filter(Process::isAlive).map(Process::pid).toList();
+    return processes.values().stream()
+        .filter(ChildProcess::isAlive)
+        .map(ChildProcess::pid)
+        .toList();
   }
 
   /** Ends all members, waits, and kills those that do not end in time. */
   @Override
   public synchronized void close() {
-    processes.values().forEach(Process::destroy);
-    try {
-      for (Process process : processes.values()) {
-        if (!process.waitFor(STOP_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-          process.destroyForcibly().waitFor();
-        }
-      }
-    } catch (InterruptedException e) {
-      processes.values().forEach(Process::destroyForcibly);
-      Thread.currentThread().interrupt();
-    }
+    ChildProcess.stopAll(processes.values());
   }
 
   /** Where a member listens. */
@@ -122,48 +110,18 @@ public final class Members implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
-  /** Ports that are free now. */
+  /** Reserves ports for members. */
   public static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> probes = new ArrayList<>();
+    return Ports.reserve(count);
+  }
+
+  /** Waits until a probe returns true instead of false or an exception. */
+  public static void await(String what, Callable<Boolean> probe) throws InterruptedException {
     try {
-      List<Integer> ports = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        probes.add(probe);
-        ports.add(probe.getLocalPort());
-      }
-      return List.copyOf(ports);
-    } finally {
-      for (ServerSocket probe : probes) {
-        probe.close();
-      }
+      Poll.until(START_TIMEOUT, probe);
+    } catch (TimeoutException late) {
+      throw new IllegalStateException(late.getMessage() + " waiting for " + what, late.getCause());
     }
-  }
-
-  /** Something that may not work yet. */
-  public interface Probe {
-    /** Throws or returns false while it does not work. */
-    boolean works() throws Exception;
-  }
-
-  /** Waits until a probe works. */
-  public static void await(String what, Probe probe) throws InterruptedException {
-    long deadline = System.nanoTime() + PORT_PATIENCE.toNanos();
-    Exception last = null;
-    while (System.nanoTime() < deadline) {
-      try {
-        if (probe.works()) {
-          return;
-        }
-      } catch (InterruptedException interrupted) {
-        throw interrupted;
-      } catch (Exception notYet) {
-        last = notYet;
-      }
-      TimeUnit.MILLISECONDS.sleep(PROBE_INTERVAL_MILLIS);
-    }
-    throw new IllegalStateException(
-        "timed out after " + PORT_PATIENCE.toSeconds() + " s waiting for " + what, last);
   }
 
   /** Waits until a process listens there. */
@@ -172,9 +130,7 @@ public final class Members implements AutoCloseable {
         "a listener on port " + port,
         () -> {
           try (Socket socket = new Socket()) {
-            socket.connect(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                PROBE_INTERVAL_MILLIS);
+            socket.connect(address(port), CONNECT_TIMEOUT_MILLIS);
             return true;
           }
         });

@@ -1,9 +1,9 @@
 package io.holdfast.bench.worker;
 
+import io.holdfast.cli.cluster.ChildProcess;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,15 +72,12 @@ public final class RaftGroup {
       List<String> arguments = new ArrayList<>();
       arguments.addAll(List.of(factory, String.valueOf(number), members.folder(number).toString()));
       ports.forEach(port -> arguments.add(String.valueOf(port)));
-      Process process =
+      ChildProcess process =
           members.startTalking(
               number,
               Members.java(
                   List.of(), RaftProcess.class.getName(), arguments.toArray(new String[0])));
-      talks.add(
-          new Talk(
-              process.inputReader(StandardCharsets.UTF_8),
-              process.outputWriter(StandardCharsets.UTF_8)));
+      talks.add(new Talk(process.output(), process.input()));
     }
     for (Talk talk : talks) {
       var unused = talk.hear();

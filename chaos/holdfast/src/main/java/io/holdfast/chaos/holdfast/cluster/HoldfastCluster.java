@@ -18,6 +18,15 @@ public interface HoldfastCluster extends ClusterUnderTest {
         "the members of a cluster on " + cluster.kind() + " cannot be replaced");
   }
 
+  /** Starts every peer that is down, without waiting for it. */
+  default void startStopped() throws IOException, InterruptedException {
+    for (int peer : peers()) {
+      if (condition(peer) == Condition.DOWN) {
+        start(peer);
+      }
+    }
+  }
+
   /** {@code host:port} at which the other peers reach it; only {@link #move} changes it. */
   String peerAddress(int peer);
 

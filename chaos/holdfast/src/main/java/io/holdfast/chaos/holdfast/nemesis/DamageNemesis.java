@@ -116,7 +116,7 @@ record DamageNemesis(String name, String description, Others others) implements 
             + (struck.isEmpty() ? "" : besides.formatted("peers " + struck))
             + crash.text,
         Made.Proof.now(name, () -> attack(cluster, victim, struck, crash)),
-        () -> MoveNemesis.startAll(cluster));
+        cluster::startStopped);
   }
 
   private String attack(HoldfastCluster cluster, int victim, List<Integer> struck, Crash crash)
@@ -182,7 +182,7 @@ record DamageNemesis(String name, String description, Others others) implements 
         cluster.inDataDirectory(peer, UNDO);
       }
     }
-    MoveNemesis.startAll(cluster);
+    cluster.startStopped();
   }
 
   private static String setAside(HoldfastCluster cluster, int peer)

@@ -42,7 +42,7 @@ record MoveNemesis() implements Nemesis {
                 restartsFirst ? "restart" : "command",
                 killed.isEmpty() ? "" : ", and killed peer " + killed.get(0) + " halfway"),
         Made.Proof.now(name(), () -> move(cluster, peer, restartsFirst, killed)),
-        () -> startAll(cluster));
+        cluster::startStopped);
   }
 
   private static String move(
@@ -75,14 +75,6 @@ record MoveNemesis() implements Nemesis {
     for (int peer : peers) {
       cluster.kill(peer);
       cluster.start(peer);
-    }
-  }
-
-  static void startAll(HoldfastCluster cluster) throws IOException, InterruptedException {
-    for (int peer : cluster.peers()) {
-      if (cluster.condition(peer) == ClusterUnderTest.Condition.DOWN) {
-        cluster.start(peer);
-      }
     }
   }
 }
