@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +29,10 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
   public static final String ON = "endpoints";
 
   private static final int CONNECT_MILLIS_MAX = 1_000;
+
+  /** The service may speak another protocol, and then should not be asked for ever. */
+  private static final int PROBES_PER_PEER_MAX = 5;
+
   private static final String NOT_OURS = "the harness does not manage this cluster";
 
   @Override
@@ -59,7 +64,15 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
     }
   }
 
-  private record Cluster(ExistingCluster of) implements ClusterUnderTest, Links {
+  private static final class Cluster implements ClusterUnderTest, Links {
+    private final ExistingCluster of;
+    private final AtomicInteger probes = new AtomicInteger();
+    private volatile boolean hasStatus;
+
+    Cluster(ExistingCluster of) {
+      this.of = of;
+    }
+
     @Override
     public String kind() {
       return ON;
@@ -90,7 +103,15 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
 
     @Override
     public Optional<PeerStatus> status(int peer) {
-      return of.probed ? of.system.status(peer, clientAddress(peer)) : Optional.empty();
+      int probesMax = of.probed ? PROBES_PER_PEER_MAX * of.endpoints.size() : 0;
+      if (!hasStatus && probes.incrementAndGet() > probesMax) {
+        return Optional.empty();
+      }
+      Optional<PeerStatus> status = of.system.status(peer, clientAddress(peer));
+      if (status.isPresent()) {
+        hasStatus = true;
+      }
+      return status;
     }
 
     @Override

@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a client of the stream protocol behind its relay: the addresses that peers announce in
- * their frames become the relay's. Plain HTTP passes unchanged.
+ * their frames become the relay's. Every other protocol passes unchanged and without delay.
  */
 public final class StreamDialect implements Dialect {
   private static final String ADDRESS = "\"clientAddress\":\"";
+  private static final String HEAD_END = "\r\n\r\n";
+  private static final int HEAD_BYTES_MAX = 16 * 1024;
 
   /** It has no state. */
   public StreamDialect() {}
@@ -25,6 +27,7 @@ public final class StreamDialect implements Dialect {
   public Source answers(InputStream raw, Map<String, String> addresses) {
     DataInputStream in = new DataInputStream(new BufferedInputStream(raw));
     return new Source() {
+      private final StringBuilder head = new StringBuilder();
       private @Nullable Source rest;
 
       @Override
@@ -32,23 +35,22 @@ public final class StreamDialect implements Dialect {
         if (rest != null) {
           return rest.next();
         }
-        String head = head(in);
-        boolean framed = head.startsWith("HTTP/1.1 101") && head.contains("holdfast/1");
-        rest = framed ? () -> frame(in, addresses) : Dialect.chunks(in);
-        return head.isEmpty() ? null : head.getBytes(ISO_8859_1);
+        int start = head.length();
+        do {
+          int next = in.read();
+          if (next < 0) {
+            return null;
+          }
+          head.append((char) next);
+          if (head.indexOf(HEAD_END, head.length() - HEAD_END.length()) >= 0
+              || head.length() == HEAD_BYTES_MAX) {
+            boolean framed = head.indexOf("HTTP/1.1 101") == 0 && head.indexOf("holdfast/1") > 0;
+            rest = framed ? () -> frame(in, addresses) : Dialect.chunks(in);
+          }
+        } while (rest == null && in.available() > 0);
+        return head.substring(start).getBytes(ISO_8859_1);
       }
     };
-  }
-
-  private static String head(InputStream in) throws IOException {
-    StringBuilder head = new StringBuilder();
-    for (int next = in.read(); next >= 0; next = in.read()) {
-      head.append((char) next);
-      if (head.indexOf("\r\n\r\n", Math.max(0, head.length() - 4)) >= 0) {
-        break;
-      }
-    }
-    return head.toString();
   }
 
   /** Latin-1 maps bytes to characters one to one, so all other bytes stay as they are. */
