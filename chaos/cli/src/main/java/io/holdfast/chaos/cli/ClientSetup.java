@@ -4,7 +4,6 @@ import io.holdfast.chaos.clients.ClientFault;
 import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.clients.ExistingCluster;
-import io.holdfast.chaos.clients.SystemDriver;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.holdfast.workload.ForcedReleaseWorkload;
 import io.holdfast.chaos.nemesis.Testbed;
@@ -29,7 +28,6 @@ import picocli.CommandLine.Spec;
 
 /** The options of {@code chaos run} that say where clients run and which cluster they use. */
 final class ClientSetup implements AutoCloseable {
-  private static final int PROCESSES_DEFAULT = 3;
   private static final int PROCESSES_MAX = 64;
   private static final int PORT_MAX = 65_535;
   private static final Pattern ENDPOINT = Pattern.compile("(?:[\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})");
@@ -46,7 +44,7 @@ final class ClientSetup implements AutoCloseable {
       names = "--client-processes",
       paramLabel = "N",
       description =
-          "Spread the clients over N processes. Default: 3 with --driver, --endpoints or a client"
+          "Spread the clients over N processes. Default: 3 with --driver, --endpoints, a descriptor or a client"
               + " fault; otherwise the clients run in the harness.")
   private @Nullable Integer count;
 
@@ -91,24 +89,34 @@ final class ClientSetup implements AutoCloseable {
     boolean hitsClients =
         ClientFault.all().stream().anyMatch(it -> faults.contains(it.faultName()));
     // The simulator has client faults of its own.
-    boolean implied = driver != null || isExternal() || (hitsClients && testbed.isPresent());
+    boolean implied =
+        driver != null
+            || system.needsClientProcesses()
+            || isExternal()
+            || (hitsClients && testbed.isPresent());
     if (count == null && !implied) {
       return testbed;
     }
     if (testbed.isEmpty()) {
       throw wrong("--client-processes and --driver need real peers, not --on simulation");
     }
-    int wanted = count == null ? PROCESSES_DEFAULT : count;
+    int wanted = count == null ? ClientProcesses.COUNT_DEFAULT : count;
     if (wanted < 1 || wanted > PROCESSES_MAX) {
       throw wrong("--client-processes must be from 1 to " + PROCESSES_MAX + "; it is " + wanted);
     }
     count = wanted;
     try {
       processes =
-          ClientProcesses.start(
-              command(system), wanted, system.driver().capabilities(), access(system));
+          driver == null
+              ? ClientProcesses.start(system, wanted, access(system))
+              : ClientProcesses.start(
+                  DriverProcess.shell(driver),
+                  wanted,
+                  system.driver().capabilities(),
+                  access(system));
     } catch (IOException e) {
-      String option = driver == null ? "--client-processes" : "--driver " + quoted(driver);
+      String option =
+          driver == null ? "the 'driver' of " + system.name() : "--driver " + quoted(driver);
       throw wrong(option + ": " + e.getMessage());
     }
     boolean open = caFile == null && tokenFile == null;
@@ -149,14 +157,6 @@ final class ClientSetup implements AutoCloseable {
     }
   }
 
-  private List<String> command(SystemUnderTest system) {
-    if (driver != null) {
-      return DriverProcess.shell(driver);
-    }
-    List<String> own = system.driverCommand();
-    return own.isEmpty() ? SystemDriver.command(system) : own;
-  }
-
   private ClientProcesses.Access access(SystemUnderTest system) {
     Map<String, String> fields = new HashMap<>();
     if (tokenFile != null) {
@@ -178,6 +178,13 @@ final class ClientSetup implements AutoCloseable {
 
   LockDriver.Factory driver(SystemUnderTest system) {
     return processes == null ? system.driver() : processes;
+  }
+
+  /** Only the driver knows what runs at the endpoints, unless {@code --system} says so. */
+  String serviceName(SystemUnderTest system) {
+    return processes != null && driver != null && isExternal() && !isGiven("--system")
+        ? processes.driverName()
+        : system.name();
   }
 
   int peers(int own) {
@@ -223,8 +230,9 @@ final class ClientSetup implements AutoCloseable {
         + (count == null ? "" : " --client-processes " + count);
   }
 
-  private static String quoted(String word) {
-    return word.matches("[\\w./:,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  /** As one word of a shell. */
+  static String quoted(String word) {
+    return word.matches("[\\w./:,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** {@link #close} copies the drivers' logs into this run folder. */

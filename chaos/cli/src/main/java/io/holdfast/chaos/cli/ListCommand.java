@@ -52,7 +52,7 @@ final class ListCommand implements Callable<Integer> {
 
   @Option(
       names = "--system",
-      paramLabel = "NAME",
+      paramLabel = "NAME|FILE",
       defaultValue = "holdfast",
       description = "The system whose workloads or faults are listed. Default: ${DEFAULT-VALUE}")
   private String systemName;

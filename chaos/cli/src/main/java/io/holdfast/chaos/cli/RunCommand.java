@@ -60,11 +60,11 @@ final class RunCommand implements Callable<Integer> {
 
   @Option(
       names = "--system",
-      paramLabel = "NAME",
+      paramLabel = "NAME|FILE",
       defaultValue = "holdfast",
       description =
-          "The lock service under test. Systems other than holdfast run in containers. "
-              + "Default: ${DEFAULT-VALUE}")
+          "The lock service under test: a name, or a descriptor (*.json; see"
+              + " docs/other-systems.md). Systems other than holdfast run in containers. Default: ${DEFAULT-VALUE}")
   private String systemName;
 
   @Option(
@@ -78,7 +78,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--peers",
       paramLabel = "N",
       defaultValue = "3",
-      description = "3 to 9 peers. Default: ${DEFAULT-VALUE}")
+      description = "3 to 9 peers; a descriptor sets its own number. Default: ${DEFAULT-VALUE}")
   private int peers;
 
   @Option(
@@ -195,6 +195,7 @@ final class RunCommand implements Callable<Integer> {
     if (!spec.commandLine().getParseResult().hasMatchedOption("--on")) {
       on = Testbeds.of(system).get(0).name();
     }
+    checkPeers(system);
     scheduling.load(on.equals(SimulatedConductor.ON));
     faults = scheduling.faults(faults);
     timeLimit = scheduling.timeLimit(timeLimit);
@@ -268,9 +269,6 @@ final class RunCommand implements Callable<Integer> {
             why -> {
               throw wrong("--on " + on + " cannot be used on this machine: " + why);
             });
-    if (peers < 3 || peers > 9) {
-      throw wrong("--peers must be from 3 to 9; it is " + peers);
-    }
     if (testbed.isEmpty() && peers != 3 && peers != 5) {
       throw wrong("--peers must be 3 or 5 on simulation; it is " + peers);
     }
@@ -297,17 +295,35 @@ final class RunCommand implements Callable<Integer> {
         faultEvery,
         load,
         drawn,
-        folder(drawn),
+        folder(system, drawn),
         command(drawn),
-        peerSettings.stream().map(it -> it.replaceFirst("=", " = ")).toList());
+        peerSettings.stream().map(it -> it.replaceFirst("=", " = ")).toList(),
+        clientSetup.serviceName(system));
   }
 
-  private Path folder(long drawn) throws IOException {
+  private void checkPeers(SystemUnderTest system) {
+    if (system.peers().isPresent()) {
+      int own = system.peers().getAsInt();
+      if (peers != own && spec.commandLine().getParseResult().hasMatchedOption("--peers")) {
+        throw wrong("--peers is %d, but %s sets 'peers' to %d".formatted(peers, systemName, own));
+      }
+      peers = own;
+    } else if (peers < 3 || peers > 9) {
+      throw wrong("--peers must be from 3 to 9; it is " + peers);
+    }
+    try {
+      system.checkSettings(Testbed.keys(peerSettings));
+    } catch (IllegalArgumentException e) {
+      throw wrong("--peer-set " + e.getMessage());
+    }
+  }
+
+  private Path folder(SystemUnderTest system, long drawn) throws IOException {
     String name =
         String.join(
             "-",
             ZonedDateTime.now(ZoneOffset.UTC).format(STAMP),
-            systemName.equals("holdfast") ? on : systemName,
+            systemName.equals("holdfast") ? on : system.name(),
             workloads.size() == 1 ? workloads.get(0) : "mixed",
             Long.toString(drawn));
     Path folder = out.resolve(name);
@@ -401,7 +417,7 @@ final class RunCommand implements Callable<Integer> {
     StringBuilder command =
         new StringBuilder(RunningJava.launcher() + " chaos run" + clientSetup.arguments(on, peers));
     if (!systemName.equals("holdfast")) {
-      command.append(" --system ").append(systemName);
+      command.append(" --system ").append(ClientSetup.quoted(systemName));
     }
     command.append(" --workload ").append(String.join(",", workloads));
     command.append(" --faults ").append(String.join(",", faults));
@@ -416,7 +432,8 @@ final class RunCommand implements Callable<Integer> {
     }
     command.append(" --rate ").append(rate == Math.rint(rate) ? "" + (long) rate : "" + rate);
     command.append(" --clients ").append(clients).append(" --ttl ").append(ttl);
-    peerSettings.forEach(setting -> command.append(" --peer-set ").append(setting));
+    peerSettings.forEach(
+        setting -> command.append(" --peer-set ").append(ClientSetup.quoted(setting)));
     if (former != null) {
       command.append(" --upgrade-from ").append(former);
     }

@@ -1,11 +1,15 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.containers.ContainerTestbed;
+import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.holdfast.containers.DockerLogging;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.simulation.SimulatedConductor;
 import io.holdfast.chaos.system.SystemUnderTest;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -19,8 +23,11 @@ final class Testbeds {
 
   private Testbeds() {}
 
-  /** The system that {@code --system} names. */
+  /** The system that {@code --system} names: a descriptor, or an installed one. */
   static SystemUnderTest system(CommandLine command, String name) {
+    if (name.endsWith(".json")) {
+      return described(command, name);
+    }
     List<SystemUnderTest> installed = SystemUnderTest.installed();
     return installed.stream()
         .filter(system -> system.name().equals(name))
@@ -29,12 +36,25 @@ final class Testbeds {
             () ->
                 new CommandLine.ParameterException(
                     command,
-                    "--system %s is unknown; installed: %s. A checkout also builds the systems in chaos/rivals, and HOLDFAST_CHAOS_CLASSPATH adds your own"
+                    "--system %s is unknown; installed: %s. The name of a descriptor ends in .json (docs/other-systems.md). A checkout also builds the systems in chaos/rivals, and HOLDFAST_CHAOS_CLASSPATH adds your own"
                         .formatted(
                             name,
                             installed.stream()
                                 .map(SystemUnderTest::name)
                                 .collect(Collectors.joining(", ")))));
+  }
+
+  private static SystemUnderTest described(CommandLine command, String file) {
+    try {
+      return SystemFile.read(Path.of(file));
+    } catch (NoSuchFileException e) {
+      throw new CommandLine.ParameterException(command, "--system " + file + " does not exist");
+    } catch (IOException e) {
+      throw new CommandLine.ParameterException(
+          command, "--system " + file + " cannot be read: " + e);
+    } catch (IllegalArgumentException e) {
+      throw new CommandLine.ParameterException(command, "--system " + file + ": " + e.getMessage());
+    }
   }
 
   /** Those of Holdfast. */

@@ -7,12 +7,15 @@ import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.system.SystemUnderTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #withFaults} kill, pause and partition one process at a time.
  */
 public final class ClientProcesses implements LockDriver.Factory, AutoCloseable {
+  /** How many processes a run has by default. */
+  public static final int COUNT_DEFAULT = 3;
+
   /** The feature of the protocol that each capability needs, if any. */
   static final Map<Capability, String> FEATURES =
       Map.of(
@@ -93,6 +99,35 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
     return all;
   }
 
+  /**
+   * Starts processes of a system's own driver.
+   *
+   * @throws IOException also if the driver lacks a feature, which would leave a promise untested
+   */
+  public static ClientProcesses start(SystemUnderTest system, int count, Access access)
+      throws IOException, InterruptedException {
+    List<String> own = system.driverCommand();
+    Set<Capability> promised = system.driver().capabilities();
+    ClientProcesses all =
+        start(own.isEmpty() ? SystemDriver.command(system) : own, count, promised, access);
+    for (Capability promise : Capability.values()) {
+      if (FEATURES.containsKey(promise)
+          && promised.contains(promise)
+          && !all.capabilities.contains(promise)) {
+        all.close();
+        throw new IOException(
+            "the system promises '%s', but the driver's response to 'hello' lacks the feature '%s'"
+                .formatted(promise.name().toLowerCase(Locale.ROOT), FEATURES.get(promise)));
+      }
+    }
+    return all;
+  }
+
+  /** What the driver calls itself. */
+  public String driverName() {
+    return hosts.get(0).process().name();
+  }
+
   private Path log(int number) {
     return logs.resolve("client-" + number + ".log");
   }
@@ -152,7 +187,10 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   public void collect(Path folder) throws IOException {
     Files.createDirectories(folder);
     for (int number = 1; number <= hosts.size(); number++) {
-      Files.copy(log(number), folder.resolve(log(number).getFileName()));
+      Files.copy(
+          log(number),
+          folder.resolve(log(number).getFileName()),
+          StandardCopyOption.REPLACE_EXISTING);
     }
   }
 

@@ -103,6 +103,12 @@ public final class DriverProcess implements AutoCloseable {
     return List.of("sh", "-c", commandLine);
   }
 
+  /** The same, in another working directory. */
+  public static List<String> shell(String commandLine, Path directory) {
+    return List.of(
+        "sh", "-c", "cd \"$1\" && shift || exit\n" + commandLine, "sh", directory.toString());
+  }
+
   /** A request without fields. */
   public static ObjectNode request(String op) {
     return Lines.JSON.createObjectNode().put("op", op);

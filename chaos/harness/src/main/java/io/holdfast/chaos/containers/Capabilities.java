@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.testcontainers.containers.ContainerState;
 
 /**
  * The faults that this machine allows, found out by trying. Each field says why it is not allowed,
@@ -12,34 +13,56 @@ import java.util.Optional;
  * @param delay delaying, doubling and reordering of packets: the kernel's netem
  * @param rate slowing a link down: the kernel's token bucket filter
  * @param loss losing packets by chance: the packet filter's statistic module
+ * @param reset breaking connections: the kernel's destruction of sockets, for {@code ss -K}
+ * @param remount mounting a peer's disk again, which a security module may forbid
  */
-record Capabilities(Optional<String> delay, Optional<String> rate, Optional<String> loss) {
+record Capabilities(
+    Optional<String> delay,
+    Optional<String> rate,
+    Optional<String> loss,
+    Optional<String> reset,
+    Optional<String> remount) {
   private static final Optional<String> NOT_PROBED = Optional.of("the cluster was not started");
 
   /** The capabilities of a cluster that was not started. */
-  static final Capabilities NONE = new Capabilities(NOT_PROBED, NOT_PROBED, NOT_PROBED);
+  static final Capabilities NONE =
+      new Capabilities(NOT_PROBED, NOT_PROBED, NOT_PROBED, NOT_PROBED, NOT_PROBED);
 
-  static Capabilities probe(DockerEngine engine, PeerContainers peer)
+  /** Breaks a connection of its own. Without kernel support, ss succeeds and lists nothing. */
+  private static final String RESET =
+      """
+      exec 3<>/dev/tcp/%s/%d || exit
+      own=$(ss -Htnp state established | awk '/"bash"/ { print $3; exit }')
+      ss -HtnK state established src "$own" | grep -q . || { echo 'ss -K broke no connection'; exit 1; }
+      """;
+
+  /** Probes beside a peer that is ready. */
+  static Capabilities probe(DockerEngine engine, PeerContainers peer, Optional<String> noDiskWhy)
       throws IOException, InterruptedException {
     return new Capabilities(
         qdisc(engine, peer, "netem delay 1ms"),
         qdisc(engine, peer, "tbf rate 1gbit burst 1mb latency 1s"),
         whyNot(
             engine,
-            peer,
+            peer.holder(),
             "iptables -w -A CHAOS-LOSS -m statistic --mode random --probability 0.5 -j RETURN"
-                + " && iptables -w -F CHAOS-LOSS"));
+                + " && iptables -w -F CHAOS-LOSS"),
+        whyNot(
+            engine,
+            peer.holder(),
+            RESET.formatted(peer.plan().address(), peer.plan().clientPort())),
+        noDiskWhy.isPresent() ? noDiskWhy : whyNot(engine, peer.disk(), "mount -o remount /data"));
   }
 
   private static Optional<String> qdisc(DockerEngine engine, PeerContainers peer, String what)
       throws IOException, InterruptedException {
     return whyNot(
-        engine, peer, "tc qdisc add dev lo root " + what + " && tc qdisc del dev lo root");
+        engine, peer.holder(), "tc qdisc add dev lo root " + what + " && tc qdisc del dev lo root");
   }
 
-  private static Optional<String> whyNot(DockerEngine engine, PeerContainers peer, String command)
+  private static Optional<String> whyNot(DockerEngine engine, ContainerState where, String command)
       throws IOException, InterruptedException {
-    DockerEngine.Output tried = engine.run(peer.holder(), "sh", "-c", command);
+    DockerEngine.Output tried = engine.run(where, "bash", "-c", command);
     return tried.succeeded()
         ? Optional.empty()
         : Optional.of("this machine's kernel does not allow it: " + oneLine(tried.output()));
@@ -55,6 +78,8 @@ record Capabilities(Optional<String> delay, Optional<String> rate, Optional<Stri
     add(words, "packet delay", delay);
     add(words, "slow links", rate);
     add(words, "packet loss", loss);
+    add(words, "connection resets", reset);
+    add(words, "read-only disks", remount);
 
     return String.join("; ", words);
   }

@@ -94,7 +94,6 @@ public class ContainerCluster implements ClusterUnderTest {
     boolean rootCgroup =
         "cgroupfs".equals(info.getRawValues().get("CgroupDriver"))
             && !DockerEngine.isRootless(info);
-    exposesAddresses = engine.exposesAddresses(info);
     for (int peer = 1; peer <= size; peer++) {
       hosts.add(prefix + (FIRST_HOST + peer));
     }
@@ -107,6 +106,15 @@ public class ContainerCluster implements ClusterUnderTest {
       containers.put(peer, made);
       ContainerLinks.prepare(engine, made.holder());
     }
+    exposesAddresses = Reachability.reaches(hosts.get(0), system.clientPort());
+    if (!exposesAddresses && system.needsOtherPorts()) {
+      throw new IOException(
+          system.name()
+              + " uses several ports of a peer, but this process cannot reach the containers' own"
+              + " addresses; run it on the Linux host of a Docker Engine that is not rootless");
+    }
+    facts.add(
+        new Fact("Clients connect", exposesAddresses ? "to the containers" : "to published ports"));
     facts.add(new Fact("Docker Engine", info.getServerVersion() + ", " + info.getKernelVersion()));
     facts.add(new Fact("Image", name + " " + image));
     facts.add(
@@ -119,7 +127,8 @@ public class ContainerCluster implements ClusterUnderTest {
   protected GenericContainer<?> newNode(int peer) {
     GenericContainer<?> node =
         PeerContainers.idle(image)
-            .withCommand(system.command(describe(peer)).toArray(String[]::new));
+            .withCommand(system.command(describe(peer)).toArray(String[]::new))
+            .withEnv(system.environment(describe(peer)));
     system
         .files()
         .forEach(
@@ -154,6 +163,10 @@ public class ContainerCluster implements ClusterUnderTest {
       }
     }
     throw new IOException("no network could be created in 10.213.0.0/16", last);
+  }
+
+  SystemUnderTest system() {
+    return system;
   }
 
   DockerEngine engine() {
@@ -205,16 +218,23 @@ public class ContainerCluster implements ClusterUnderTest {
     }
     for (int peer : peers()) {
       while (!isReady(peer)) {
-        if (System.nanoTime() - deadline > 0 || condition(peer) == Condition.DOWN) {
+        boolean exited = condition(peer) == Condition.DOWN;
+        if (exited || System.nanoTime() - deadline > 0) {
+          String what =
+              exited
+                  ? "exited before it was ready"
+                  : "is not ready " + patience.toSeconds() + " s after it started";
           throw new IOException(
-              "peer %s is not ready %s s after it started; the end of its log:\n%s"
-                  .formatted(peer, patience.toSeconds(), tail(containers(peer).log())));
+              "peer %s %s; the end of its log:\n%s"
+                  .formatted(peer, what, tail(containers(peer).log())));
         }
         DockerEngine.rest();
       }
     }
-    capabilities = Capabilities.probe(engine, containers(1));
-    facts.add(new Fact("Kernel", capabilities.describe()));
+    if (capabilities.equals(Capabilities.NONE)) {
+      capabilities = Capabilities.probe(engine, containers(1), noLoopDisksWhy());
+      facts.add(new Fact("Kernel", capabilities.describe()));
+    }
   }
 
   private static String tail(String log) {

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.containers;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.nemesis.Made;
 import io.holdfast.chaos.nemesis.Nemesis;
@@ -10,6 +11,7 @@ import io.holdfast.chaos.nemesis.Targets.Kind;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.testcontainers.containers.GenericContainer;
 
@@ -41,14 +43,14 @@ final class DiskFaults {
         fault(
             "disk-full",
             "Fills one peer's disk completely.",
+            ContainerCluster::noLoopDisksWhy,
             "filled the disk of %s",
             FILL,
             NO_SPACE),
         new ContainerNemesis(
             "disk-full-briefly",
             Scope.MACHINE,
-            "Fills one peer's disk, then frees the space: the peer must recover without a "
-                + "restart.",
+            "Fills one peer's disk, then frees the space: the peer must recover.",
             ContainerCluster::noLoopDisksWhy,
             DiskFaults::fillBriefly),
         new ContainerNemesis(
@@ -61,12 +63,14 @@ final class DiskFaults {
         fault(
             "disk-readonly",
             "Makes one peer's disk read-only, as a kernel does after an error.",
+            cluster -> cluster.capabilities().remount(),
             "made the disk of %s read-only",
             "mount -o remount,abort /data",
             "Read-only file system"),
         fault(
             "disk-error",
             "Makes every read and write of one peer's disk fail.",
+            ContainerCluster::noLoopDisksWhy,
             "broke the disk of %s",
             "xfs_io -x -c shutdown /data",
             "Input/output error"),
@@ -90,12 +94,17 @@ final class DiskFaults {
   }
 
   private static Nemesis fault(
-      String name, String description, String sentence, String command, String refusal) {
+      String name,
+      String description,
+      Function<ContainerCluster, Optional<String>> whyNot,
+      String sentence,
+      String command,
+      String refusal) {
     return new ContainerNemesis(
         name,
         Scope.MACHINE,
         description,
-        ContainerCluster::noLoopDisksWhy,
+        whyNot,
         (cluster, choices) -> {
           Targets targets = draw(cluster, choices);
           PeerContainers peer = cluster.containers(targets.peers().get(0));
@@ -167,7 +176,14 @@ final class DiskFaults {
   private static void makeRoom(ContainerCluster cluster, int peer)
       throws IOException, InterruptedException {
     cluster.containers(peer).atDisk(MAKE_ROOM);
-    Optional<String> gaveUp = cluster.status(peer).map(PeerStatus::degraded);
+    if (!cluster.system().survivesFullDisk()) {
+      cluster.start(peer);
+      return;
+    }
+    Optional<String> gaveUp =
+        cluster.condition(peer) == Condition.DOWN
+            ? Optional.of("its process has exited")
+            : cluster.status(peer).map(PeerStatus::degraded);
     if (gaveUp.isPresent()) {
       throw new IOException("peer " + peer + " did not wait for free space: " + gaveUp.get());
     }
@@ -198,7 +214,7 @@ final class DiskFaults {
   private static Made stutter(ContainerCluster cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     Targets targets = Targets.draw(cluster, choices, List.of(Kind.ONE, Kind.LEADER, Kind.MINORITY));
-    double seconds = 0.1 + choices.nextInt(5) / 10.0;
+    double seconds = (1 + choices.nextInt(5)) / 10.0;
     DockerEngine engine = cluster.engine();
     for (int peer : targets.peers()) {
       cluster.containers(peer).atDisk("touch /tmp/stutter; : >/tmp/stuttered");

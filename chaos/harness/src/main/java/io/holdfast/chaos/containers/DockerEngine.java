@@ -8,8 +8,10 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.api.model.Info;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -108,19 +110,10 @@ final class DockerEngine {
     must(container, "sh", "-c", "(" + script + ") </dev/null >/dev/null 2>&1 &");
   }
 
-  /**
-   * Whether this process can connect to the addresses of containers. It cannot if the engine is
-   * rootless, remote or in a virtual machine.
-   */
-  boolean exposesAddresses(Info info) {
-    return System.getProperty("os.name").equals("Linux")
-        && DockerClientFactory.instance()
-            .getTransportConfig()
-            .getDockerHost()
-            .getScheme()
-            .equals("unix")
-        && !isRootless(info)
-        && !String.valueOf(info.getOperatingSystem()).contains("Docker Desktop");
+  /** Where this process reaches published ports; empty if that is the loopback interface. */
+  static Optional<String> remoteHost() throws IOException {
+    String host = DockerClientFactory.instance().dockerHostIpAddress();
+    return InetAddress.getByName(host).isLoopbackAddress() ? Optional.empty() : Optional.of(host);
   }
 
   static boolean isRootless(Info info) {

@@ -58,10 +58,10 @@ public final class Images {
   static String resolve(String image) throws IOException {
     DockerEngine engine = DockerEngine.connect();
     try {
-      if (!exists(engine, image)) {
-        new RemoteDockerImage(DockerImageName.parse(image)).get();
-      }
-      return engine.client().inspectImageCmd(image).exec().getId();
+      // A pulled image may have got the prefix of a mirror.
+      String local =
+          exists(engine, image) ? image : new RemoteDockerImage(DockerImageName.parse(image)).get();
+      return engine.client().inspectImageCmd(local).exec().getId();
     } catch (RuntimeException e) {
       throw new IOException("the image " + image + " is not available: " + e.getMessage(), e);
     }

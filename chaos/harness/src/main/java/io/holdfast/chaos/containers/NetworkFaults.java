@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.testcontainers.containers.GenericContainer;
@@ -35,7 +34,7 @@ final class NetworkFaults {
             "reset",
             Scope.INTERFACE,
             "Repeatedly resets every connection of one peer.",
-            cluster -> Optional.empty(),
+            cluster -> cluster.capabilities().reset(),
             NetworkFaults::reset),
         new ContainerNemesis(
             "slow-network",

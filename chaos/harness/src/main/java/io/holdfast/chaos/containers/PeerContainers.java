@@ -3,8 +3,11 @@ package io.holdfast.chaos.containers;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Capability;
+import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.PortBinding;
+import com.github.dockerjava.api.model.Ports;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import java.io.IOException;
 import java.util.List;
@@ -12,6 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
+import org.testcontainers.images.RemoteDockerImage;
+import org.testcontainers.utility.DockerImageName;
+import org.testcontainers.utility.ImageNameSubstitutor;
 import org.testcontainers.utility.MountableFile;
 
 /**
@@ -24,11 +30,13 @@ import org.testcontainers.utility.MountableFile;
  * process. Where possible, each container competes for itself.
  */
 public final class PeerContainers {
+  private static final String LOOPBACK = "127.0.0.1";
 
   private final DockerEngine engine;
   private final PeerPlan plan;
   private final GenericContainer<?> holder;
   private final Optional<GenericContainer<?>> disk;
+  private final String publishedHost;
   private volatile GenericContainer<?> node;
   private String formerLog = "";
 
@@ -37,7 +45,9 @@ public final class PeerContainers {
       PeerPlan plan,
       GenericContainer<?> holder,
       Optional<GenericContainer<?>> disk,
-      GenericContainer<?> node) {
+      GenericContainer<?> node)
+      throws IOException {
+    this.publishedHost = DockerEngine.remoteHost().orElse(LOOPBACK);
     this.engine = engine;
     this.plan = plan;
     this.holder = holder;
@@ -45,9 +55,13 @@ public final class PeerContainers {
     this.node = node;
   }
 
-  /** A container of a local image, started without waiting for it. */
+  /**
+   * A container of a local image, started without waiting for it. A mirror's prefix does not apply.
+   */
   static GenericContainer<?> idle(String image) {
-    return new GenericContainer<>(image)
+    return new GenericContainer<>(
+            new RemoteDockerImage(DockerImageName.parse(image))
+                .withImageNameSubstitutor(ImageNameSubstitutor.noop()))
         .withImagePullPolicy(name -> false)
         .waitingFor(
             new AbstractWaitStrategy() {
@@ -67,6 +81,13 @@ public final class PeerContainers {
   static PeerContainers make(DockerEngine engine, PeerPlan plan, GenericContainer<?> node)
       throws IOException, InterruptedException {
     makeVolumes(engine.client(), plan);
+    // The peers have no authentication, so only a remote engine opens them to the network.
+    PortBinding published =
+        new PortBinding(
+            DockerEngine.remoteHost().isEmpty()
+                ? Ports.Binding.bindIp(LOOPBACK)
+                : Ports.Binding.empty(),
+            ExposedPort.tcp(plan.clientPort()));
     GenericContainer<?> holder =
         idle(Images.tools())
             .withCommand("sleep", "infinity")
@@ -80,6 +101,7 @@ public final class PeerContainers {
                       .getHostConfig()
                       .withInit(true)
                       .withCapAdd(Capability.NET_ADMIN)
+                      .withPortBindings(published)
                       .withMounts(List.of(plan.skew(false)));
                 });
     holder.start();
@@ -97,6 +119,8 @@ public final class PeerContainers {
                           .getHostConfig()
                           .withInit(true)
                           .withCapAdd(Capability.SYS_ADMIN)
+                          // Docker's default profile denies every mount.
+                          .withSecurityOpts(List.of("apparmor=unconfined"))
                           .withMounts(List.of(plan.data())));
       made.start();
       requireLoopDevice(engine, made);
@@ -235,7 +259,7 @@ public final class PeerContainers {
 
   /** The published {@code host:port} that leads to the peer. */
   String publishedAddress() {
-    return holder.getHost() + ":" + holder.getMappedPort(plan.clientPort());
+    return publishedHost + ":" + holder.getMappedPort(plan.clientPort());
   }
 
   /** Starts the disk first: a peer cannot run on a file system that was shut down. */

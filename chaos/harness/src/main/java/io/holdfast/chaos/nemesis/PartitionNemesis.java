@@ -21,7 +21,9 @@ record PartitionNemesis(String name, String description, boolean bothWays) imple
 
   @Override
   public Optional<String> unsupportedWhy(ClusterUnderTest cluster) {
-    return cluster.links().unsupportedWhy();
+    return cluster.peers().size() < 2
+        ? Optional.of("one peer has no links to cut; use client-partition or poweroff")
+        : cluster.links().unsupportedWhy();
   }
 
   @Override
@@ -70,7 +72,7 @@ record PartitionNemesis(String name, String description, boolean bothWays) imple
       throws InterruptedException {
     List<Integer> all = cluster.peers();
     List<Integer> order = leaderLast(Targets.shuffled(all, choices), cluster.leader());
-    int shapes = all.size() >= 5 ? 5 : 3;
+    int shapes = all.size() >= 5 ? 5 : Math.min(3, all.size());
     return switch (choices.nextInt(shapes)) {
       case 0 -> isolate(Targets.draw(cluster, choices, List.of(Kind.ONE)), all);
       case 1 -> isolate(Targets.draw(cluster, choices, List.of(Kind.LEADER)), all);

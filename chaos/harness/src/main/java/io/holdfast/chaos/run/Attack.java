@@ -1,5 +1,6 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.containers.ContainerTestbed;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -26,7 +28,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class Attack {
   private final SystemUnderTest system;
   private Testbed testbed;
-  private int peers = 3;
+  private int peers;
   private List<String> workloads = List.of("fenced-lock");
   private List<String> faults = List.of("kill", "pause", "partition");
   private Duration timeLimit = Duration.ofSeconds(60);
@@ -38,6 +40,7 @@ public final class Attack {
 
   private Attack(SystemUnderTest system) {
     this.system = system;
+    this.peers = system.peers().orElse(3);
     this.testbed = new ContainerTestbed(system);
   }
 
@@ -52,7 +55,7 @@ public final class Attack {
     return this;
   }
 
-  /** The number of peers, 1 to 9. Default: 3. */
+  /** The number of peers, 1 to 9. Default: the system's own, or 3. */
   public Attack peers(int peers) {
     this.peers = peers;
     return this;
@@ -115,6 +118,20 @@ public final class Attack {
    * @throws IOException if the cluster cannot be started or the folder cannot be written
    */
   public RunRecord run(Path folder) throws IOException, InterruptedException {
+    if (!system.needsClientProcesses()) {
+      return run(folder, testbed, system.driver());
+    }
+    ClientProcesses.Access access = new ClientProcesses.Access(system.dialect(), Map.of(), "");
+    try (ClientProcesses clients =
+        ClientProcesses.start(system, ClientProcesses.COUNT_DEFAULT, access)) {
+      RunRecord record = run(folder, clients.withFaults(testbed), clients);
+      clients.collect(folder.resolve("clients"));
+      return record;
+    }
+  }
+
+  private RunRecord run(Path folder, Testbed testbed, LockDriver.Factory driver)
+      throws IOException, InterruptedException {
     List<String> known = testbed.nemeses().stream().map(Nemesis::name).toList();
     for (String fault : faults) {
       if (!known.contains(fault)) {
@@ -122,7 +139,6 @@ public final class Attack {
             "the fault " + fault + " is unknown; expected some of " + known);
       }
     }
-    LockDriver.Factory driver = system.driver();
     List<Workload> selected =
         Workloads.with(system.workloads()).select(workloads, driver.capabilities());
     String command = "Attack.on(" + system.name() + ").seed(" + seed + ")";

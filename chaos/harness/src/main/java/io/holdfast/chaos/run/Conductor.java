@@ -107,7 +107,7 @@ public final class Conductor {
   }
 
   private Course attack(ClusterUnderTest cluster) throws IOException, InterruptedException {
-    List<Fact> facts = Provenance.facts(settings.system().name(), settings.system().getClass());
+    List<Fact> facts = Provenance.facts(settings.name(), settings.system().getClass());
     cluster.startAll(START_PATIENCE);
     settings.driver().warmUp(cluster.clientAddresses());
     List<Fact> unsupported = new ArrayList<>();

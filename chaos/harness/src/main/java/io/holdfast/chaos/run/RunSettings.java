@@ -20,6 +20,7 @@ import java.util.List;
  * @param folder for the run, which must not exist
  * @param command repeats the run
  * @param peerSettings further configuration of the peers
+ * @param name of the service in reports
  */
 public record RunSettings(
     SystemUnderTest system,
@@ -34,7 +35,8 @@ public record RunSettings(
     long seed,
     Path folder,
     String command,
-    List<String> peerSettings) {
+    List<String> peerSettings,
+    String name) {
   /** The default time from fault to fault. */
   public static final Duration EVERY = Duration.ofSeconds(10);
 
@@ -43,6 +45,38 @@ public record RunSettings(
     workloads = List.copyOf(workloads);
     faults = List.copyOf(faults);
     peerSettings = List.copyOf(peerSettings);
+  }
+
+  /** Settings whose reports carry the name of the system. */
+  public RunSettings(
+      SystemUnderTest system,
+      LockDriver.Factory driver,
+      String on,
+      int peers,
+      List<Workload> workloads,
+      List<String> faults,
+      Duration timeLimit,
+      Duration every,
+      Load load,
+      long seed,
+      Path folder,
+      String command,
+      List<String> peerSettings) {
+    this(
+        system,
+        driver,
+        on,
+        peers,
+        workloads,
+        faults,
+        timeLimit,
+        every,
+        load,
+        seed,
+        folder,
+        command,
+        peerSettings,
+        system.name());
   }
 
   /** The same settings for the replay of a schedule, in another folder. */
@@ -61,6 +95,7 @@ public record RunSettings(
         seed,
         folder,
         command,
-        peerSettings);
+        peerSettings,
+        name);
   }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.ServiceLoader;
 import java.util.regex.Pattern;
 
@@ -46,6 +47,47 @@ public interface SystemUnderTest {
   /** Local files or folders to copy into each container, by their path in the container. */
   default Map<String, Path> files() {
     return Map.of();
+  }
+
+  /** Variables of a peer's container. */
+  default Map<String, String> environment(Peer peer) {
+    return Map.of();
+  }
+
+  /** The number of its peers, if a run cannot choose it. */
+  default OptionalInt peers() {
+    return OptionalInt.empty();
+  }
+
+  /**
+   * Checks the keys and values of {@code --peer-set} before anything starts.
+   *
+   * @throws IllegalArgumentException if one is wrong
+   */
+  default void checkSettings(Map<String, String> settings) {}
+
+  /**
+   * Whether clients or probes also use other ports than {@link #clientPort}. Those are not
+   * published, so a run is refused unless this machine reaches the containers' own addresses.
+   */
+  default boolean needsOtherPorts() {
+    return false;
+  }
+
+  /**
+   * Whether a peer must outlast a full disk without a restart. Otherwise one that has exited is
+   * started again when the space is freed.
+   */
+  default boolean survivesFullDisk() {
+    return false;
+  }
+
+  /**
+   * Whether its clients exist only in processes of {@link #driverCommand}. Then {@link #driver}
+   * only names the capabilities.
+   */
+  default boolean needsClientProcesses() {
+    return false;
   }
 
   /** The peer's role; empty if the system has no roles or the peer does not answer promptly. */

@@ -64,6 +64,11 @@ public final class Holdfast implements SystemUnderTest {
   }
 
   @Override
+  public boolean survivesFullDisk() {
+    return true;
+  }
+
+  @Override
   public boolean hasAtomicStatus() {
     return true;
   }

@@ -77,6 +77,12 @@ public class Redis implements SystemUnderTest {
     return SENTINEL_PORT;
   }
 
+  /** The Sentinels name the servers by their own addresses. */
+  @Override
+  public boolean needsOtherPorts() {
+    return true;
+  }
+
   @Override
   public List<String> command(Peer peer) {
     return List.of("bash", "-c", START, "bash", server(peer), sentinel(peer));

@@ -1,0 +1,310 @@
+package io.holdfast.chaos.descriptor;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.holdfast.chaos.clients.DriverProcess;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.cluster.PeerStatus;
+import io.holdfast.chaos.containers.Images;
+import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.chaos.driver.LockDriver;
+import io.holdfast.chaos.system.SystemUnderTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.testcontainers.utility.DockerImageName;
+
+/** A lock service that a JSON file describes; docs/other-systems.md has the format. Thread-safe. */
+public final class SystemFile implements SystemUnderTest {
+  private static final int PEERS_MAX = 9;
+  private static final List<String> PROMISES =
+      List.of("tokens", "leases", "reads", "shared", "semaphores", "fairness");
+
+  /** A peer has minutes to start, which is too long to wait for news of a wrong probe. */
+  private static final Duration HINT_AFTER = Duration.ofSeconds(15);
+
+  private static final int HINT_CHARS_MAX = 200;
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  private interface Image {
+    String name() throws IOException, InterruptedException;
+  }
+
+  private final Path file;
+  private final Path directory;
+  private final Field root;
+  private final String name;
+  private final Image image;
+  private final int peers;
+  private final int port;
+  private final Map<String, Path> files = new LinkedHashMap<>();
+  private final Map<String, String> defaults = new LinkedHashMap<>();
+  private final Probe ready;
+  private final Optional<Probe> leader;
+  private final String driver;
+  private final Set<Capability> capabilities = EnumSet.of(Capability.CLIENT_FAULTS);
+
+  /** When each endpoint was first probed. */
+  private final Map<String, Long> probedNanos = new ConcurrentHashMap<>();
+
+  /** The endpoints that were ready once, or whose hint was printed. */
+  private final Set<String> needNoHint = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Reads and checks a descriptor.
+   *
+   * @throws IllegalArgumentException if its content is wrong; the message names the field
+   */
+  public static SystemFile read(Path file) throws IOException {
+    JsonNode content;
+    try {
+      content = JSON.readTree(Files.readAllBytes(file));
+    } catch (JsonProcessingException e) {
+      JsonLocation at = Optional.ofNullable(e.getLocation()).orElse(JsonLocation.NA);
+      throw new IllegalArgumentException(
+          "invalid JSON at line %d, column %d: %s"
+              .formatted(at.getLineNr(), at.getColumnNr(), e.getOriginalMessage()),
+          e);
+    }
+    return new SystemFile(file, new Field("", content));
+  }
+
+  private SystemFile(Path file, Field root) {
+    this.file = file;
+    this.directory = file.toAbsolutePath().resolveSibling(".").normalize();
+    this.root = root;
+    root.allow(
+        "name",
+        "image",
+        "files",
+        "peers",
+        "command",
+        "environment",
+        "settings",
+        "port",
+        "ready",
+        "leader",
+        "driver",
+        "promises");
+    name = name(root.get("name"));
+    image = image(root.get("image"), name);
+    peers = root.get("peers").number(1, PEERS_MAX);
+    port = root.get("port").port();
+    ready = new Probe(root.get("ready"), directory);
+    leader = leader(root.get("leader"), directory);
+    driver = root.get("driver").shellCommand();
+    root.get("promises").elements().forEach(promise -> capabilities.add(capability(promise)));
+    root.get("files")
+        .members()
+        .forEach((target, source) -> files.put(target, local(target, source, directory)));
+
+    Peer sample = new Peer(1, Collections.nCopies(peers, ""), Map.of());
+    Set<String> builtIn = placeholders(sample).keySet();
+    for (Map.Entry<String, Field> setting : root.get("settings").members().entrySet()) {
+      if (builtIn.contains(setting.getKey())) {
+        throw setting.getValue().wrong("has the name of a built-in placeholder");
+      }
+      defaults.put(setting.getKey(), setting.getValue().text());
+    }
+    // Finds unknown placeholders now, not when a container starts.
+    var unusedCommand = command(sample);
+    var unusedEnvironment = environment(sample);
+  }
+
+  private static String name(Field field) {
+    String name = field.text("[a-z0-9]+([.-][a-z0-9]+)*", "a lower-case name such as my-lock");
+    if (SystemUnderTest.installed().stream().anyMatch(other -> other.name().equals(name))) {
+      throw field.expected("a name that no installed system has");
+    }
+    return name;
+  }
+
+  private static Image image(Field field, String system) {
+    if (field.value().isObject()) {
+      field.allow("packages");
+      List<String> packages =
+          field.get("packages").elements().stream()
+              .map(it -> it.text("[a-z0-9][a-z0-9+.-]+", "the name of a Debian package"))
+              .toList();
+      return () -> Images.debian(system, packages);
+    }
+    String meaning = "the name of an image, or {\"packages\": [...]}";
+    String image = field.text("\\S+", meaning);
+    try {
+      DockerImageName.parse(image).assertValid();
+    } catch (IllegalArgumentException invalid) {
+      throw field.expected(meaning);
+    }
+    return () -> image;
+  }
+
+  private static Optional<Probe> leader(Field field, Path directory) {
+    if (!field.isGiven()) {
+      return Optional.empty();
+    }
+    Probe probe = new Probe(field, directory);
+    if (Collections.disjoint(field.members().keySet(), List.of("expect", "http", "run"))) {
+      throw field.get("expect").expected("a regular expression that only a leader's response has");
+    }
+    return Optional.of(probe);
+  }
+
+  private static Capability capability(Field promise) {
+    String word = promise.text(String.join("|", PROMISES), "one of " + String.join(", ", PROMISES));
+    return Capability.valueOf(word.toUpperCase(Locale.ROOT));
+  }
+
+  private static Path local(String target, Field source, Path directory) {
+    if (!target.startsWith("/") || (target + "/").startsWith("/data/")) {
+      throw source.wrong("must be named by an absolute path in the container, outside /data");
+    }
+    Path path = directory.resolve(source.text("[^\\x00]+", "a local path")).normalize();
+    if (!Files.isReadable(path)) {
+      throw source.wrong("names " + path + ", which cannot be read");
+    }
+    return path;
+  }
+
+  private Map<String, String> placeholders(Peer peer) {
+    Map<String, String> values = new LinkedHashMap<>();
+    values.put("peer", Integer.toString(peer.number()));
+    values.put("host", peer.host());
+    values.put("port", Integer.toString(port));
+    for (int number = 1; number <= peer.hosts().size(); number++) {
+      values.put("host" + number, peer.hosts().get(number - 1));
+    }
+    values.putAll(defaults);
+    values.putAll(peer.settings());
+    return values;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public String image() throws IOException, InterruptedException {
+    return image.name();
+  }
+
+  @Override
+  public Map<String, Path> files() {
+    return Collections.unmodifiableMap(files);
+  }
+
+  @Override
+  public OptionalInt peers() {
+    return OptionalInt.of(peers);
+  }
+
+  @Override
+  public int clientPort() {
+    return port;
+  }
+
+  @Override
+  public boolean needsOtherPorts() {
+    return ready.usesOtherPortThan(port)
+        || leader.filter(probe -> probe.usesOtherPortThan(port)).isPresent();
+  }
+
+  @Override
+  public void checkSettings(Map<String, String> settings) {
+    for (String key : settings.keySet()) {
+      if (!defaults.containsKey(key)) {
+        throw new IllegalArgumentException(
+            "%s is not in the field 'settings' of %s, which has %s"
+                .formatted(key, file, defaults.keySet()));
+      }
+    }
+  }
+
+  @Override
+  public List<String> command(Peer peer) {
+    Map<String, String> values = placeholders(peer);
+    return root.get("command").elements().stream().map(word -> word.expand(values)).toList();
+  }
+
+  @Override
+  public Map<String, String> environment(Peer peer) {
+    Map<String, String> values = placeholders(peer);
+    Map<String, String> variables = new LinkedHashMap<>();
+    root.get("environment").members().forEach((key, it) -> variables.put(key, it.expand(values)));
+    return variables;
+  }
+
+  @Override
+  public boolean isReady(String endpoint) {
+    Probe.Result result = ready.ask(endpoint, port);
+    long since = probedNanos.computeIfAbsent(endpoint, first -> System.nanoTime());
+    if (result.passed()) {
+      needNoHint.add(endpoint);
+    } else if (System.nanoTime() - since > HINT_AFTER.toNanos() && needNoHint.add(endpoint)) {
+      String text = result.text().substring(0, Math.min(result.text().length(), HINT_CHARS_MAX));
+      System.err.printf(
+          "%s: still waiting for the probe 'ready' to pass at %s; its last result: %s%n",
+          file, endpoint, TextNode.valueOf(text));
+    }
+    return result.passed();
+  }
+
+  @Override
+  public Optional<PeerStatus> status(int peer, String endpoint) {
+    return leader
+        .map(probe -> probe.ask(endpoint, port))
+        .filter(Probe.Result::responded)
+        .map(it -> new PeerStatus(peer, it.passed() ? "leader" : "follower", 0, null, 0, 0, null));
+  }
+
+  @Override
+  public boolean needsClientProcesses() {
+    return true;
+  }
+
+  @Override
+  public List<String> driverCommand() {
+    return DriverProcess.shell(driver, directory);
+  }
+
+  @Override
+  public LockDriver.Factory driver() {
+    return new Promises(Set.copyOf(capabilities));
+  }
+
+  private record Promises(Set<Capability> capabilities) implements LockDriver.Factory {
+    @Override
+    public LockDriver open(List<String> endpoints, ClientOptions options, Executor loop) {
+      throw new IllegalStateException("the clients of a descriptor run only as processes");
+    }
+  }
+
+  /** The whole content, because the file may change after the run. */
+  @Override
+  public List<Fact> facts() {
+    return List.of(new Fact("Descriptor", root.value().toString()));
+  }
+}
