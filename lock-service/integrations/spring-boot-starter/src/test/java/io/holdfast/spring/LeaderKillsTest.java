@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -180,14 +180,10 @@ class LeaderKillsTest {
   }
 
   /** Waits until each instance has made ten more deposits. */
-  private void awaitDeposits() throws InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+  private void awaitDeposits() {
     for (AtomicInteger made : deposits) {
       int wanted = made.get() + 10;
-      while (made.get() < wanted) {
-        assertThat(deadline - System.nanoTime()).as("time left for deposits").isPositive();
-        LockSupport.parkNanos(1_000_000);
-      }
+      await("ten more deposits").until(() -> made.get() >= wanted);
     }
   }
 }
