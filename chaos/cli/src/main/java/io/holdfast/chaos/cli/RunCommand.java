@@ -104,7 +104,7 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "60s",
       description =
-          "Time from the first operation to the end of the faults. Default: " + "${DEFAULT-VALUE}")
+          "Time from the first grant to the end of the faults. Default: " + "${DEFAULT-VALUE}")
   private String timeLimit;
 
   @Option(

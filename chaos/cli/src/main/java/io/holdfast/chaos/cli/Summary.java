@@ -28,6 +28,7 @@ final class Summary {
     lines.add(counts(record));
     lines.add(durations(record));
     record.reasons().forEach(reason -> lines.add("  " + reason));
+    record.notTested().forEach(it -> lines.add("not tested: " + it.name() + ": " + it.value()));
     RunStatus status = RunStatus.of(record);
     if (!status.explanation().isEmpty()) {
       lines.add(status.label() + ". " + status.explanation());
@@ -40,7 +41,11 @@ final class Summary {
     RunRecord.Outcome outcome = record.outcome();
     long failed = record.faults().stream().filter(fault -> fault.error() != null).count();
     String faults =
-        record.faults().size() + " faults" + (failed == 0 ? "" : ", " + failed + " failed");
+        record.faults().size()
+            + " faults, "
+            + record.faults().stream().filter(RunRecord.Fault::counts).count()
+            + " met traffic"
+            + (failed == 0 ? "" : ", " + failed + " failed");
     return "%s operations: %s ok, %s refused, %s unknown; %s"
         .formatted(
             outcome.operations(),

@@ -13,14 +13,20 @@ public final class OpenOperation {
   private final long process;
   private final String function;
   private final String key;
+  private final boolean cached;
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile Supplier<Optional<Object>> peer = Optional::empty;
 
-  OpenOperation(Recorder recorder, long process, String function, String key) {
+  OpenOperation(Recorder recorder, long process, String function, String key, boolean cached) {
     this.recorder = recorder;
     this.process = process;
     this.function = function;
     this.key = key;
+    this.cached = cached;
+  }
+
+  boolean isCached() {
+    return cached;
   }
 
   public long process() {

@@ -6,6 +6,7 @@ import java.io.Flushable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,8 @@ public final class Recorder implements Flushable {
   private long failed;
   private long unknown;
   private long lastGrantNanos;
+  private long lastTrafficMillis = -1;
+  private boolean usesLocks;
 
   /**
    * A recorder at the beginning of a history.
@@ -55,7 +58,9 @@ public final class Recorder implements Flushable {
   public synchronized OpenOperation invoke(
       long process, String function, String key, @Nullable Object value) {
     invoked++;
-    OpenOperation open = new OpenOperation(this, process, function, key);
+    usesLocks |= isGrant(function);
+    boolean cached = value instanceof Map<?, ?> asked && asked.get("owner") != null;
+    OpenOperation open = new OpenOperation(this, process, function, key, cached);
     write(process, "invoke", function, key, value, null, null);
     return open;
   }
@@ -65,8 +70,11 @@ public final class Recorder implements Flushable {
     switch (ending) {
       case OK -> {
         succeeded++;
-        if (open.function().equals("acquire") || open.function().equals("tryAcquire")) {
+        if (isGrant(open.function())) {
           lastGrantNanos = nowNanos.getAsLong();
+        }
+        if (!usesLocks || (isGrant(open.function()) && !open.isCached())) {
+          lastTrafficMillis = nowNanos.getAsLong() / 1_000_000;
         }
       }
       case FAIL -> failed++;
@@ -97,6 +105,19 @@ public final class Recorder implements Flushable {
    */
   public synchronized void mark(String who, String what, @Nullable Object detail) {
     write(who, "info", what, null, detail, null, null);
+  }
+
+  /** Whether a successful operation of this function means that a lock was granted. */
+  public static boolean isGrant(String function) {
+    return function.equals("acquire") || function.equals("tryAcquire") || function.equals("grant");
+  }
+
+  /**
+   * When the service last granted a lock; -1 if it never did. A cached acquire, whose value names
+   * an owner, may not have reached it. If no client acquires locks, every success counts.
+   */
+  public synchronized long lastTrafficMillis() {
+    return lastTrafficMillis;
   }
 
   /** The numbers of operations so far, by outcome. */

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.history.Recorder;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
 import java.util.Arrays;
@@ -13,24 +14,25 @@ public final class Figures {
   private final long[] grantsNanos;
   private final Map<Outcome, Integer> byOutcome = new EnumMap<>(Outcome.class);
   private final int operations;
+  private final long lastAnswerMillis;
 
   /** Reads the history once. */
   public Figures(History history) {
     this.operations = history.size();
     long[] grants = new long[history.size()];
     int found = 0;
-    int acquire = history.functions().indexOf("acquire");
-    int tryAcquire = history.functions().indexOf("tryAcquire");
+    long last = 0;
     for (int id = 0; id < history.size(); id++) {
       byOutcome.merge(history.outcome(id), 1, Integer::sum);
-      int function = history.functionId(id);
-      boolean asksForLock = function == acquire || function == tryAcquire;
+      last = Math.max(last, history.returnedLine(id) > 0 ? history.returnedNanos(id) : 0);
+      boolean asksForLock = Recorder.isGrant(history.functions().get(history.functionId(id)));
       if (asksForLock && history.outcome(id) == Outcome.OK) {
         grants[found++] = history.returnedNanos(id);
       }
     }
     grantsNanos = Arrays.copyOf(grants, found);
     Arrays.sort(grantsNanos);
+    lastAnswerMillis = last / NANOS_PER_MILLI;
   }
 
   public int operations() {
@@ -75,6 +77,16 @@ public final class Figures {
       begin = last;
     }
     return new Gap(begin / NANOS_PER_MILLI, (begin + longest) / NANOS_PER_MILLI);
+  }
+
+  /**
+   * The longest time without a grant that began between two moments. It runs to the next grant, or
+   * else to the end of the history.
+   */
+  public long gapMillis(long fromMillis, long toMillis) {
+    long until = untilGrantMillis(toMillis);
+    long end = until < 0 ? Math.max(toMillis, lastAnswerMillis) : toMillis + until;
+    return longestGap(fromMillis, end).millis();
   }
 
   /**

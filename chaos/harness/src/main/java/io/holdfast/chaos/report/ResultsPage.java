@@ -26,10 +26,10 @@ public final class ResultsPage {
       ```
 
       docs/chaos.md describes the faults and the runs. A run is valid if every workload passed its
-      checks, no term had two leaders, every fault was verified, all peers served requests after the last fault,
+      checks, no term had two leaders, every fault was verified, at least half met traffic, all peers served requests after the last fault,
       a new client acquired every lock, and all replicas were identical.
 
-      "Longest without a grant" is measured from the end of the warm-up to the end of the faults. "Grant after
+      "Longest without a grant" begins between warm-up and healing, and runs to the next grant. "Grant after
       fault" is the longest time from the end of a fault to the next grant. "Invalid as expected" is a run in which
       only an unguarded workload failed.
       """;
@@ -42,7 +42,7 @@ public final class ResultsPage {
 
   private static final String FAULTS =
       """
-      | Fault | Injected | Longest without a grant during it | Slowest grant after it |
+      | Fault | Injected | Longest without a grant | Slowest grant after it |
       |---|---:|---:|---:|
       """;
 
@@ -59,7 +59,7 @@ public final class ResultsPage {
     records.forEach(record -> text.append(row(record)));
     text.append("\n## By fault\n\n").append(FAULTS);
     byFault(records).forEach((name, made) -> text.append(row(name, made)));
-    text.append(unsupported(records)).append(notValid(records));
+    text.append(notTested(records)).append(notValid(records));
     text.append("\n## Environment\n\n");
     facts(records).forEach((name, values) -> text.append(line(name, String.join(" / ", values))));
     return text.toString();
@@ -136,13 +136,12 @@ public final class ResultsPage {
         Html.seconds(made.stream().mapToLong(Fault::recoveryMillis).max().orElse(-1)));
   }
 
-  private static String unsupported(List<RunRecord> records) {
+  private static String notTested(List<RunRecord> records) {
     Map<String, String> why = new TreeMap<>();
     records.stream()
-        .flatMap(record -> record.settings().unsupported().stream())
+        .flatMap(record -> record.notTested().stream())
         .forEach(it -> why.put(it.name(), it.value()));
-    StringBuilder text =
-        new StringBuilder(why.isEmpty() ? "" : "\nUnsupported in this environment:\n\n");
+    StringBuilder text = new StringBuilder(why.isEmpty() ? "" : "\nNot tested in some runs:\n\n");
     why.forEach((name, reason) -> text.append(line(name, reason)));
     return text.toString();
   }

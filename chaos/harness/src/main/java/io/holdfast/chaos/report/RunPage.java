@@ -3,6 +3,7 @@ package io.holdfast.chaos.report;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.checker.history.History;
 import io.holdfast.pages.Html;
@@ -54,6 +55,7 @@ public final class RunPage {
     head();
     body.append("<main>\n");
     result();
+    body.append(notTested(record.notTested()));
     tiles();
     charts(history);
     violations();
@@ -112,6 +114,17 @@ public final class RunPage {
     body.append("</dl></details></section>\n");
   }
 
+  /** A section of a page; empty if everything was tested. */
+  static String notTested(List<Fact> untested) {
+    String items =
+        untested.stream()
+            .map(it -> Html.format("<li><b>%s</b>: %s</li>\n", it.name(), it.value()))
+            .collect(Collectors.joining());
+    return items.isEmpty()
+        ? ""
+        : "<section class=\"card unknown\"><h2>Not tested</h2><ul>\n" + items + "</ul></section>\n";
+  }
+
   private void list(String tag, List<String> items) {
     if (!items.isEmpty()) {
       body.append('<').append(tag).append(">\n");
@@ -122,13 +135,14 @@ public final class RunPage {
 
   private void tiles() {
     RunRecord.Outcome outcome = record.outcome();
-    long injected = record.faults().stream().filter(fault -> fault.error() == null).count();
+    long counted = record.faults().stream().filter(it -> it.error() == null && it.counts()).count();
     long outage = Objects.requireNonNullElse(outcome.longestOutageMillis(), -1L);
     body.append("<div class=\"tiles run\">\n");
     body.append(Html.tile(Html.count(outcome.operations()), "operations"));
     body.append(Html.tile(Html.count(outcome.grants()), "locks granted"));
     body.append(Html.tile(Html.count(outcome.unknown()), "unknown outcomes"));
-    body.append(Html.tile(ifRecorded(Html.count(injected)), "faults injected"));
+    body.append(
+        Html.tile(ifRecorded(counted + " of " + record.faults().size()), "faults met traffic"));
     body.append(
         Html.tile(ifRecorded(Html.count(outcome.leaderChanges().size())), "leaders observed"));
     body.append(
@@ -198,7 +212,7 @@ public final class RunPage {
       body.append(marker.number() <= OPEN_VIOLATIONS_MAX ? " open" : "").append("><summary><b>");
       body.append(marker.number()).append(". ").append(Html.text(marker.title()));
       body.append("</b> at ").append(Html.time(marker.atMillis())).append("</summary><p>");
-      body.append(Html.text(marker.text())).append("</p>\n");
+      body.append(Html.text(marker.finding().text())).append("</p>\n");
       if (!marker.operations().isEmpty()) {
         body.append(
             Html.table(
@@ -211,8 +225,8 @@ public final class RunPage {
                 marker.operations().stream().map(RunPage::row).toList()));
       }
       if (record.recordsFaults()) {
-        body.append("<p class=\"quiet\">Active faults: ");
-        body.append(Html.text(activeAt(marker.atMillis()))).append(".</p>");
+        body.append("<p class=\"quiet\">Faults during these events: ");
+        body.append(Html.text(faultsDuring(marker.finding()))).append(".</p>");
       }
       body.append("</details>\n");
     }
@@ -220,11 +234,16 @@ public final class RunPage {
     body.append(" under Checks.</p></section>\n");
   }
 
-  private String activeAt(long millis) {
+  private String faultsDuring(Finding finding) {
     String active =
         record.faults().stream()
-            .filter(fault -> fault.startMillis() <= millis && millis <= fault.stopMillis())
-            .map(fault -> fault.nemesis() + " (" + fault.description() + ")")
+            .filter(fault -> fault.startMillis() <= finding.atMillis())
+            .filter(fault -> fault.stopMillis() >= finding.fromMillis())
+            .map(
+                fault ->
+                    "%s at %s (%s)"
+                        .formatted(
+                            fault.nemesis(), Html.time(fault.startMillis()), fault.description()))
             .collect(Collectors.joining("; "));
     return active.isEmpty() ? "none" : active;
   }
@@ -307,11 +326,6 @@ public final class RunPage {
       body.append("<p class=\"quiet\">Grant after: from the end of the fault to the next grant,");
       body.append(" unless another fault was still active.</p></details>\n");
     }
-    for (Fact unsupported : record.settings().unsupported()) {
-      body.append("<p class=\"quiet\">Unsupported on this machine: <b>");
-      body.append(Html.text(unsupported.name())).append("</b>: ");
-      body.append(Html.text(unsupported.value())).append("</p>\n");
-    }
     body.append("</section>\n");
   }
 
@@ -321,7 +335,7 @@ public final class RunPage {
         Html.time(fault.startMillis()),
         Html.time(fault.stopMillis()),
         Html.text(fault.nemesis()),
-        Html.text(fault.description()),
+        Html.text(fault.description()) + (fault.counts() ? "" : " <b>(met no traffic)</b>"),
         Html.text(fault.error() == null ? verified : "failed: " + fault.error()),
         Html.seconds(fault.gapMillis()),
         Html.seconds(fault.recoveryMillis()));

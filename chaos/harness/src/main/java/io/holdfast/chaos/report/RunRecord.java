@@ -3,6 +3,8 @@ package io.holdfast.chaos.report;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param conclusion valid, invalid or unknown
  * @param reasons sentences that say why it is not valid, or what is missing
  * @param problems sentences about errors that are not in the history
+ * @param findings the same errors as values
+ * @param notTested each fault type and workload that did not count, with the reason
  */
 public record RunRecord(
     String id,
@@ -24,7 +28,9 @@ public record RunRecord(
     Settings settings,
     Outcome outcome,
     List<Fault> faults,
-    List<Judged> judged) {
+    List<Judged> judged,
+    List<Finding> findings,
+    List<Fact> notTested) {
 
   /** Name of the fact that holds the name of the system under test. */
   public static final String SYSTEM = "System";
@@ -34,6 +40,48 @@ public record RunRecord(
 
   /** Name of the fact that holds the wall-clock time at which the run's clock read zero. */
   public static final String TIME_ZERO = "Time zero";
+
+  /** Completes the records of earlier versions. */
+  public RunRecord {
+    findings = findings == null ? Finding.ofProblems(problems) : findings;
+    notTested = notTested == null ? unsupported(settings) : notTested;
+  }
+
+  /** A record whose problems are only sentences. */
+  public RunRecord(
+      String id,
+      String startedAt,
+      String command,
+      String conclusion,
+      List<String> reasons,
+      List<String> problems,
+      Settings settings,
+      Outcome outcome,
+      List<Fault> faults,
+      List<Judged> judged) {
+    this(
+        id,
+        startedAt,
+        command,
+        conclusion,
+        reasons,
+        problems,
+        settings,
+        outcome,
+        faults,
+        judged,
+        Finding.ofProblems(problems),
+        unsupported(settings));
+  }
+
+  /** The faults that the machine does not support, as entries of {@link #notTested}. */
+  public static List<Fact> unsupported(Settings settings) {
+    return settings == null || settings.unsupported() == null
+        ? List.of()
+        : settings.unsupported().stream()
+            .map(it -> new Fact("fault " + it.name(), it.value()))
+            .toList();
+  }
 
   /** The value of a fact, if the run recorded it. */
   public Optional<String> fact(String name) {
@@ -58,7 +106,71 @@ public record RunRecord(
   /** The same with another conclusion. */
   public RunRecord concluded(String word, List<String> why, List<Judged> verdicts) {
     return new RunRecord(
-        id, startedAt, command, word, why, problems, settings, outcome, faults, verdicts);
+        id, startedAt, command, word, why, problems, settings, outcome, faults, verdicts, findings,
+        notTested);
+  }
+
+  /** The same with other results. */
+  public RunRecord with(Outcome result, List<Fault> made, List<Fact> untested) {
+    return new RunRecord(
+        id,
+        startedAt,
+        command,
+        conclusion,
+        reasons,
+        problems,
+        settings,
+        result,
+        made,
+        judged,
+        findings,
+        untested);
+  }
+
+  /**
+   * Something that a check found wrong.
+   *
+   * @param check who found it: a workload, its rule, or {@code harness}
+   * @param fromMillis the earliest event that it involves, on the run's clock; -1 if unknown
+   * @param atMillis when it showed; -1 if unknown
+   * @param peer the peer that it concerns, or null
+   */
+  public record Finding(
+      String check, long fromMillis, long atMillis, @Nullable String peer, String text) {
+    private static final Pattern TIME =
+        Pattern.compile("\\b(?:[Aa]t|[Ff]rom) (\\d{1,12}(?:\\.\\d+)?) (ms|s)\\b");
+
+    /** What a workload's own check found between two times. The harness names the check. */
+    public static Finding between(long fromNanos, long atNanos, String text) {
+      return new Finding("", fromNanos / 1_000_000, atNanos / 1_000_000, null, text);
+    }
+
+    /** What a workload's own check found at one time. */
+    public static Finding at(long nanos, String text) {
+      return between(nanos, nanos, text);
+    }
+
+    /** For runs and checks of earlier versions, which give the time only in a sentence. */
+    public static Finding ofSentence(String check, String sentence) {
+      Matcher time = TIME.matcher(sentence);
+      long millis =
+          time.find()
+              ? Math.round(
+                  Double.parseDouble(time.group(1)) * (time.group(2).equals("s") ? 1000 : 1))
+              : -1;
+      return new Finding(check, millis, millis, null, sentence);
+    }
+
+    private static List<Finding> ofProblems(@Nullable List<String> problems) {
+      return problems == null
+          ? List.of()
+          : problems.stream().map(it -> ofSentence(it.split(":", 2)[0], it)).toList();
+    }
+
+    /** The same, found by this check. */
+    public Finding by(String name) {
+      return new Finding(name, fromMillis, atMillis, peer, text);
+    }
   }
 
   /**
@@ -85,7 +197,7 @@ public record RunRecord(
   /**
    * The result of the run.
    *
-   * @param longestGapMillis longest time without a grant, from the end of the warm-up to the drain
+   * @param longestGapMillis longest time without a grant that began between warm-up and healing
    * @param worstRecoveryMillis longest time from a heal to the next grant
    * @param digest the result of comparing the peers' states
    * @param longestOutageMillis longest time for which one peer was down, paused or unresponsive; -1
@@ -104,7 +216,26 @@ public record RunRecord(
       long worstRecoveryMillis,
       List<LeaderChange> leaderChanges,
       String digest,
-      @Nullable Long longestOutageMillis) {}
+      @Nullable Long longestOutageMillis) {
+
+    /** The same with another longest time without a grant. */
+    public Outcome withGap(long millis) {
+      return new Outcome(
+          warmUpMillis,
+          healMillis,
+          endMillis,
+          operations,
+          ok,
+          fail,
+          unknown,
+          grants,
+          millis,
+          worstRecoveryMillis,
+          leaderChanges,
+          digest,
+          longestOutageMillis);
+    }
+  }
 
   /** A change of leader. */
   public record LeaderChange(long atMillis, int peer, long term) {}
@@ -119,6 +250,8 @@ public record RunRecord(
    * @param gapMillis longest time without a grant that began while it lasted; -1 if none did
    * @param recoveryMillis from the healing to the next grant; -1 if there was none, or if another
    *     fault was still active
+   * @param metTraffic whether it began while locks were being granted, or during another fault that
+   *     did; null in records of earlier versions
    */
   public record Fault(
       String nemesis,
@@ -129,7 +262,53 @@ public record RunRecord(
       @Nullable String verified,
       @Nullable String error,
       long gapMillis,
-      long recoveryMillis) {}
+      long recoveryMillis,
+      @Nullable Boolean metTraffic) {
+
+    /** A fault that has not been compared with the history. */
+    public Fault(
+        String nemesis,
+        long seed,
+        long startMillis,
+        long stopMillis,
+        String description,
+        @Nullable String verified,
+        @Nullable String error,
+        long gapMillis,
+        long recoveryMillis) {
+      this(
+          nemesis,
+          seed,
+          startMillis,
+          stopMillis,
+          description,
+          verified,
+          error,
+          gapMillis,
+          recoveryMillis,
+          null);
+    }
+
+    /** The same, compared with the history. */
+    public Fault withTraffic(boolean met) {
+      return new Fault(
+          nemesis,
+          seed,
+          startMillis,
+          stopMillis,
+          description,
+          verified,
+          error,
+          gapMillis,
+          recoveryMillis,
+          met);
+    }
+
+    /** False if it is known to have met no traffic. */
+    public boolean counts() {
+      return metTraffic == null || metTraffic;
+    }
+  }
 
   /**
    * One verdict.
@@ -140,6 +319,7 @@ public record RunRecord(
    * @param page explains the verdict, a file of the folder, or null
    * @param sentences why it is not valid
    * @param violations the checker's counterexamples
+   * @param findings why it is invalid: one for each counterexample, or those of a check
    */
   public record Judged(
       String workload,
@@ -150,10 +330,36 @@ public record RunRecord(
       String history,
       @Nullable String page,
       List<String> sentences,
-      List<Violation> violations) {
-    /** Records of earlier versions have no violations. */
+      List<Violation> violations,
+      List<Finding> findings) {
+    /** Records of earlier versions have no violations or findings. */
     public Judged {
       violations = violations == null ? List.of() : List.copyOf(violations);
+      findings = findings == null ? List.of() : List.copyOf(findings);
+    }
+
+    /** A verdict of the checker. */
+    public Judged(
+        String workload,
+        String rule,
+        boolean mustHold,
+        String conclusion,
+        int operations,
+        String history,
+        @Nullable String page,
+        List<String> sentences,
+        List<Violation> violations) {
+      this(
+          workload,
+          rule,
+          mustHold,
+          conclusion,
+          operations,
+          history,
+          page,
+          sentences,
+          violations,
+          violations == null ? List.of() : violations.stream().map(Violation::finding).toList());
     }
 
     /** A verdict without counterexamples. */
@@ -176,7 +382,15 @@ public record RunRecord(
    * @param title the kind of anomaly, such as "stale read"
    * @param operations those that contradict each other; the last one exposes the anomaly
    */
-  public record Violation(String key, String title, String summary, List<Call> operations) {}
+  public record Violation(String key, String title, String summary, List<Call> operations) {
+    /** From its first invocation to the operation that exposes the anomaly. */
+    public Finding finding() {
+      Call last = operations.get(operations.size() - 1);
+      double from = operations.stream().mapToDouble(Call::invokedMillis).min().orElseThrow();
+      double at = Math.max(last.invokedMillis(), last.returnedMillis());
+      return new Finding(key + ": " + title, (long) from, Math.round(at), last.peer(), summary);
+    }
+  }
 
   /**
    * An operation of a counterexample.

@@ -13,9 +13,6 @@ import java.util.Optional;
  * @param explanation of the qualification; empty if there is none
  */
 public record RunStatus(String conclusion, String label, String style, String explanation) {
-  /** Starts the sentence that follows the reason of a workload that is meant to fail. */
-  public static final String EXPECTED = "This is expected";
-
   /** The status of a run. */
   public static RunStatus of(RunRecord record) {
     String word = record.conclusion();
@@ -61,9 +58,12 @@ public record RunStatus(String conclusion, String label, String style, String ex
 
   private static boolean onlyExpectedFailures(RunRecord record) {
     List<Judged> judged = record.judged();
-    return judged.stream().anyMatch(it -> !it.mustHold() && it.conclusion().equals("invalid"))
-        && judged.stream().allMatch(it -> !it.mustHold() || it.conclusion().equals("valid"))
-        && record.reasons().stream().allMatch(reason -> reason.contains(EXPECTED));
+    long expected =
+        judged.stream().filter(it -> !it.mustHold() && it.conclusion().equals("invalid")).count();
+    // Each of them is one reason.
+    return expected > 0
+        && record.reasons().size() <= expected
+        && judged.stream().allMatch(it -> !it.mustHold() || it.conclusion().equals("valid"));
   }
 
   /** 0 for valid, 1 for invalid, 3 for unknown. */

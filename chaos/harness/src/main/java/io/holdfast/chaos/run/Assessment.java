@@ -6,6 +6,7 @@ import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunPage;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.report.RunRecord.Outcome;
 import io.holdfast.chaos.workload.Problems.Problem;
@@ -13,11 +14,9 @@ import io.holdfast.chaos.workload.Workload;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.HistoryReader;
-import io.holdfast.checker.input.InputException;
 import io.holdfast.checker.report.ReportContext;
 import io.holdfast.checker.verdict.Conclusion;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,10 +37,11 @@ public final class Assessment {
   }
 
   public RunRecord assess(String startedAt, Conductor.Course course) throws IOException {
-    History history =
-        HistoryReader.read(folder.history(), Optional.of(Format.JSON_LINES)).history();
+    History history = read(folder);
     Figures figures = new Figures(history);
+    Traffic traffic = new Traffic(history);
     List<Fault> faults = faults(course, figures);
+    List<Finding> findings = problems.stream().map(Assessment::finding).toList();
     RunRecord draft =
         new RunRecord(
             settings.folder().getFileName().toString(),
@@ -49,21 +49,25 @@ public final class Assessment {
             settings.command(),
             Conclusion.UNKNOWN.word(),
             List.of(),
-            problems.stream().map(Assessment::sentence).toList(),
+            findings.stream().map(Assessment::sentence).toList(),
             recorded(course),
-            outcome(course, figures, faults),
+            outcome(course, figures, faults, traffic.warmUpMillis(course.healMillis())),
             faults,
+            List.of(),
+            findings,
             List.of());
-    return conclude(folder, draft, history, Subject.save(settings));
+    return conclude(folder, draft, history, traffic, Subject.save(settings));
   }
 
-  /** The report finds the time in the sentence, and marks it on the charts. */
-  private static String sentence(Problem problem) {
+  private static Finding finding(Problem problem) {
+    long millis = problem.timeNanos() > 0 ? problem.timeNanos() / 1_000_000 : -1;
+    return new Finding(problem.workload(), millis, millis, problem.peer(), problem.sentence());
+  }
+
+  private static String sentence(Finding it) {
     String when =
-        problem.timeNanos() > 0
-            ? String.format(Locale.ROOT, "at %.3f s: ", problem.timeNanos() / 1e9)
-            : "";
-    return problem.workload() + ": " + when + problem.sentence();
+        it.atMillis() < 0 ? "" : String.format(Locale.ROOT, "at %.3f s: ", it.atMillis() / 1e3);
+    return it.check() + ": " + when + it.text();
   }
 
   /**
@@ -72,18 +76,26 @@ public final class Assessment {
    * @throws IOException when the folder holds no run, or one of workloads that are no more
    */
   static RunRecord again(RunFolder folder) throws IOException {
-    History history =
-        HistoryReader.read(folder.history(), Optional.of(Format.JSON_LINES)).history();
-    return conclude(folder, folder.read(), history, Subject.read(folder));
+    History history = read(folder);
+    RunRecord stored = folder.read();
+    Outcome was = stored.outcome();
+    long gap = new Figures(history).gapMillis(was.warmUpMillis(), was.healMillis());
+    RunRecord draft = stored.with(was.withGap(gap), stored.faults(), List.of());
+    return conclude(folder, draft, history, new Traffic(history), Subject.read(folder));
+  }
+
+  private static History read(RunFolder folder) {
+    return HistoryReader.read(folder.history(), Optional.of(Format.JSON_LINES)).history();
   }
 
   private static RunRecord conclude(
-      RunFolder folder, RunRecord draft, History history, Subject subject) throws IOException {
-    // A violation comes first, because the other problems may follow from it.
-    List<String> reasons = new ArrayList<>();
-    Conclusion conclusion = draft.problems().isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
+      RunFolder folder, RunRecord course, History history, Traffic traffic, Subject subject)
+      throws IOException {
+    RunRecord draft = course.with(course.outcome(), traffic.judge(course.faults()), List.of());
+    List<Fact> untested = Traffic.untestedFaults(draft);
     List<Judged> judged = new ArrayList<>();
-    Judge judge = new Judge(folder, facts(draft), subject.capabilities());
+    Judge judge = new Judge(folder, history, facts(draft), subject.capabilities());
+    List<String> lacks = new ArrayList<>();
     Map<String, String> promises = new HashMap<>();
     for (String name : draft.settings().workloads()) {
       Workload workload =
@@ -92,34 +104,25 @@ public final class Assessment {
               .named(name)
               .orElseThrow(() -> new IOException("the run uses an unknown workload: " + name));
       promises.put(name, workload.description());
-      for (Judged verdict : judge.judge(workload)) {
-        judged.add(verdict);
-        conclusion = conclusion.and(Verdicts.conclusion(verdict));
-        Verdicts.reason(verdict).ifPresent(reasons::add);
-      }
-      Optional<String> tooLittle = tooLittle(folder, workload, draft);
-      if (tooLittle.isPresent()) {
-        conclusion = conclusion.and(Conclusion.UNKNOWN);
-        reasons.add(tooLittle.get());
+      judged.addAll(judge.judge(workload));
+      Optional<String> lack =
+          traffic.tooLittle(workload, draft).or(() -> judge.missingEvidence(workload));
+      if (lack.isPresent()) {
+        lacks.add(name + ": " + lack.get());
+        untested.add(new Fact("workload " + name, lack.get()));
       }
     }
-    Optional<Judged> leaders =
-        subject.system().isEmpty()
-            ? Optional.empty()
-            : TermLeaders.judge(folder, subject.system().get());
-    if (leaders.isPresent()) {
-      judged.add(leaders.get());
-      conclusion = conclusion.and(Verdicts.conclusion(leaders.get()));
-      Verdicts.reason(leaders.get()).ifPresent(reasons::add);
+    if (subject.system().isPresent()) {
+      TermLeaders.judge(folder, subject.system().get()).ifPresent(judged::add);
     }
-    reasons.addAll(draft.problems());
     for (Fault fault : draft.faults()) {
       if (fault.error() != null) {
-        conclusion = conclusion.and(Conclusion.UNKNOWN);
-        reasons.add("the fault " + fault.nemesis() + " failed: " + fault.error());
+        lacks.add("the fault " + fault.nemesis() + " failed: " + fault.error());
       }
     }
-    RunRecord record = draft.concluded(conclusion.word(), reasons, judged);
+    Traffic.tooFewFaults(draft).ifPresent(lacks::add);
+    RunRecord record =
+        Verdicts.concluded(draft.with(draft.outcome(), draft.faults(), untested), judged, lacks);
     RunFolder.writeJson(folder.record(), record);
     RunPage.write(folder, record, history, promises);
     return record;
@@ -163,7 +166,7 @@ public final class Assessment {
               made.description(),
               made.verified(),
               made.error(),
-              figures.longestGap(made.startMillis(), made.stopMillis()).millis(),
+              figures.gapMillis(made.startMillis(), made.stopMillis()),
               isOtherActive(course, made) ? -1 : figures.untilGrantMillis(made.stopMillis())));
     }
     return faults;
@@ -176,10 +179,11 @@ public final class Assessment {
         .anyMatch(other -> other.startMillis() < end && end < other.stopMillis());
   }
 
-  private Outcome outcome(Conductor.Course course, Figures figures, List<Fault> faults)
+  private Outcome outcome(
+      Conductor.Course course, Figures figures, List<Fault> faults, long warmUpMillis)
       throws IOException {
     return new Outcome(
-        course.warmUpMillis(),
+        warmUpMillis,
         course.healMillis(),
         course.endMillis(),
         figures.operations(),
@@ -188,33 +192,10 @@ public final class Assessment {
             + figures.count(io.holdfast.checker.history.Outcome.NOT_DONE),
         figures.count(io.holdfast.checker.history.Outcome.UNKNOWN),
         figures.grants(),
-        figures.longestGap(course.warmUpMillis(), course.healMillis()).millis(),
+        figures.gapMillis(warmUpMillis, course.healMillis()),
         faults.stream().mapToLong(Fault::recoveryMillis).max().orElse(-1),
         course.leaderChanges(),
         course.digest(),
         folder.longestOutageMillis(course.endMillis()));
-  }
-
-  /** A run with almost no operations proves almost nothing. */
-  private static Optional<String> tooLittle(RunFolder folder, Workload workload, RunRecord record)
-      throws IOException {
-    Optional<History> part = read(folder.judged().resolve(workload.name() + ".jsonl"));
-    int ok =
-        part.map(it -> new Figures(it).count(io.holdfast.checker.history.Outcome.OK)).orElse(0);
-    double seconds = Math.max(1, record.outcome().healMillis() / 1000.0);
-    double least = workload.leastTraffic() * record.settings().rate() * seconds;
-    return ok >= least
-        ? part.flatMap(workload::missingEvidence).map(lack -> workload.name() + ": " + lack)
-        : Optional.of(
-            "%s: too few operations for a verdict: %s succeeded, at least %s are required"
-                .formatted(workload.name(), ok, Math.round(least)));
-  }
-
-  private static Optional<History> read(Path part) throws IOException {
-    try {
-      return Optional.of(HistoryReader.read(part, Optional.of(Format.JSON_LINES)).history());
-    } catch (InputException noOperations) {
-      return Optional.empty();
-    }
   }
 }

@@ -73,7 +73,7 @@ public final class Attack {
     return this;
   }
 
-  /** The time from the first operation to the final healing. Default: 60 s. */
+  /** The time from the first grant to the final healing. Default: 60 s. */
   public Attack timeLimit(Duration timeLimit) {
     this.timeLimit = timeLimit;
     return this;

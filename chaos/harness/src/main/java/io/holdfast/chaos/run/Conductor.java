@@ -24,7 +24,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,7 +33,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Conductor {
   private static final Duration START_PATIENCE = Duration.ofMinutes(10);
-  private static final long WARM_UP_MILLIS_MAX = 5_000;
+  private static final long WARM_UP_MILLIS_MAX = 60_000;
+  private static final long WARM_UP_POLL_MILLIS = 50;
+
+  /** From the first grant to the first slot of the faults. */
+  private static final long LEAD_MILLIS_MAX = 5_000;
+
   private static final long HEAL_MILLIS_MAX = 120_000;
   private static final long SETTLE_MILLIS = 3_000;
   private static final long DRAIN_MILLIS_MAX = 60_000;
@@ -72,7 +76,6 @@ public final class Conductor {
 
   /** Results of the run's phases, for the record. */
   public record Course(
-      long warmUpMillis,
       long healMillis,
       long endMillis,
       List<FaultDriver.Made> faults,
@@ -124,10 +127,10 @@ public final class Conductor {
       try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos)) {
         List<Workload.Running> running = startWorkloads(environment, recorder);
         long limit = settings.timeLimit().toMillis();
-        long warmUp = Math.min(WARM_UP_MILLIS_MAX, limit / 6);
-        recorder.mark("harness", "phase", "warm-up");
-        makeFaults(plan(usable, warmUp, limit), usable, driver, clock);
-        clock.waitUntil(limit);
+        FaultPlan plan = plan(usable, Math.min(LEAD_MILLIS_MAX, limit / 6), limit);
+        warmUp(recorder, clock);
+        makeFaults(plan, usable, driver, clock);
+        clock.waitUntil(clock.nowMillis() + limit - driver.scheduleMillis());
         recorder.mark("harness", "phase", "heal");
         long healed = heal(cluster, clock, facts);
         clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
@@ -139,7 +142,7 @@ public final class Conductor {
         facts.addAll(cluster.facts());
         driver.overlap().ifPresent(facts::add);
         return new Course(
-            warmUp, healed, end, driver.made(), sampler.changes(), digest, unsupported, facts);
+            healed, end, driver.made(), sampler.changes(), digest, unsupported, facts);
       } finally {
         cluster.collect(folder.peers());
       }
@@ -162,13 +165,13 @@ public final class Conductor {
     return usable;
   }
 
-  private FaultPlan plan(List<Nemesis> usable, long warmUp, long limit) throws IOException {
+  private FaultPlan plan(List<Nemesis> usable, long lead, long limit) throws IOException {
     List<String> names = usable.stream().map(Nemesis::name).toList();
     FaultPlan plan;
     if (schedule instanceof Schedule.Drawn drawn) {
       plan =
           FaultPlan.draw(
-              names, warmUp, limit, settings.every().toMillis(), settings.seed(), drawn.overlap());
+              names, lead, limit, settings.every().toMillis(), settings.seed(), drawn.overlap());
     } else {
       plan = ((Schedule.Replayed) schedule).plan();
       List<String> missing = plan.nemeses().stream().filter(name -> !names.contains(name)).toList();
@@ -178,6 +181,16 @@ public final class Conductor {
     }
     RunFolder.writeJson(folder.schedule(), plan);
     return plan;
+  }
+
+  private void warmUp(Recorder recorder, Clock clock) throws InterruptedException {
+    recorder.mark("harness", "phase", "warm-up");
+    while (recorder.lastTrafficMillis() < 0 && clock.nowMillis() < WARM_UP_MILLIS_MAX) {
+      clock.waitUntil(clock.nowMillis() + WARM_UP_POLL_MILLIS);
+    }
+    String what = recorder.lastTrafficMillis() < 0 ? "no grant yet" : "first grant";
+    progress.say(FaultDriver.at(clock.nowMillis()) + what + "; the time limit starts");
+    recorder.mark("harness", "phase", "faults");
   }
 
   private void makeFaults(FaultPlan plan, List<Nemesis> usable, FaultDriver driver, Clock clock)
@@ -224,10 +237,11 @@ public final class Conductor {
     for (int peer : cluster.peers()) {
       while (!cluster.isReady(peer)) {
         if (clock.nowMillis() > deadline) {
-          problem(
-              clock.nowMillis() * 1_000_000,
+          String what =
               "peer %s is not ready 120 s after the faults ended; its process is %s"
-                  .formatted(peer, cluster.condition(peer)));
+                  .formatted(peer, cluster.condition(peer));
+          problems.add(
+              new Problem("harness", clock.nowMillis() * 1_000_000, what, Integer.toString(peer)));
           return healed;
         }
         clock.waitUntil(clock.nowMillis() + 100);
@@ -305,12 +319,9 @@ public final class Conductor {
     }
 
     void waitUntil(long millis) throws InterruptedException {
-      CountDownLatch never = new CountDownLatch(1);
       long left = millis - nowMillis();
       while (left > 0) {
-        if (never.await(Math.min(left, TICK_MILLIS), TimeUnit.MILLISECONDS)) {
-          throw new IllegalStateException("a latch opened without a count-down");
-        }
+        TimeUnit.MILLISECONDS.sleep(Math.min(left, TICK_MILLIS));
         Recorder.Counts counts = recorder.counts();
         progress.tick(
             "%s%s operations, %s ok, %s refused, %s unknown"

@@ -1,5 +1,7 @@
 package io.holdfast.chaos.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Violation;
 import io.holdfast.checker.explain.Narrator;
@@ -9,23 +11,54 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.TreeMap;
 
 /** Converts the checker's counterexamples for the record of a run. */
 final class Counterexamples {
   private static final int KEPT_MAX = 12;
 
-  /** The checker keeps fields that it does not know as "name value, name value". */
-  private static final Pattern PEER = Pattern.compile("(?:^|, )peer ([^,]+)");
+  private final History history;
+  private final Verdict verdict;
 
-  private Counterexamples() {}
+  /** By operation of a counterexample: the peer that answered it. */
+  private final Map<Integer, String> peers = new HashMap<>();
 
-  static List<Violation> of(Model<?> model, History history, Verdict verdict) {
+  /** The checker has no field for the peer, so that is taken from the lines of the file. */
+  Counterexamples(History history, Verdict verdict, Path file) throws IOException {
+    this.history = history;
+    this.verdict = verdict;
+    Map<Integer, Integer> idByLine = new TreeMap<>();
+    for (PartitionVerdict partition : verdict.partitions()) {
+      if (partition.evidence() instanceof Evidence.Counterexample why) {
+        Arrays.stream(why.contradicting())
+            .forEach(id -> idByLine.put(history.returnedLine(id), id));
+      }
+    }
+    ObjectMapper json = new ObjectMapper();
+    idByLine.remove(0);
+    try (BufferedReader in = Files.newBufferedReader(file)) {
+      for (int number = 1; !idByLine.isEmpty(); number++) {
+        String line = in.readLine();
+        Integer id = idByLine.remove(number);
+        JsonNode peer = id == null ? null : json.readTree(line).get("peer");
+        if (peer != null) {
+          peers.put(id, peer.asText());
+        }
+      }
+    }
+  }
+
+  List<Violation> violations(Model<?> model) {
     Narrator narrator = new Narrator(model, history);
     List<Violation> violations = new ArrayList<>();
     for (PartitionVerdict partition : verdict.partitions()) {
@@ -33,7 +66,7 @@ final class Counterexamples {
           && why.accused() >= 0
           && violations.size() < KEPT_MAX) {
         List<Call> calls =
-            Arrays.stream(why.contradicting()).mapToObj(id -> call(narrator, history, id)).toList();
+            Arrays.stream(why.contradicting()).mapToObj(id -> call(narrator, id)).toList();
         violations.add(
             new Violation(partition.key(), why.violation().title(), why.summary(), calls));
       }
@@ -41,20 +74,17 @@ final class Counterexamples {
     return violations;
   }
 
-  private static Call call(Narrator narrator, History history, int id) {
+  private Call call(Narrator narrator, int id) {
     return new Call(
         narrator.brief(id),
         history.invokedNanos(id) / 1e6,
         history.outcome(id) == Outcome.UNKNOWN ? -1 : history.returnedNanos(id) / 1e6,
-        peer(history, id).orElse(null),
+        peers.get(id),
         history.invokedLine(id));
   }
 
   /** The peer that answered the operation, if the history names it. */
-  static Optional<String> peer(History history, int id) {
-    return Optional.ofNullable(id < 0 ? null : history.details(id))
-        .map(PEER::matcher)
-        .filter(Matcher::find)
-        .map(found -> found.group(1));
+  Optional<String> peer(int id) {
+    return Optional.ofNullable(peers.get(id));
   }
 }

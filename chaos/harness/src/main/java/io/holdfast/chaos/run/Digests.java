@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -38,7 +37,6 @@ final class Digests {
       return "the states of the peers were not compared: the system reports no digest";
     }
     long deadline = nowMillis.getAsLong() + PATIENCE_MILLIS;
-    CountDownLatch never = new CountDownLatch(1);
     Map<Long, Map<Integer, String>> byIndex = new TreeMap<>();
     int answers;
     do {
@@ -65,8 +63,8 @@ final class Digests {
         return "the states of all %s peers are equal at index %s (digest %s)"
             .formatted(answers, index, digest);
       }
-    } while (nowMillis.getAsLong() < deadline
-        && !never.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+    } while (nowMillis.getAsLong() < deadline);
     String sentence =
         answers == 0
             ? "the peers reported no state digest"

@@ -36,7 +36,7 @@ public final class FaultDriver implements AutoCloseable {
   /** For how long a verification is repeated if another fault may have hidden the effect. */
   private static final long HIDDEN_MILLIS_MAX = 60_000;
 
-  /** For how long the peers may recover before a fault that runs alone, or after a failed one. */
+  /** For how long a fault waits for a grant, or for the peers to recover. */
   private static final long RECOVERY_MILLIS_MAX = 60_000;
 
   private static final long POLL_MILLIS = 250;
@@ -46,6 +46,7 @@ public final class FaultDriver implements AutoCloseable {
   private final LongSupplier nowNanos;
   private final Progress progress;
   private final ActiveFaults active;
+  private final TrafficGate gate;
   private final List<Made> made = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger dropped = new AtomicInteger();
@@ -71,6 +72,7 @@ public final class FaultDriver implements AutoCloseable {
     this.nowNanos = nowNanos;
     this.progress = progress;
     this.active = new ActiveFaults(cluster.peers(), recorder);
+    this.gate = new TrafficGate(recorder, this::nowMillis, recoveryMillisMax);
   }
 
   /** A fault that was made, or tried. */
@@ -122,6 +124,7 @@ public final class FaultDriver implements AutoCloseable {
             ConcurrentHashMap.newKeySet(),
             lanes.size() > 1,
             drawn && lanes.size() > 1);
+    gate.startSchedule();
     for (List<Planned> lane : lanes) {
       Thread thread = new Thread(() -> runLane(lane, shared), "chaos-faults-" + threads.size());
       thread.setDaemon(true);
@@ -136,6 +139,11 @@ public final class FaultDriver implements AutoCloseable {
       Set<String> begun,
       boolean overlapping,
       boolean mayDrop) {}
+
+  /** The time since {@link #start}, without the time in which faults waited for a grant. */
+  long scheduleMillis() {
+    return gate.scheduleMillis();
+  }
 
   /** Whether every lane has healed its last fault. */
   boolean isDone() {
@@ -158,15 +166,17 @@ public final class FaultDriver implements AutoCloseable {
   private void runLane(List<Planned> lane, Shared shared) {
     try {
       for (Planned planned : lane) {
-        sleepUntil(planned.atMillis());
-        while (active.isAnyOverdue(nowMillis())) {
+        while (scheduleMillis() < planned.atMillis()) {
+          TimeUnit.MILLISECONDS.sleep(planned.atMillis() - scheduleMillis());
+        }
+        while (active.isAnyOverdue(scheduleMillis())) {
           TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         if (halted) {
           return;
         }
         boolean first = shared.begun().add(planned.nemesis());
-        boolean missed = nowMillis() > planned.atMillis() + planned.lastsMillis();
+        boolean missed = scheduleMillis() > planned.atMillis() + planned.lastsMillis();
         if (missed && !first && shared.mayDrop()) {
           // Catching up would leave the peers no time to recover.
           dropped.incrementAndGet();
@@ -191,12 +201,14 @@ public final class FaultDriver implements AutoCloseable {
     Episode(Nemesis nemesis, Planned planned) {
       this.nemesis = nemesis;
       this.planned = planned;
-      this.entry = active.announce(nemesis, nowMillis() + planned.lastsMillis());
+      this.entry = active.announce(nemesis, scheduleMillis() + planned.lastsMillis());
     }
 
     void run(Shared shared) throws InterruptedException {
       try (Reservations.Reservation reservation =
-          shared.reservations().reserve(nemesis.scope(), planned.seed(), this::begin)) {
+          shared
+              .reservations()
+              .reserve(nemesis.scope(), planned.seed(), () -> targetsReserved(shared))) {
         if (halted) {
           active.remove(entry);
           return;
@@ -206,11 +218,24 @@ public final class FaultDriver implements AutoCloseable {
             boolean unused = Readiness.await(cluster, peer, recoveryMillisMax);
           }
         }
+        gate.await(active::isAnyStarted);
         if (!nemesis.scope().reservesTargets()) {
           begin();
         }
         injectAndHeal(reservation);
       }
+    }
+
+    /** The fault that held the targets may have ended just now, and stopped the grants. */
+    private void targetsReserved(Shared shared) {
+      try {
+        if (startMillis < 0 && shared.overlapping()) {
+          gate.await(active::isAnyStarted);
+        }
+      } catch (InterruptedException stoppedEarly) {
+        Thread.currentThread().interrupt();
+      }
+      begin();
     }
 
     /** The fault starts when it has its targets, not while it waits for them. */
@@ -228,6 +253,7 @@ public final class FaultDriver implements AutoCloseable {
       String description = nemesis.name();
       String verified = null;
       String error = null;
+      long stopMillis;
       try {
         injection = nemesis.inject(cluster, reservation);
         begin();
@@ -250,9 +276,11 @@ public final class FaultDriver implements AutoCloseable {
         if (error != null) {
           error += haltUnlessRecovered(reservation.targets());
         }
+        stopMillis = nowMillis();
+        gate.faultEnded(stopMillis);
         active.remove(entry);
       }
-      made.add(new Made(planned, startMillis, nowMillis(), description, verified, error));
+      made.add(new Made(planned, startMillis, stopMillis, description, verified, error));
       progress.say(
           at(nowMillis())
               + nemesis.name()

@@ -32,7 +32,7 @@ public record FaultPlan(List<Planned> faults) {
    * One planned fault.
    *
    * @param nemesis its name
-   * @param atMillis after the beginning of the run
+   * @param atMillis after the first grant, not counting the time in which faults wait for a grant
    * @param lastsMillis until it is healed
    * @param seed of its random choices
    * @param lane from 0; lanes run concurrently
@@ -43,7 +43,7 @@ public record FaultPlan(List<Planned> faults) {
    * Draws a plan: one fault in each slot, every kind once before any kind twice.
    *
    * @param nemeses names; none gives an empty plan
-   * @param fromMillis end of the warm-up
+   * @param fromMillis start of the first slot
    * @param toMillis end of the last slot
    * @param everyMillis length of a slot; longer if the time is not a multiple of it, shorter if
    *     there would not be one slot for each kind of fault

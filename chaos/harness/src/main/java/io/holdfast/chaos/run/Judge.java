@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.report.RunFolder;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.workload.Judgement;
 import io.holdfast.chaos.workload.Workload;
@@ -9,9 +10,7 @@ import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
-import io.holdfast.checker.input.Format;
-import io.holdfast.checker.input.HistoryReader;
-import io.holdfast.checker.input.InputException;
+import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.report.HtmlReport;
@@ -20,32 +19,26 @@ import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Judges the history of a run by the rules of its workloads. */
-public final class Judge {
+final class Judge {
   /** The time for one judgement. A search takes longer on a busy machine. */
   private static final Duration TIME_LIMIT = Duration.ofMinutes(4);
 
   private static final int SENTENCES_MAX = 12;
-  private static final String LATE_MARK = "\"process\":\"store\"";
+  private static final String STORE = "store";
   private static final int LATE_WRITES_MAX = 4;
 
-  /** Makes the checker count time as the run does, instead of from the first operation. */
-  private static final String ORIGIN =
-      "{\"process\":\"harness\",\"type\":\"info\",\"f\":\"origin\",\"time\":0}\n";
-
   private final RunFolder folder;
+  private final History whole;
   private final List<ReportContext.Fact> facts;
   private final Set<Capability> capabilities;
 
@@ -54,38 +47,63 @@ public final class Judge {
    *
    * @param facts facts about the run for the pages: seed, versions
    */
-  public Judge(RunFolder folder, List<ReportContext.Fact> facts, Set<Capability> capabilities) {
+  Judge(
+      RunFolder folder,
+      History whole,
+      List<ReportContext.Fact> facts,
+      Set<Capability> capabilities) {
     this.capabilities = Set.copyOf(capabilities);
     this.folder = folder;
+    this.whole = whole;
     this.facts = List.copyOf(facts);
   }
 
   /** Judges what one workload did, and leaves the judged histories and pages in the folder. */
-  public List<Judged> judge(Workload workload) throws IOException {
+  List<Judged> judge(Workload workload) throws IOException {
     Files.createDirectories(folder.judged());
     List<Judged> verdicts = new ArrayList<>();
     int number = 0;
     for (Judgement judgement : workload.judgements()) {
       String name = workload.name() + (number++ == 0 ? "" : "-" + number);
-      Path part = folder.judged().resolve(name + ".jsonl");
-      extract(workload.prefix() + judgement.keys(), part);
-      verdicts.add(judge(workload, judgement, part, name));
+      HistoryPart part = part(workload, judgement);
+      part.write(folder.history(), folder.judged().resolve(name + ".jsonl"));
+      verdicts.add(judge(workload, judgement, part.history(), name));
     }
     return verdicts;
   }
 
-  private Judged judge(Workload workload, Judgement judgement, Path part, String name)
+  /** What the workload's first judgement lacks for a verdict, besides traffic. */
+  Optional<String> missingEvidence(Workload workload) {
+    return workload.judgements().stream()
+        .findFirst()
+        .flatMap(first -> workload.missingEvidence(part(workload, first).history()));
+  }
+
+  /** The keys of a judgement, with all marks but those of other workloads' stores. */
+  private HistoryPart part(Workload workload, Judgement judgement) {
+    Predicate<Mark> keeps =
+        mark -> !mark.process().equals(STORE) || mark.function().startsWith(workload.prefix());
+    return new HistoryPart(whole, workload.prefix() + judgement.keys(), keeps);
+  }
+
+  private Judged judge(Workload workload, Judgement judgement, History history, String name)
       throws IOException {
     String rule =
         judgement instanceof Judgement.ByModel byModel
             ? byModel.modelFor(capabilities)
             : ((Judgement.ByCheck) judgement).name();
     boolean mustHold = workload.mustHold() || !judgement.equals(workload.judgements().get(0));
-    String file = "judged/" + part.getFileName();
+    String file = "judged/" + name + ".jsonl";
     try {
-      History history = HistoryReader.read(part, Optional.of(Format.JSON_LINES)).history();
+      if (history.size() == 0) {
+        throw new HistoryException("it has no operations");
+      }
       if (judgement instanceof Judgement.ByCheck byCheck) {
-        List<String> wrong = byCheck.check().violations(history);
+        List<Finding> wrong =
+            byCheck.check().findings(history).stream()
+                .limit(SENTENCES_MAX)
+                .map(it -> it.by(workload.name() + ": " + rule))
+                .toList();
         return new Judged(
             workload.name(),
             rule,
@@ -94,7 +112,9 @@ public final class Judge {
             history.size(),
             file,
             null,
-            wrong.subList(0, Math.min(SENTENCES_MAX, wrong.size())));
+            wrong.stream().map(Finding::text).toList(),
+            List.of(),
+            wrong);
       }
       Model<?> model = Models.named(rule);
       Verdict verdict =
@@ -109,6 +129,8 @@ public final class Judge {
           verdict,
           model,
           new ReportContext(name, command, facts));
+      Counterexamples found = new Counterexamples(history, verdict, folder.path().resolve(file));
+      List<String> sentences = sentences(verdict, found);
       return new Judged(
           workload.name(),
           rule,
@@ -117,9 +139,9 @@ public final class Judge {
           history.size(),
           file,
           page,
-          mustHold ? sentences(history, verdict) : confessed(history, verdict),
-          Counterexamples.of(model, history, verdict));
-    } catch (InputException | HistoryException e) {
+          mustHold ? sentences : confessed(history, sentences),
+          found.violations(model));
+    } catch (HistoryException e) {
       String why = "the history cannot be checked: " + e.getMessage();
       return new Judged(
           workload.name(), rule, mustHold, Conclusion.UNKNOWN.word(), 0, file, null, List.of(why));
@@ -127,12 +149,11 @@ public final class Judge {
   }
 
   /** The store's own notes about late writes come first. */
-  private static List<String> confessed(History history, Verdict verdict) {
+  private static List<String> confessed(History history, List<String> found) {
     List<String> sentences = new ArrayList<>();
-    List<String> found = sentences(history, verdict);
     found.stream().findFirst().ifPresent(sentences::add);
     history.marks().stream()
-        .filter(mark -> mark.process().equals("store"))
+        .filter(mark -> mark.process().equals(STORE))
         .limit(LATE_WRITES_MAX)
         .map(mark -> "At " + mark.timeNanos() / 1_000_000 + " ms " + mark.detail() + ".")
         .forEach(sentences::add);
@@ -140,14 +161,12 @@ public final class Judge {
     return sentences;
   }
 
-  private static List<String> sentences(History history, Verdict verdict) {
+  private static List<String> sentences(Verdict verdict, Counterexamples found) {
     List<String> sentences = new ArrayList<>();
     for (PartitionVerdict partition : verdict.partitions()) {
       if (partition.evidence() instanceof Evidence.Counterexample why) {
         String answered =
-            Counterexamples.peer(history, why.accused())
-                .map(peer -> " Served by peer " + peer + ".")
-                .orElse("");
+            found.peer(why.accused()).map(peer -> " Served by peer " + peer + ".").orElse("");
         sentences.add(
             partition.key() + ": " + why.violation().title() + ". " + why.summary() + answered);
         sentences.addAll(why.sentences());
@@ -157,25 +176,5 @@ public final class Judge {
       }
     }
     return sentences.subList(0, Math.min(SENTENCES_MAX, sentences.size()));
-  }
-
-  /** Copies the lines of some keys, and all marks, which have no key. */
-  private void extract(String prefix, Path target) throws IOException {
-    String wanted = "\"key\":\"" + prefix;
-    String prefixOfMark = "\"f\":\"" + prefix.substring(0, prefix.indexOf('/') + 1);
-    try (BufferedReader in = Files.newBufferedReader(folder.history(), StandardCharsets.UTF_8);
-        BufferedWriter out = Files.newBufferedWriter(target, StandardCharsets.UTF_8)) {
-      out.write(ORIGIN);
-      String line = in.readLine();
-      while (line != null) {
-        boolean isMark = !line.contains("\"key\":");
-        boolean isForeignMark = isMark && line.contains(LATE_MARK) && !line.contains(prefixOfMark);
-        if (line.contains(wanted) || (isMark && !isForeignMark)) {
-          out.write(line);
-          out.write('\n');
-        }
-        line = in.readLine();
-      }
-    }
   }
 }

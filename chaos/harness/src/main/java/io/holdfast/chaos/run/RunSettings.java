@@ -14,7 +14,7 @@ import java.util.List;
  * @param driver opens the clients; usually that of the system
  * @param on where the peers run, as in {@code --on}
  * @param faults names of nemeses
- * @param timeLimit from the first operation to the healing; the end of the run takes some more time
+ * @param timeLimit from the first grant to the healing; the end of the run takes some more time
  * @param every from the beginning of one fault to that of the next
  * @param load of each workload
  * @param folder for the run, which must not exist

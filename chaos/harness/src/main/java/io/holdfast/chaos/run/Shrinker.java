@@ -67,7 +67,7 @@ public final class Shrinker {
             record.judged().stream()
                 .filter(it -> it.conclusion().equals("invalid"))
                 .map(it -> it.workload() + " " + it.rule()),
-            record.problems().stream().map(problem -> problem.split(":", 2)[0]))
+            record.findings().stream().map(RunRecord.Finding::check))
         .collect(Collectors.toSet());
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.report.RunFolder;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.checker.verdict.Conclusion;
@@ -31,6 +32,9 @@ final class TermLeaders {
   /** By term, by peer: how it is known. */
   private final Map<Long, Map<Integer, String>> leaders = new TreeMap<>();
 
+  /** By term: when a sample first showed a leader. */
+  private final Map<Long, Long> sampledMillis = new TreeMap<>();
+
   private TermLeaders() {}
 
   /** Judges a run; empty if no leader is known. */
@@ -46,7 +50,7 @@ final class TermLeaders {
     if (known.leaders.isEmpty()) {
       return Optional.empty();
     }
-    List<String> wrong = known.violations();
+    List<Finding> wrong = known.findings();
     return Optional.of(
         new Judged(
             "cluster",
@@ -56,6 +60,8 @@ final class TermLeaders {
             known.leaders.size(),
             folder.path().relativize(folder.samples()).toString(),
             null,
+            wrong.stream().map(Finding::text).toList(),
+            List.of(),
             wrong));
   }
 
@@ -66,6 +72,7 @@ final class TermLeaders {
     for (String line : Files.readAllLines(samples, StandardCharsets.UTF_8)) {
       JsonNode sample = JSON.readTree(line);
       if (sample.path("role").asText().equals("leader") && sample.path("term").asLong() > 0) {
+        sampledMillis.putIfAbsent(sample.path("term").asLong(), sample.path("atMillis").asLong());
         note(
             sample.path("term").asLong(),
             sample.path("peer").asInt(),
@@ -102,20 +109,22 @@ final class TermLeaders {
     leaders.computeIfAbsent(term, any -> new TreeMap<>()).putIfAbsent(peer, how);
   }
 
-  private List<String> violations() {
+  private List<Finding> findings() {
     return leaders.entrySet().stream()
         .filter(term -> term.getValue().size() > 1)
-        .map(
-            term ->
-                "term "
-                    + term.getKey()
-                    + " had "
-                    + term.getValue().size()
-                    + " leaders: "
-                    + term.getValue().entrySet().stream()
-                        .map(leader -> "peer " + leader.getKey() + " (" + leader.getValue() + ")")
-                        .collect(Collectors.joining(" and "))
-                    + ". A majority elected each, so a peer voted twice")
+        .map(term -> finding(term.getKey(), term.getValue()))
         .toList();
+  }
+
+  private Finding finding(long term, Map<Integer, String> peers) {
+    String who =
+        peers.entrySet().stream()
+            .map(leader -> "peer " + leader.getKey() + " (" + leader.getValue() + ")")
+            .collect(Collectors.joining(" and "));
+    String text =
+        "term %d had %d leaders: %s. A majority elected each, so a peer voted twice"
+            .formatted(term, peers.size(), who);
+    long millis = sampledMillis.getOrDefault(term, -1L);
+    return new Finding("cluster: " + RULE, millis, millis, null, text);
   }
 }

@@ -1,8 +1,10 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Judged;
-import io.holdfast.chaos.report.RunStatus;
 import io.holdfast.checker.verdict.Conclusion;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -10,12 +12,31 @@ import java.util.Optional;
 final class Verdicts {
   private Verdicts() {}
 
-  static Conclusion conclusion(Judged verdict) {
+  /**
+   * The record with its conclusion. Violations are the first reasons, since the others may follow
+   * from them.
+   *
+   * @param lacks why the run proves too little to be valid
+   */
+  static RunRecord concluded(RunRecord draft, List<Judged> judged, List<String> lacks) {
+    Conclusion conclusion = draft.problems().isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
+    List<String> reasons = new ArrayList<>();
+    for (Judged verdict : judged) {
+      conclusion = conclusion.and(conclusion(verdict));
+      reason(verdict).ifPresent(reasons::add);
+    }
+    reasons.addAll(draft.problems());
+    reasons.addAll(lacks);
+    conclusion = lacks.isEmpty() ? conclusion : conclusion.and(Conclusion.UNKNOWN);
+    return draft.concluded(conclusion.word(), reasons, judged);
+  }
+
+  private static Conclusion conclusion(Judged verdict) {
     return Conclusion.valueOf(verdict.conclusion().toUpperCase(Locale.ROOT));
   }
 
   /** Why this verdict makes the run not valid; empty if it does not. */
-  static Optional<String> reason(Judged verdict) {
+  private static Optional<String> reason(Judged verdict) {
     if (conclusion(verdict) == Conclusion.VALID) {
       return Optional.empty();
     }
@@ -23,7 +44,7 @@ final class Verdicts {
     String known =
         verdict.mustHold() || conclusion(verdict) != Conclusion.INVALID
             ? ""
-            : " " + RunStatus.EXPECTED + ": the workload does not check the fencing token.";
+            : " This is expected: the workload does not check the fencing token.";
     return Optional.of(
         "%s is %s (%s)%s%s"
             .formatted(verdict.workload(), verdict.conclusion(), verdict.rule(), first, known));

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.report.Figures;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Mark;
 import java.time.Duration;
@@ -31,9 +32,9 @@ public final class Availability {
   private Availability() {}
 
   /** The times that exceeded the bound, in order. */
-  static List<String> violations(History history) {
+  static List<Finding> findings(History history) {
     Figures figures = new Figures(history);
-    List<String> wrong = new ArrayList<>();
+    List<Finding> wrong = new ArrayList<>();
     Mark spared = null;
     for (Mark mark : history.marks()) {
       if (mark.process().equals(MARKER) && mark.function().equals(SPARED)) {
@@ -41,7 +42,9 @@ public final class Availability {
       } else if (mark.function().equals(IN_DOUBT) && spared != null) {
         Figures.Gap gap = figures.longestGap(millis(spared), millis(mark));
         if (gap.millis() > BOUND.toMillis()) {
-          wrong.add(sentence(spared, gap));
+          wrong.add(
+              Finding.between(
+                  gap.fromMillis() * 1_000_000, gap.toMillis() * 1_000_000, sentence(spared, gap)));
         }
         spared = null;
       }

@@ -36,8 +36,8 @@ record AvailabilityWorkload() implements Workload {
   public List<Judgement> judgements() {
     return List.of(
         new Judgement.ByModel("", "leased-lock"),
-        new Judgement.ByCheck("", "availability", Availability::violations),
-        new Judgement.ByCheck("", "undisturbed", Undisturbed::violations));
+        Judgement.ByCheck.of("availability", Availability::findings),
+        Judgement.ByCheck.of("undisturbed", Undisturbed::findings));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.holdfast.chaos.driver.LockDriver.Hold;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Value;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
@@ -47,7 +48,7 @@ record FifoWorkload() implements Workload {
 
   @Override
   public List<Judgement> judgements() {
-    return List.of(new Judgement.ByCheck("", "first come, first served", FifoWorkload::violations));
+    return List.of(Judgement.ByCheck.of("first come, first served", FifoWorkload::findings));
   }
 
   @Override
@@ -168,8 +169,8 @@ record FifoWorkload() implements Workload {
   /**
    * Of two clients that were seen to wait one after the other, the first gets the smaller token.
    */
-  static List<String> violations(History history) {
-    List<String> wrong = new ArrayList<>();
+  static List<Finding> findings(History history) {
+    List<Finding> wrong = new ArrayList<>();
     for (String lock : history.keys()) {
       int[] ids = history.operationsOfKey(history.keys().indexOf(lock));
       List<Operation> joins = new ArrayList<>();
@@ -190,15 +191,18 @@ record FifoWorkload() implements Workload {
         Long later = tokens.get(joins.get(at).process());
         if (earlier != null && later != null && earlier > later) {
           wrong.add(
-              ("lock %s: process %s was queued before process %s sent its request at %s ms, but got token"
-                      + " %s, after the other's %s")
-                  .formatted(
-                      lock,
-                      joins.get(at - 1).process(),
-                      joins.get(at).process(),
-                      joins.get(at).invokedNanos() / 1_000_000,
-                      earlier,
-                      later));
+              Finding.between(
+                  joins.get(at - 1).invokedNanos(),
+                  joins.get(at).invokedNanos(),
+                  ("lock %s: process %s was queued before process %s sent its request at %s ms, but got token"
+                          + " %s, after the other's %s")
+                      .formatted(
+                          lock,
+                          joins.get(at - 1).process(),
+                          joins.get(at).process(),
+                          joins.get(at).invokedNanos() / 1_000_000,
+                          earlier,
+                          later)));
         }
       }
     }

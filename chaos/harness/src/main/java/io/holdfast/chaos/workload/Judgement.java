@@ -1,6 +1,7 @@
 package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +33,24 @@ public sealed interface Judgement {
    * @param keys as {@link #keys}
    * @param name its name in reports
    */
-  record ByCheck(String keys, String name, OwnCheck check) implements Judgement {}
+  record ByCheck(String keys, String name, OwnCheck check) implements Judgement {
+    /** A check of all keys. */
+    public static ByCheck of(String name, Finder finder) {
+      return new ByCheck("", name, finder);
+    }
+  }
+
+  /** A check that gives the times of its findings as values. */
+  @FunctionalInterface
+  interface Finder extends OwnCheck {
+    @Override
+    List<Finding> findings(History history);
+
+    @Override
+    default List<String> violations(History history) {
+      return findings(history).stream().map(Finding::text).toList();
+    }
+  }
 
   /** Checks a history; must be pure. */
   @FunctionalInterface
@@ -42,5 +60,10 @@ public sealed interface Judgement {
      * sentence that contains a time, as in "at 950 ms", on its charts.
      */
     List<String> violations(History history);
+
+    /** The same as values. */
+    default List<Finding> findings(History history) {
+      return violations(history).stream().map(it -> Finding.ofSentence("", it)).toList();
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.workload;
 
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
@@ -13,8 +14,8 @@ import java.util.Map;
 public final class Observed {
   private Observed() {}
 
-  public static List<String> violations(History history) {
-    List<String> wrong = new ArrayList<>();
+  public static List<Finding> findings(History history) {
+    List<Finding> wrong = new ArrayList<>();
     Map<Long, Long> lastSeen = new HashMap<>();
     for (int id = 0; id < history.size(); id++) {
       if (history.outcome(id) != Outcome.OK || !isObservation(history, id)) {
@@ -25,9 +26,14 @@ public final class Observed {
       long before = lastSeen.getOrDefault(operation.process(), 0L);
       if (token != 0 && token < before) {
         wrong.add(
-            "at %2$s ms observer %1$s saw the leader with token %3$s after token %4$s"
-                .formatted(
-                    operation.process(), operation.returnedNanos() / 1_000_000, token, before));
+            Finding.at(
+                operation.returnedNanos(),
+                "at %2$s ms observer %1$s saw the leader with token %3$s after token %4$s"
+                    .formatted(
+                        operation.process(),
+                        operation.returnedNanos() / 1_000_000,
+                        token,
+                        before)));
       }
       lastSeen.put(operation.process(), Math.max(before, token));
     }

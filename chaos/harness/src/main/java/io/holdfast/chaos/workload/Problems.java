@@ -2,6 +2,7 @@ package io.holdfast.chaos.workload;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Errors that a workload saw and that are no operations of the history. For any thread. */
 public final class Problems {
@@ -17,8 +18,14 @@ public final class Problems {
    *
    * @param workload the workload that saw it
    * @param sentence what is wrong, for people
+   * @param peer the peer that it concerns, or null
    */
-  public record Problem(String workload, long timeNanos, String sentence) {}
+  public record Problem(String workload, long timeNanos, String sentence, @Nullable String peer) {
+    /** A problem of no particular peer. */
+    public Problem(String workload, long timeNanos, String sentence) {
+      this(workload, timeNanos, sentence, null);
+    }
+  }
 
   /** Adds one. Only the first hundred are kept. */
   public synchronized void add(Problem problem) {

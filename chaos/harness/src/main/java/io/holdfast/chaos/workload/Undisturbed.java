@@ -1,5 +1,6 @@
 package io.holdfast.chaos.workload;
 
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Outcome;
@@ -29,7 +30,7 @@ final class Undisturbed {
   private static final int REQUESTS_MIN = 500;
 
   private final History history;
-  private final List<String> wrong = new ArrayList<>();
+  private final List<Finding> wrong = new ArrayList<>();
   private final List<Long> alone = new ArrayList<>();
   private final List<Long> disturbed = new ArrayList<>();
 
@@ -37,22 +38,24 @@ final class Undisturbed {
     this.history = history;
   }
 
-  static List<String> violations(History history) {
+  static List<Finding> findings(History history) {
     return new Undisturbed(history).judge();
   }
 
-  private List<String> judge() {
+  private List<Finding> judge() {
     long sinceNanos = 0;
     String fault = "";
     int active = 0;
     for (Mark mark : history.marks()) {
       if (mark.function().equals(SESSION_LOST) && fault.equals(NEIGHBOUR)) {
         wrong.add(
-            String.format(
-                Locale.ROOT,
-                "at %.1f s %s lost its session while a greedy client was active",
-                mark.timeNanos() / 1e9,
-                mark.process()));
+            Finding.at(
+                mark.timeNanos(),
+                String.format(
+                    Locale.ROOT,
+                    "at %.1f s %s lost its session while a greedy client was active",
+                    mark.timeNanos() / 1e9,
+                    mark.process())));
       } else if (mark.process().equals(MARKER)) {
         boolean begins = mark.function().endsWith(BEGINS);
         measure(fault, sinceNanos, mark.timeNanos());
@@ -89,13 +92,18 @@ final class Undisturbed {
     double with = slowMillis(disturbed);
     if (with > FACTOR * without) {
       wrong.add(
-          String.format(
-              Locale.ROOT,
-              "p99 acquire latency was %.1f ms with a greedy client and %.1f ms without it: more"
-                  + " than %d times as high",
-              with,
-              without,
-              FACTOR));
+          new Finding(
+              "",
+              -1,
+              -1,
+              null,
+              String.format(
+                  Locale.ROOT,
+                  "p99 acquire latency was %.1f ms with a greedy client and %.1f ms without it: more"
+                      + " than %d times as high",
+                  with,
+                  without,
+                  FACTOR)));
     }
   }
 

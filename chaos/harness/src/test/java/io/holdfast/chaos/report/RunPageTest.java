@@ -6,6 +6,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.Format;
@@ -89,14 +90,51 @@ class RunPageTest {
   }
 
   @Test
-  void violationOfAWorkloadsOwnCheckIsMarkedAtTheTimeInItsMessage() throws Exception {
+  void violationOfAWorkloadsOwnCheckIsMarkedAtItsTime() throws Exception {
     Judged fifo =
-        new Judged("w", "fifo", true, "invalid", 3, "h", null, List.of("at 0.7 s: out of turn"));
+        new Judged(
+            "w",
+            "fifo",
+            true,
+            "invalid",
+            3,
+            "h",
+            null,
+            List.of(),
+            List.of(),
+            List.of(new Finding("w: fifo", 700, 700, null, "out of turn")));
     RunRecord record = record("invalid", true).concluded("invalid", List.of(), List.of(fifo));
 
     assertThat(page(record))
         .contains("href=\"#violation-1\"><title>w: fifo at 0.7 s", "id=\"violation-1\"")
-        .contains("Active faults: kill (killed peer 1 (the leader))");
+        .contains("these events: kill at 0.6 s (killed peer 1 (the leader))");
+  }
+
+  @Test
+  void violationListsAFaultThatEndedBeforeItsLastOperation() throws Exception {
+    List<RunRecord.Call> calls =
+        List.of(
+            new RunRecord.Call("first grant", 650, 700, "1", 1),
+            new RunRecord.Call("second grant", 1_500, 1_600, "2", 3));
+    List<RunRecord.Violation> reused = List.of(new RunRecord.Violation("w/a", "reuse", "", calls));
+    Judged lock = new Judged("w", "lock", true, "invalid", 3, "h", "p", List.of(), reused);
+
+    assertThat(lock.findings()).containsExactly(new Finding("w/a: reuse", 650, 1_600, "2", ""));
+    assertThat(page(record("invalid", true).concluded("invalid", List.of(), List.of(lock))))
+        .contains("these events: kill at 0.6 s");
+  }
+
+  @Test
+  void problemsOfAnEarlierVersionBecomeFindings() throws Exception {
+    RunFolder.writeJson(folder.record(), record("invalid", true));
+    Files.writeString(
+        folder.record(),
+        Files.readString(folder.record())
+            .replace("\"findings\"", "\"unknownList\"")
+            .replace("\"problems\" : [ ]", "\"problems\" : [\"w: at 1.250 s: stuck\"]"));
+
+    assertThat(folder.read().findings())
+        .containsExactly(new Finding("w", 1_250, 1_250, null, "w: at 1.250 s: stuck"));
   }
 
   @Test
@@ -205,7 +243,7 @@ class RunPageTest {
         .contains("| invalid as expected | 42 |")
         .contains("Total: 1 runs, 0.0 minutes, 1 faults, 3 operations: 1 invalid as expected")
         .contains("| kill | 1 | 5 ms | 6 ms |")
-        .contains("- **clock**: no faketime here")
+        .contains("- **fault clock**: no faketime here")
         .contains("- **seed 42, invalid as expected**: w is invalid by set: lost update");
   }
 
@@ -235,6 +273,7 @@ class RunPageTest {
 
     assertThat(figures.grants()).isEqualTo(2);
     assertThat(figures.longestGap(0, 2_000)).isEqualTo(new Figures.Gap(600, 1_600));
+    assertThat(figures.gapMillis(500, 900)).as("runs to the next grant").isEqualTo(1_000);
     assertThat(figures.untilGrantMillis(700)).isEqualTo(900);
     assertThat(figures.untilGrantMillis(1_700)).isEqualTo(-1);
   }

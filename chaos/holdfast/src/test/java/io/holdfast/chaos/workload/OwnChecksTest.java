@@ -6,6 +6,7 @@ import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.holdfast.workload.Watched;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.HistoryReader;
@@ -34,7 +35,8 @@ class OwnChecksTest {
               observe(recorder, 8);
             });
 
-    assertThat(Observed.violations(history))
+    assertThat(Observed.findings(history))
+        .map(Finding::text)
         .singleElement()
         .asString()
         .contains("the leader with token 8 after token 9");
@@ -50,7 +52,8 @@ class OwnChecksTest {
               told(recorder, 9, 5, "granted");
             });
 
-    assertThat(Watched.violations(history))
+    assertThat(Watched.findings(history))
+        .map(Finding::text)
         .singleElement()
         .asString()
         .contains("missed the grant of lock-0 with token 4 at ");
@@ -65,7 +68,7 @@ class OwnChecksTest {
               told(recorder, 1, 3, "granted");
             });
 
-    assertThat(Watched.violations(history)).hasSize(1);
+    assertThat(Watched.findings(history)).map(Finding::text).hasSize(1);
   }
 
   @Test
@@ -79,7 +82,8 @@ class OwnChecksTest {
               recorder.invoke(4, "grant", "q", 1L).ok(Value.token(12));
             });
 
-    assertThat(FifoWorkload.violations(history))
+    assertThat(FifoWorkload.findings(history))
+        .map(Finding::text)
         .singleElement()
         .asString()
         .contains("process 1 was queued before process 2 sent its request at ");
@@ -99,7 +103,8 @@ class OwnChecksTest {
               mark(recorder, Availability.IN_DOUBT, null);
             });
 
-    assertThat(Availability.violations(history))
+    assertThat(Availability.findings(history))
+        .map(Finding::text)
         .singleElement()
         .asString()
         .contains("from 20.0 s to 29.0 s no client was granted a lock", "'paused peer 3'", "8 s");
@@ -119,7 +124,7 @@ class OwnChecksTest {
               grant(recorder, 1);
             });
 
-    assertThat(Availability.violations(history)).isEmpty();
+    assertThat(Availability.findings(history)).map(Finding::text).isEmpty();
   }
 
   @Test
@@ -138,7 +143,8 @@ class OwnChecksTest {
               recorder.mark("nemesis", "kill-stop", null);
             });
 
-    assertThat(Undisturbed.violations(history))
+    assertThat(Undisturbed.findings(history))
+        .map(Finding::text)
         .satisfiesExactly(
             lost -> assertThat(lost).contains("client-2 lost its session"),
             slow -> assertThat(slow).contains("was 16.0 ms", "5.0 ms without it"));
@@ -156,7 +162,7 @@ class OwnChecksTest {
               recorder.mark("nemesis", "neighbour-start", null);
             });
 
-    assertThat(Undisturbed.violations(history)).isEmpty();
+    assertThat(Undisturbed.findings(history)).map(Finding::text).isEmpty();
   }
 
   private void acquires(Recorder recorder, long millis) {

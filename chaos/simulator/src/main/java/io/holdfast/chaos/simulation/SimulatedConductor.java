@@ -113,7 +113,6 @@ public final class SimulatedConductor {
     facts.add(new Fact("entries committed", Long.toString(outcome.entries())));
     facts.add(new Fact("simulated", outcome.schedule().get(0)));
     return new Conductor.Course(
-        0,
         limit,
         outcome.virtualNanos() / 1_000_000,
         observer.faults().stream().map(SimulatedConductor::made).toList(),

@@ -38,8 +38,7 @@ record ApplicationWorkload() implements Workload {
 
   @Override
   public List<Judgement> judgements() {
-    return List.of(
-        new Judgement.ByCheck("", "every token is granted once", GrantedOnce::violations));
+    return List.of(Judgement.ByCheck.of("every token is granted once", GrantedOnce::findings));
   }
 
   @Override

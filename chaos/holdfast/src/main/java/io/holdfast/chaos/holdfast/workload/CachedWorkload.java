@@ -57,7 +57,7 @@ record CachedWorkload() implements Workload {
   @Override
   public List<Judgement> judgements() {
     return List.of(
-        new Judgement.ByCheck("", "local leases", history -> LocalLeases.of(history).violations()));
+        Judgement.ByCheck.of("local leases", history -> LocalLeases.of(history).findings()));
   }
 
   @Override

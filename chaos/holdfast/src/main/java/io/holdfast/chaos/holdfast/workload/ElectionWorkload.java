@@ -47,7 +47,7 @@ record ElectionWorkload() implements Workload {
   public List<Judgement> judgements() {
     return List.of(
         new Judgement.ByModel(SEAT, "leased-lock"),
-        new Judgement.ByCheck("", "observed leaders", Observed::violations));
+        Judgement.ByCheck.of("observed leaders", Observed::findings));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.holdfast.workload;
 
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.workload.Observed;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
@@ -15,9 +16,9 @@ final class GrantedOnce {
 
   private record Grant(String lock, long token) {}
 
-  static List<String> violations(History history) {
-    List<String> wrong = new ArrayList<>();
-    Map<Grant, Long> holders = new HashMap<>();
+  static List<Finding> findings(History history) {
+    List<Finding> wrong = new ArrayList<>();
+    Map<Grant, Operation> holders = new HashMap<>();
     for (int id = 0; id < history.size(); id++) {
       if (history.outcome(id) != Outcome.OK
           || !history.functions().get(history.functionId(id)).equals("acquire")) {
@@ -25,16 +26,19 @@ final class GrantedOnce {
       }
       Operation operation = history.operation(id);
       Grant grant = new Grant(operation.key(), Observed.token(operation.output()));
-      Long other = holders.putIfAbsent(grant, operation.process());
+      Operation other = holders.putIfAbsent(grant, operation);
       if (other != null) {
         wrong.add(
-            "token %d of %s was granted to process %s, and again to process %s at %s ms"
-                .formatted(
-                    grant.token(),
-                    grant.lock(),
-                    other,
-                    operation.process(),
-                    operation.returnedNanos() / 1_000_000));
+            Finding.between(
+                other.invokedNanos(),
+                operation.returnedNanos(),
+                "token %d of %s was granted to process %s, and again to process %s at %s ms"
+                    .formatted(
+                        grant.token(),
+                        grant.lock(),
+                        other.process(),
+                        operation.process(),
+                        operation.returnedNanos() / 1_000_000)));
       }
     }
     return wrong;

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.holdfast.workload;
 
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
@@ -27,7 +28,7 @@ final class LocalLeases {
   /** A hold that a rival gets this soon after a reuse has not ended by its idle time or its TTL. */
   private static final long RECALL_NANOS = 500 * MILLI;
 
-  private final List<String> wrong = new ArrayList<>();
+  private final List<Finding> wrong = new ArrayList<>();
   private int reuses;
   private int recalls;
 
@@ -142,11 +143,15 @@ final class LocalLeases {
 
   private void report(Lease lease, String relation, Lease other) {
     wrong.add(
-        "%s: at %d ms %s %s %s"
-            .formatted(lease.acquire.key(), lease.beginNanos() / MILLI, lease, relation, other));
+        Finding.between(
+            other.acquire.invokedNanos(),
+            lease.beginNanos(),
+            "%s: at %d ms %s %s %s"
+                .formatted(
+                    lease.acquire.key(), lease.beginNanos() / MILLI, lease, relation, other)));
   }
 
-  List<String> violations() {
+  List<Finding> findings() {
     return wrong;
   }
 

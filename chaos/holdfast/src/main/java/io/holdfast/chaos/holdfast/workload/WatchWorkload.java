@@ -42,7 +42,7 @@ record WatchWorkload() implements Workload {
   public List<Judgement> judgements() {
     return List.of(
         new Judgement.ByModel("lock-", "leased-lock"),
-        new Judgement.ByCheck("", "watched grants", Watched::violations));
+        Judgement.ByCheck.of("watched grants", Watched::findings));
   }
 
   @Override

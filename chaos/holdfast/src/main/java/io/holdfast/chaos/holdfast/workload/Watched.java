@@ -1,5 +1,6 @@
 package io.holdfast.chaos.holdfast.workload;
 
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.workload.Observed;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
 
 /** Compares what watchers were told with what clients were granted. */
 public final class Watched {
-  private final List<String> wrong = new ArrayList<>();
+  private final List<Finding> wrong = new ArrayList<>();
 
   /** Tokens that clients were granted, by lock, with the time of their answer. */
   private final Map<String, Map<Long, Long>> granted = new TreeMap<>();
@@ -32,7 +33,7 @@ public final class Watched {
     private long firstNanos = Long.MAX_VALUE;
   }
 
-  public static List<String> violations(History history) {
+  public static List<Finding> findings(History history) {
     Watched watched = new Watched();
     for (int id = 0; id < history.size(); id++) {
       if (history.outcome(id) == Outcome.OK) {
@@ -66,18 +67,23 @@ public final class Watched {
     if (!(operation.output() instanceof Map<?, ?> event)
         || !(event.get("at") instanceof Long index)
         || !(event.get("granted") instanceof Long token)) {
-      wrong.add(when + operation.key() + " received a malformed event: " + operation.output());
+      wrong.add(
+          Finding.at(
+              operation.returnedNanos(),
+              when + operation.key() + " received a malformed event: " + operation.output()));
       return;
     }
     watcher.firstNanos = Math.min(watcher.firstNanos, operation.invokedNanos());
     if (index < watcher.lastIndex) {
       wrong.add(
-          when
-              + operation.key()
-              + " received index "
-              + index
-              + " after index "
-              + watcher.lastIndex);
+          Finding.at(
+              operation.returnedNanos(),
+              when
+                  + operation.key()
+                  + " received index "
+                  + index
+                  + " after index "
+                  + watcher.lastIndex));
     }
     watcher.lastIndex = Math.max(watcher.lastIndex, index);
     if (!"granted".equals(event.get("change"))) {
@@ -87,8 +93,10 @@ public final class Watched {
     long before = watcher.lastToken.getOrDefault(lock, 0L);
     if (token <= before) {
       wrong.add(
-          "%s%s received the grant of %s with token %s after token %s"
-              .formatted(when, operation.key(), lock, token, before));
+          Finding.at(
+              operation.returnedNanos(),
+              "%s%s received the grant of %s with token %s after token %s"
+                  .formatted(when, operation.key(), lock, token, before)));
     }
     watcher.lastToken.put(lock, Math.max(before, token));
     watcher.seen.add(lock + " " + token);
@@ -106,12 +114,14 @@ public final class Watched {
           boolean due = grant.getValue() > watcher.firstNanos;
           if (due && !watcher.seen.contains(lock.getKey() + " " + grant.getKey())) {
             wrong.add(
-                "%s missed the grant of %s with token %s at %s ms"
-                    .formatted(
-                        entry.getKey(),
-                        lock.getKey(),
-                        grant.getKey(),
-                        grant.getValue() / 1_000_000));
+                Finding.at(
+                    grant.getValue(),
+                    "%s missed the grant of %s with token %s at %s ms"
+                        .formatted(
+                            entry.getKey(),
+                            lock.getKey(),
+                            grant.getKey(),
+                            grant.getValue() / 1_000_000)));
           }
         }
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
+import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.HistoryReader;
 import java.io.StringWriter;
@@ -31,7 +32,11 @@ class LocalLeasesTest {
     cached(FIRST, "exclusive", 1);
     cached(FIRST, "exclusive", 1);
 
-    assertThat(judged().violations()).singleElement().asString().contains("overlaps");
+    assertThat(judged().findings())
+        .map(Finding::text)
+        .singleElement()
+        .asString()
+        .contains("overlaps");
   }
 
   @Test
@@ -39,10 +44,14 @@ class LocalLeasesTest {
     cached(FIRST, "shared", 1);
     release(cached(SECOND, "shared", 2));
     release(cached(FIRST, "shared", 1));
-    assertThat(judged().violations()).isEmpty();
+    assertThat(judged().findings()).map(Finding::text).isEmpty();
 
     plain(3);
-    assertThat(judged().violations()).singleElement().asString().contains("overlaps the shared");
+    assertThat(judged().findings())
+        .map(Finding::text)
+        .singleElement()
+        .asString()
+        .contains("overlaps the shared");
   }
 
   @Test
@@ -51,7 +60,7 @@ class LocalLeasesTest {
     clock.addAndGet(TTL_MILLIS * MILLI);
     plain(2);
 
-    assertThat(judged().violations()).isEmpty();
+    assertThat(judged().findings()).map(Finding::text).isEmpty();
   }
 
   @Test
@@ -60,7 +69,11 @@ class LocalLeasesTest {
     release(plain(2));
     cached(FIRST, "exclusive", 1);
 
-    assertThat(judged().violations()).singleElement().asString().contains("begins after");
+    assertThat(judged().findings())
+        .map(Finding::text)
+        .singleElement()
+        .asString()
+        .contains("begins after");
   }
 
   @Test
@@ -70,7 +83,10 @@ class LocalLeasesTest {
     release(plain(2));
     release(plain(2));
 
-    assertThat(judged().violations()).hasSize(2).allMatch(it -> it.contains("repeats the token"));
+    assertThat(judged().findings())
+        .map(Finding::text)
+        .hasSize(2)
+        .allMatch(it -> it.contains("repeats the token"));
   }
 
   @Test
@@ -80,7 +96,7 @@ class LocalLeasesTest {
 
     handOvers(11, 10);
     assertThat(judged().missingEvidence()).isEmpty();
-    assertThat(judged().violations()).isEmpty();
+    assertThat(judged().findings()).map(Finding::text).isEmpty();
   }
 
   private void handOvers(long firstToken, long idleMillis) {
