@@ -19,9 +19,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [crash, network, disk, machine, members, five, recovery, healing, overlap, aimed, neighbour, split-vote, clients]
+        group: [crash, network, disk, machine, members, five, recovery, healing, overlap, aimed, neighbour, split-vote, clients, cached, load, upgrade]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
@@ -32,10 +34,16 @@ jobs:
           sudo apt-get update -qq
           sudo apt-get install -y -qq "linux-modules-extra-$(uname -r)" || true
           sudo modprobe sch_netem || true
+      - name: Pack the newest recorded release
+        if: matrix.group == 'upgrade'
+        run: |
+          releases=(lock-service/compatibility/releases/*)
+          .ci/former-program "$(git rev-list -1 "${releases[@]##*/}")" "$RUNNER_TEMP/former.jar"
+          echo "FORMER=$RUNNER_TEMP/former.jar" >>"$GITHUB_ENV"
       - name: Attack
         env:
           MINUTES: ${{ inputs.minutes || '60' }}
-        run: docker/nightly.sh "${{ matrix.group }}" "$MINUTES" chaos-runs
+        run: docker/nightly.sh "${{ matrix.group }}" "$MINUTES" chaos-runs ${FORMER:+--upgrade-from "$FORMER"}
       - name: Show the summary
         if: always()
         run: cat chaos-runs/summary.md >>"$GITHUB_STEP_SUMMARY"

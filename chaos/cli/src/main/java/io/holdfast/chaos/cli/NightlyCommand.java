@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -78,6 +79,12 @@ final class NightlyCommand implements Callable<Integer> {
   private String on;
 
   @Option(
+      names = "--upgrade-from",
+      paramLabel = "JAR",
+      description = "The former version for the group upgrade, which is not tested without it.")
+  private @Nullable Path former;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       defaultValue = "chaos-runs",
@@ -128,7 +135,9 @@ final class NightlyCommand implements Callable<Integer> {
           .filter(group -> !group.faults().isEmpty())
           .forEach(
               it ->
-                  print.printf("%-11s %s%n", it.name(), String.join(" ", it.arguments(overrides))));
+                  print.printf(
+                      "%-11s %s%n", it.name(), String.join(" ", it.arguments(on, overrides))));
+      untested(groups).forEach(it -> print.println("not tested: " + it.name() + ": " + it.value()));
       print.flush();
       return RunExit.VALID;
     }
@@ -156,7 +165,14 @@ final class NightlyCommand implements Callable<Integer> {
   }
 
   private List<NightlyGroup> groups(Testbed testbed) {
-    List<NightlyGroup> all = NightlyGroup.all(NightlyGroup.faultsOf(testbed));
+    Path archive = former;
+    if (archive != null && !Files.isReadable(archive)) {
+      throw wrong("--upgrade-from " + archive + " cannot be read");
+    }
+    List<NightlyGroup> all =
+        NightlyGroup.all(NightlyGroup.faultsOf(testbed)).stream()
+            .map(group -> archive == null ? group : group.upgradingFrom(archive))
+            .toList();
     List<String> known = all.stream().map(NightlyGroup::name).toList();
     for (String name : names) {
       if (!name.equals("all") && !known.contains(name)) {
@@ -167,7 +183,7 @@ final class NightlyCommand implements Callable<Integer> {
     List<NightlyGroup> chosen =
         all.stream().filter(it -> names.contains("all") || names.contains(it.name())).toList();
     if (chosen.stream().allMatch(group -> group.faults().isEmpty())) {
-      throw wrong("--group " + String.join(",", names) + " needs --on containers");
+      throw wrong("--group " + String.join(",", names) + " " + chosen.get(0).needs());
     }
     // A misspelt option would otherwise fail every run of the night.
     try {
@@ -187,18 +203,18 @@ final class NightlyCommand implements Callable<Integer> {
     }
   }
 
-  /** Writes the reports after each run, so that a night that is cut short still has them. */
+  /** Writes the reports before each run too, so that a night that is cut short still has them. */
   private Night run(List<NightlyGroup> groups, Runner runner)
       throws IOException, InterruptedException {
     List<NightlyGroup> usable = groups.stream().filter(it -> !it.faults().isEmpty()).toList();
     long start = System.nanoTime();
     List<Attempt> attempts = new ArrayList<>();
-    Night night = write(groups, attempts);
     boolean more = true;
     while (more) {
       int done = attempts.size();
-      attempts.add(attempt(usable.get(done % usable.size()), done / usable.size() + 1, runner));
-      night = write(groups, attempts);
+      NightlyGroup group = usable.get(done % usable.size());
+      write(groups, attempts, group.name());
+      attempts.add(attempt(group, done / usable.size() + 1, runner));
       boolean isRoundOver = attempts.size() % usable.size() == 0;
       // If no run of a round even starts, as without Docker, another round would not either.
       boolean isHopeless = isRoundOver && attempts.stream().allMatch(it -> it.record() == null);
@@ -207,13 +223,13 @@ final class NightlyCommand implements Callable<Integer> {
               ? !isRoundOver
               : !isHopeless && System.nanoTime() - start < TimeUnit.MINUTES.toNanos(minutes);
     }
-    return night;
+    return write(groups, attempts, null);
   }
 
   private List<String> arguments(NightlyGroup group, long seed) {
-    List<String> arguments = new ArrayList<>(List.of("--on", on, "--out", out.toString()));
+    List<String> arguments = new ArrayList<>(List.of("--out", out.toString()));
     arguments.addAll(List.of("--seed", Long.toString(seed)));
-    arguments.addAll(group.arguments(overrides));
+    arguments.addAll(group.arguments(on, overrides));
     return arguments;
   }
 
@@ -246,20 +262,35 @@ final class NightlyCommand implements Callable<Integer> {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
-  private Night write(List<NightlyGroup> groups, List<Attempt> attempts) throws IOException {
+  /** What no run of this night can test. */
+  private static List<Fact> untested(List<NightlyGroup> groups) {
+    return Stream.concat(
+            groups.stream()
+                .filter(group -> group.faults().isEmpty())
+                .map(group -> new Fact("group " + group.name(), group.needs())),
+            NightlyGroup.UNTESTED.stream())
+        .toList();
+  }
+
+  /**
+   * @param running the group that runs now; null when the night is over
+   */
+  private Night write(List<NightlyGroup> groups, List<Attempt> attempts, @Nullable String running)
+      throws IOException {
     List<Fact> notRun = new ArrayList<>();
     for (NightlyGroup group : groups) {
-      if (attempts.stream().noneMatch(it -> it.group().equals(group.name()))) {
-        String why =
-            group.faults().isEmpty() ? "needs --on containers" : "not started within --minutes";
+      if (!group.faults().isEmpty()
+          && attempts.stream().noneMatch(it -> it.group().equals(group.name()))) {
+        String why = running == null ? "not started within --minutes" : "no result yet";
         notRun.add(new Fact("group " + group.name(), why));
       }
     }
-    Night night = Night.of(attempts, notRun);
+    notRun.addAll(untested(groups));
+    Night night = Night.of(attempts, notRun, running);
     List<IndexPage.Entry> entries = IndexPage.entries(out);
     Files.writeString(out.resolve("junit.xml"), night.junitXml());
     Files.writeString(out.resolve("summary.md"), night.markdown());
-    Files.writeString(out.resolve("index.html"), IndexPage.page(entries, ""));
+    Files.writeString(out.resolve("index.html"), IndexPage.page(entries, "", night.skipped()));
     Files.writeString(out.resolve("results.md"), ResultsPage.of(entries));
     return night;
   }

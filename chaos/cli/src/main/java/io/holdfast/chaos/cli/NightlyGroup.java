@@ -1,8 +1,10 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.clients.ClientFault;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +20,15 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
   private static final List<String> DEFAULTS =
       List.of("--workload all --time-limit 240s --every 15s --rate 20 --clients 3".split(" "));
 
+  private static final String UPGRADE = "upgrade";
+  private static final String FAILS_ON_PURPOSE = "it loses updates on purpose, to test the checks";
+
+  /** What no group runs, with the reason. */
+  static final List<Fact> UNTESTED =
+      List.of(
+          new Fact("workload unguarded-set", FAILS_ON_PURPOSE),
+          new Fact("workload unguarded-counter", FAILS_ON_PURPOSE));
+
   private static final List<NightlyGroup> NAMED =
       List.of(
           of("crash", "kill kill-majority kill-all pause pause-all hammer rolling-restart", ""),
@@ -30,7 +41,10 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
               "powercut powercut-majority powercut-all disk-full disk-full-briefly disk-no-inodes"
                   + " disk-readonly disk-error disk-hang disk-stutter",
               ""),
-          of("machine", "clock clock-rate clock-strobe slow-cpu pause poweroff powercut", ""),
+          of(
+              "machine",
+              "clock clock-rate clock-strobe slow-cpu pause poweroff powercut neighbour",
+              ""),
           of(
               "members",
               "member-remove member-replace member-demote transfer rolling-restart kill pause"
@@ -50,7 +64,8 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
               "aimed",
               "mid-election mid-snapshot mid-membership",
               "--every 30s --peer-set snapshot.log-entries=2000 --peer-set snapshot.entries-kept=200"),
-          of("neighbour", "neighbour", ""),
+          // Alone, because it compares latencies, and at a rate that gives a p99 in two minutes.
+          of("neighbour", "neighbour", "--workload availability --rate 50"),
           of(
               "split-vote",
               "split-vote",
@@ -59,7 +74,14 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
           of(
               "clients",
               "client-kill client-pause client-partition kill partition",
-              "--client-processes 3 --overlap 2"));
+              "--client-processes 3 --overlap 2"),
+          of(
+              "cached",
+              "kill kill-all pause partition",
+              "--workload cached-locks --rate 50 --clients 5"),
+          of("load", "kill pause partition", "--workload many-locks --rate 1000 --clients 16"),
+          // A cluster is upgraded once.
+          of(UPGRADE, UPGRADE, "--on processes --every 24h"));
 
   /** The faults of a testbed, and those of the client processes. */
   static List<String> faultsOf(Testbed testbed) {
@@ -94,14 +116,30 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
     return groups;
   }
 
+  /** This group if a former version is at hand, which only the group {@code upgrade} needs. */
+  NightlyGroup upgradingFrom(Path former) {
+    List<String> all =
+        Stream.concat(options.stream(), Stream.of("--upgrade-from", former.toString())).toList();
+    return name.equals(UPGRADE) ? new NightlyGroup(name, List.of(UPGRADE), all) : this;
+  }
+
+  /** What it lacks if it has no faults. */
+  String needs() {
+    return name.equals(UPGRADE)
+        ? "needs --upgrade-from with an archive of a former version, from .ci/former-program"
+        : "needs --on containers";
+  }
+
   /**
    * The arguments of {@code chaos run}.
    *
+   * @param on where the peers run, unless the group determines that
    * @param overrides the user's options, which replace those of the same name but {@code
    *     --peer-set}
    */
-  List<String> arguments(List<String> overrides) {
+  List<String> arguments(String on, List<String> overrides) {
     Map<String, List<String>> merged = byName(DEFAULTS);
+    merged.put("--on", List.of(on));
     merged.put("--label", List.of(name));
     merged.put("--faults", List.of(String.join(",", faults)));
     merged.putAll(byName(options));

@@ -3,17 +3,23 @@ package io.holdfast.chaos.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.processes.ProcessTestbed;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.workload.Workload;
+import io.holdfast.chaos.workload.Workloads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +30,7 @@ class NightlyCommandTest {
   @TempDir private Path out;
   private final StringWriter err = new StringWriter();
   private final List<List<String>> started = new ArrayList<>();
+  private final List<String> summaries = new ArrayList<>();
 
   @Test
   void everyFaultOfEveryTestbedIsInAGroupWhoseOptionsAreAccepted() {
@@ -37,10 +44,64 @@ class NightlyCommandTest {
           .contains("lost-disk", "restore", "neighbour", "client-kill");
       assertThat(groups).flatMap(NightlyGroup::options).contains("--overlap", "--client-processes");
       for (NightlyGroup group : groups) {
-        String[] arguments = group.arguments(List.of()).toArray(String[]::new);
+        String[] arguments = group.arguments(testbed.name(), List.of()).toArray(String[]::new);
         assertThat(new CommandLine(new RunCommand()).parseArgs(arguments).errors()).isEmpty();
       }
     }
+  }
+
+  @Test
+  void everyWorkloadAndFaultIsRunOrListedAsUntested() throws IOException {
+    Path former = Files.createFile(out.resolve("former.jar"));
+    Holdfast holdfast = new Holdfast();
+    Workloads workloads = Workloads.with(holdfast.workloads());
+    Set<String> known = new HashSet<>();
+    workloads.all().forEach(it -> known.add("workload " + it.name()));
+    List<Testbed> testbeds = new ArrayList<>(Testbeds.all());
+    testbeds.add(new ProcessTestbed().upgradingFrom(former));
+    testbeds.forEach(it -> NightlyGroup.faultsOf(it).forEach(name -> known.add("fault " + name)));
+
+    nightly(Map.of(), "--upgrade-from", former.toString());
+
+    Set<String> covered = new HashSet<>();
+    for (List<String> arguments : started) {
+      var parsed = new CommandLine(new RunCommand()).parseArgs(arguments.toArray(String[]::new));
+      List<String> names = parsed.matchedOptionValue("--workload", List.of());
+      for (Workload workload : workloads.select(names, holdfast.driver().capabilities())) {
+        covered.add("workload " + workload.name());
+      }
+      parsed
+          .matchedOptionValue("--faults", List.<String>of())
+          .forEach(it -> covered.add("fault " + it));
+    }
+    for (Fact untested : NightlyGroup.UNTESTED) {
+      assertThat(covered.add(untested.name())).as("%s is not run", untested).isTrue();
+      assertThat(out.resolve("summary.md"))
+          .content()
+          .contains(untested.name() + ": " + untested.value());
+    }
+    assertThat(covered).containsExactlyInAnyOrderElementsOf(known);
+    assertThat(started.get(started.size() - 1))
+        .containsSequence("--on", "processes")
+        .containsSequence("--upgrade-from", former.toString());
+  }
+
+  @Test
+  void upgradeWithoutAFormerVersionIsListedAsUntested() {
+    nightly(Map.of("crash", "valid"), "--group", "crash,upgrade");
+
+    assertThat(started).hasSize(1);
+    assertThat(out.resolve("summary.md")).content().contains("group upgrade: needs --upgrade-from");
+    assertThat(out.resolve("index.html")).content().contains("Not tested", "needs --upgrade-from");
+  }
+
+  @Test
+  void summaryOfANightInProgressHasNoVerdict() {
+    nightly(Map.of("crash", "valid", "disk", "valid"), "--group", "crash,disk");
+
+    assertThat(summaries.get(1))
+        .startsWith("# Nightly chaos: unfinished, at the group disk")
+        .contains("1 run: 1 valid", "group disk: no result yet");
   }
 
   @Test
@@ -83,7 +144,7 @@ class NightlyCommandTest {
     Element suite = junit();
     assertThat(List.of("tests", "failures", "errors", "skipped"))
         .map(suite::getAttribute)
-        .containsExactly("4", "1", "1", "1");
+        .containsExactly("6", "1", "1", "3");
     assertThat(suite.getElementsByTagName("failure").item(0).getTextContent())
         .contains("two holders of <a>?", "Repeat: holdfast chaos run");
     assertThat(out.resolve("called"))
@@ -155,6 +216,7 @@ class NightlyCommandTest {
     NightlyCommand.Runner runner =
         arguments -> {
           started.add(arguments);
+          summaries.add(Files.readString(out.resolve("summary.md")));
           String conclusion = conclusions.get(arguments.get(arguments.indexOf("--label") + 1));
           if (conclusion == null) {
             return RunExit.UNKNOWN;

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.Html.Column;
 import java.io.IOException;
@@ -46,6 +47,11 @@ public final class IndexPage {
    * @param link the beginning of links to the folders
    */
   public static String page(List<Entry> entries, String link) {
+    return page(entries, link, List.of());
+  }
+
+  /** The same, with what the latest night did not test. */
+  public static String page(List<Entry> entries, String link, List<Fact> untested) {
     Map<String, Integer> counts = new TreeMap<>();
     long operations = 0;
     long millis = 0;
@@ -67,6 +73,7 @@ public final class IndexPage {
     body.append(Html.tile(Html.count(faults), "faults"));
     String minutes = String.format(Locale.ROOT, "%.0f min", millis / 60_000.0);
     body.append(Html.tile(minutes, "total run time")).append("</div>\n");
+    body.append(RunPage.notTested(untested));
     body.append(Trends.section(entries.stream().map(Entry::record).toList()));
     body.append(table(entries, link)).append("</main>\n");
     return RunPage.framed("Chaos runs", body.toString());

@@ -4,19 +4,22 @@ import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.pages.Html;
 import io.holdfast.pages.JunitXml;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The results of one execution of {@code holdfast chaos nightly}.
  *
- * @param skipped what was not tested, with the reason: groups, or faults that no run could inject
+ * @param skipped what was not tested, with the reason: groups, faults and workloads
+ * @param running the group that runs now; null when the night is over
  */
-public record Night(List<Attempt> attempts, List<Fact> skipped) {
+public record Night(List<Attempt> attempts, List<Fact> skipped, @Nullable String running) {
   private static final int FAILURES_LISTED_MAX = 10;
 
   /**
@@ -47,17 +50,24 @@ public record Night(List<Attempt> attempts, List<Fact> skipped) {
     }
   }
 
-  /** A night in which these groups did not run; it adds the faults that were unsupported. */
-  public static Night of(List<Attempt> attempts, List<Fact> groupsNotRun) {
-    Map<String, String> unsupported = new TreeMap<>();
-    List<RunRecord> records = records(attempts);
-    records.forEach(
-        record ->
-            record.settings().unsupported().forEach(it -> unsupported.put(it.name(), it.value())));
-    records.forEach(record -> record.settings().faults().forEach(unsupported::remove));
-    List<Fact> skipped = new ArrayList<>(groupsNotRun);
-    unsupported.forEach((name, why) -> skipped.add(new Fact("fault " + name, why)));
-    return new Night(List.copyOf(attempts), skipped);
+  /** A night without these; it adds the faults and workloads that counted in none of its runs. */
+  public static Night of(List<Attempt> attempts, List<Fact> notRun, @Nullable String running) {
+    Map<String, String> untested = new TreeMap<>();
+    Set<String> tested = new HashSet<>();
+    for (RunRecord record : records(attempts)) {
+      Set<String> own = new HashSet<>();
+      record.settings().faults().forEach(name -> own.add("fault " + name));
+      record.settings().workloads().forEach(name -> own.add("workload " + name));
+      for (Fact fact : record.notTested()) {
+        untested.put(fact.name(), fact.value());
+        own.remove(fact.name());
+      }
+      tested.addAll(own);
+    }
+    untested.keySet().removeAll(tested);
+    List<Fact> skipped = new ArrayList<>(notRun);
+    untested.forEach((name, why) -> skipped.add(new Fact(name, why)));
+    return new Night(List.copyOf(attempts), skipped, running);
   }
 
   private static List<RunRecord> records(List<Attempt> attempts) {
@@ -90,7 +100,8 @@ public record Night(List<Attempt> attempts, List<Fact> skipped) {
   /** A summary with one row for each group, then the failures. */
   public String markdown() {
     List<RunRecord> records = records(attempts);
-    StringBuilder text = new StringBuilder("# Nightly chaos: " + conclusion() + "\n\n");
+    String state = running == null ? conclusion() : "unfinished, at the group " + running;
+    StringBuilder text = new StringBuilder("# Nightly chaos: " + state + "\n\n");
     text.append(
         "%s: %s valid, %s invalid, %s unknown. Commit %s.\n\n"
             .formatted(
