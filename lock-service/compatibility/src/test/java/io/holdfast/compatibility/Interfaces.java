@@ -2,7 +2,7 @@ package io.holdfast.compatibility;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.nemesis.Testbed;
-import io.holdfast.chaos.sim.Fault;
+import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.server.config.ConfigKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;

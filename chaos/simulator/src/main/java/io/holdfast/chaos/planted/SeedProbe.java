@@ -1,7 +1,7 @@
 package io.holdfast.chaos.planted;
 
 import io.holdfast.chaos.sim.SimAttack;
-import io.holdfast.chaos.sim.SimOptions;
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.Violation;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.holdfast.chaos.sim;
 
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
+import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;

@@ -1,5 +1,8 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.ScheduleFilter;
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.raft.sim.Violation;
 import java.util.ArrayList;

@@ -1,6 +1,10 @@
 package io.holdfast.chaos.sim;
 
 import io.holdfast.chaos.report.RunRecord.LeaderChange;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.faults.Nemesis;
+import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.raft.core.Role;
 import java.util.ArrayList;
 import java.util.Comparator;

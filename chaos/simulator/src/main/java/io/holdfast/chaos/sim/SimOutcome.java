@@ -1,5 +1,7 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.chaos.sim.plan.ScheduleFilter;
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.checker.history.History;
 import io.holdfast.raft.sim.Coverage;
 import io.holdfast.raft.sim.Violation;

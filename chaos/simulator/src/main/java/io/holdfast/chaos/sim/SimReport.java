@@ -2,6 +2,7 @@ package io.holdfast.chaos.sim;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.chaos.sim.checks.Judge;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;

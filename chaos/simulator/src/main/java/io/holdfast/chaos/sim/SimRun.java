@@ -1,7 +1,22 @@
 package io.holdfast.chaos.sim;
 
 import io.holdfast.api.Limits;
+import io.holdfast.chaos.sim.checks.Checks;
+import io.holdfast.chaos.sim.checks.Judge;
+import io.holdfast.chaos.sim.clients.Clients;
+import io.holdfast.chaos.sim.clients.HandOverProbe;
+import io.holdfast.chaos.sim.clients.Probes;
+import io.holdfast.chaos.sim.clients.RestoreCheck;
+import io.holdfast.chaos.sim.clients.SimEnvironment;
+import io.holdfast.chaos.sim.cluster.Backup;
+import io.holdfast.chaos.sim.cluster.ClientHost;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.faults.Nemesis;
+import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.checker.history.History;
+import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.RaftCore;
@@ -11,7 +26,6 @@ import io.holdfast.raft.sim.MessageText;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +70,9 @@ public final class SimRun {
   private final SimWorld world;
   private final Plan plan;
   private final Cluster cluster;
+  private final Checks checks;
+  private final Clients clients;
+  private final Probes probes;
   private final Nemesis nemesis;
   private final List<Nemesis.Action> schedule;
   private final SimOptions options;
@@ -64,27 +81,23 @@ public final class SimRun {
   private @Nullable SimObserver observer;
   private boolean undecided;
 
-  private SimRun(long seed, SimOptions options, @Nullable ExternalWorkload external) {
+  /**
+   * @param old the run from whose backup this one is restored; null for a new cluster
+   */
+  private SimRun(
+      long seed, SimOptions options, @Nullable ExternalWorkload external, @Nullable SimRun old) {
     this.seed = seed;
     this.external = external;
     this.options = options;
     world = new SimWorld(seed, options.tracing());
-    plan = Plan.draw(world.random(), options);
+    plan = old == null ? Plan.draw(world.random(), options) : old.plan.afterRestore();
     schedule = Nemesis.schedule(world.random(), plan);
-    cluster = new Cluster(world, plan, options.kept(), external == null, world.random());
-    nemesis = new Nemesis(world, cluster, plan);
-  }
-
-  /** The run of a cluster that is restored from a backup of another run, in a world of its own. */
-  private SimRun(SimRun old) {
-    seed = old.world.random().of("restored", 0).nextLong();
-    external = null;
-    options = old.options;
-    world = new SimWorld(seed, options.tracing());
-    plan = old.plan.afterRestore();
-    schedule = Nemesis.schedule(world.random(), plan);
-    cluster = new Cluster(world, plan, options.kept(), true, old.world.random());
-    nemesis = new Nemesis(world, cluster, plan);
+    cluster =
+        new Cluster(world, plan, external == null, (old == null ? world : old.world).random());
+    checks = new Checks(world, cluster, plan);
+    clients = new Clients(world, cluster, plan, options.kept(), checks);
+    probes = new Probes(world, cluster, plan, checks);
+    nemesis = new Nemesis(world, cluster, plan, checks, clients);
   }
 
   /**
@@ -93,7 +106,7 @@ public final class SimRun {
    * @return its outcome; the same for the same seed and options on every machine
    */
   public static SimOutcome run(long seed, SimOptions options) {
-    return new SimRun(seed, options, null).run();
+    return new SimRun(seed, options, null, null).run();
   }
 
   /**
@@ -102,13 +115,13 @@ public final class SimRun {
    * @param external of this run alone; what it does must follow from its environment
    */
   public static SimOutcome run(long seed, SimOptions options, ExternalWorkload external) {
-    return new SimRun(seed, options, external).run();
+    return new SimRun(seed, options, external, null).run();
   }
 
   /** The same, and records the faults and the states of the peers. The outcome is unchanged. */
   public static SimOutcome run(
       long seed, SimOptions options, ExternalWorkload external, SimObserver observer) {
-    SimRun run = new SimRun(seed, options, external);
+    SimRun run = new SimRun(seed, options, external, null);
     run.observer = observer;
     SimOutcome outcome = run.run();
     observer.ended(run.plan, run.schedule, outcome.virtualNanos());
@@ -125,9 +138,21 @@ public final class SimRun {
     return world.violation().isEmpty();
   }
 
+  private void start() {
+    cluster.peers().forEach(ServicePeer::start);
+    if (external == null) {
+      clients.start(checks.leases(), checks.cache());
+      probes.startRivals();
+      checks.tick();
+    } else {
+      external.begin(new SimEnvironment(world, cluster.clientNetwork(), cluster.endpoints()));
+    }
+    probes.start();
+  }
+
   private SimOutcome run() {
     try {
-      cluster.start(external);
+      start();
       phases();
       if (world.violation().isEmpty() && external == null) {
         nemesis.backup().ifPresent(this::restore);
@@ -137,9 +162,9 @@ public final class SimRun {
     }
     boolean ended = world.violation().isEmpty();
     if (ended) {
-      cluster.history().close();
+      checks.history().close();
     }
-    Map<String, History> histories = cluster.history().histories();
+    Map<String, History> histories = checks.history().histories();
     if (ended) {
       undecided |= !new Judge(world).judge(histories);
     }
@@ -158,11 +183,11 @@ public final class SimRun {
         world.hash(),
         world.events(),
         world.now(),
-        cluster.history().operations(),
-        cluster.history().grants(),
+        checks.history().operations(),
+        checks.history().grants(),
         cluster.invariants().committed(),
         world.coverage(),
-        cluster.clients().begun(),
+        clients.begun(),
         lines,
         List.copyOf(world.trace()),
         histories);
@@ -178,7 +203,7 @@ public final class SimRun {
   }
 
   private void restore(Backup backup) {
-    SimRun next = new SimRun(this);
+    SimRun next = new SimRun(world.random().of("restored", 0).nextLong(), options, null, this);
     next.runRestored(backup, cluster);
     next.world.trace().forEach(line -> world.note("restored", () -> line));
     world.mix(next.world.hash());
@@ -197,8 +222,10 @@ public final class SimRun {
       return;
     }
     cluster.invariants().restoredAt(last.get());
-    RestoreCheck check = new RestoreCheck(world, cluster, backup, old);
-    cluster.start(null);
+    LockStateMachine saved = backup.load();
+    RestoreCheck check = new RestoreCheck(world, cluster, saved, old);
+    probes.restoredFrom(saved);
+    start();
     check.loaded(founder.machine());
     phases();
     if (world.violation().isEmpty()) {
@@ -206,8 +233,8 @@ public final class SimRun {
     }
     if (await("restore", SETTLE_MILLIS_MAX, check::isAnswered, () -> "no answer")) {
       world.coverage().mark("restore: restored cluster served");
-      cluster.history().close();
-      undecided = !new Judge(world).judge(cluster.history().histories());
+      checks.history().close();
+      undecided = !new Judge(world).judge(checks.history().histories());
     }
   }
 
@@ -217,8 +244,7 @@ public final class SimRun {
       return;
     }
     world.note("nemesis", () -> "heals");
-    nemesis.end();
-    Set<ServicePeer> core = cluster.heal(nemesis.areStoresWhole());
+    Set<ServicePeer> core = nemesis.end();
     if (!getsReadyLeader(core)) {
       return;
     }
@@ -226,32 +252,32 @@ public final class SimRun {
     if (!runUntil(world.now() + 500 * MILLI)) {
       return;
     }
-    cluster.clients().finish();
+    clients.finish();
     if (!endExternal()) {
       return;
     }
     if (!await(
             "I17",
             REST_MILLIS_MAX,
-            () -> cluster.clients().busy().isEmpty(),
-            () -> "clients are still busy: " + cluster.clients().busy())
+            () -> clients.busy().isEmpty(),
+            () -> "clients are still busy: " + clients.busy())
         || !await(
             "abandoned",
             REST_MILLIS_MAX,
-            () -> cluster.clientSide().abandoned().isEmpty(),
-            () -> "no client owns " + cluster.clientSide().abandoned())
+            () -> checks.abandoned().isEmpty(),
+            () -> "no client owns " + checks.abandoned())
         || !settles(core)
         || !reachesLevel(core)
         || !await(
             "watch",
             WATCH_MILLIS_MAX + (plan.identities() - plan.peers()) * WATCH_MILLIS_PER_NEWCOMER,
-            () -> cluster.observers().missing().isEmpty(),
-            () -> cluster.observers().missing().orElseThrow())
+            () -> checks.observers().missing().isEmpty(),
+            () -> checks.observers().missing().orElseThrow())
         || !handsOverCachedLock()) {
       return;
     }
     if (runUntil(world.now() + 500 * MILLI)) {
-      checkStates(cluster.members(core));
+      cluster.members(core).forEach(checks.replicas()::checkState);
       world.coverage().mark("watch: complete at the end");
     }
   }
@@ -278,7 +304,7 @@ public final class SimRun {
   }
 
   private boolean handsOverCachedLock() {
-    List<ClientHost> hosts = cluster.clients().caching();
+    List<ClientHost> hosts = clients.caching();
     if (hosts.size() < 2) {
       return true;
     }
@@ -331,8 +357,8 @@ public final class SimRun {
         || await(
             "versions",
             SETTLE_MILLIS_MAX,
-            () -> cluster.truth().level() == Limits.FEATURE_LEVEL,
-            () -> "current peers stay at feature level " + cluster.truth().level());
+            () -> cluster.ledger().level() == Limits.FEATURE_LEVEL,
+            () -> "current peers stay at feature level " + cluster.ledger().level());
   }
 
   private long leastApplied(Set<ServicePeer> core) {
@@ -423,23 +449,5 @@ public final class SimRun {
             node.appliedIndex(),
             node.lastEntry(),
             MessageText.of(node.configuration()));
-  }
-
-  private void checkStates(Set<ServicePeer> core) {
-    Map<Long, String> digests = new HashMap<>();
-    for (ServicePeer peer : core) {
-      try {
-        peer.machine().checkInvariants();
-      } catch (IllegalStateException broken) {
-        world.violate("I16", peer.id() + " has an inconsistent lock state: " + broken.getMessage());
-      }
-      long applied = peer.core().appliedIndex();
-      String digest = peer.machine().stateDigest();
-      String known = digests.putIfAbsent(applied, digest);
-      if (known != null && !known.equals(digest)) {
-        world.violate(
-            "I15", peer.id() + " has a different state than other peers after " + applied);
-      }
-    }
   }
 }

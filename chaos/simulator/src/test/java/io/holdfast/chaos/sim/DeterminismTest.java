@@ -2,6 +2,7 @@ package io.holdfast.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.sim.plan.SimOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.holdfast.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.sim.plan.ScheduleFilter;
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.Coverage;
 import io.holdfast.raft.sim.Violation;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.holdfast.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.Coverage;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.holdfast.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.sim.checks.StateHistory;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.model.Models;

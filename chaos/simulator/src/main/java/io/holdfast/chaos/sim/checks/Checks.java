@@ -1,0 +1,116 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.chaos.sim.cluster.ClientNetwork;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The checks that follow a cluster and its clients throughout a run. */
+public final class Checks {
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final ReplicaCheck replicas;
+  private final BootstrapCheck bootstrap;
+  private final HistoryRecorder history;
+  private final Observers observers;
+  private final ClockBounds clocks;
+  private final TimedEnds ends;
+  private final LeaseCheck leases;
+  private final ShareCheck shares;
+  private final CacheCheck cache;
+
+  /** Connects the checks to a cluster that has not started. */
+  public Checks(SimWorld world, Cluster cluster, Plan plan) {
+    this.world = world;
+    this.cluster = cluster;
+    Ledger ledger = cluster.ledger();
+    List<String> recorded = new ArrayList<>();
+    for (int i = 0; i < plan.client().locks(); i++) {
+      recorded.add("lock-" + i);
+    }
+    recorded.addAll(List.of("rw-0", "sem-0", Observers.ELECTION));
+    recorded.forEach(ledger::follow);
+
+    replicas = new ReplicaCheck(world, plan.hasLargeState());
+    bootstrap = new BootstrapCheck(world, cluster.peers());
+    history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
+    observers = new Observers(world);
+    clocks = new ClockBounds(world, plan);
+    ends = new TimedEnds(world, clocks);
+    leases = new LeaseCheck(world, ledger, clocks);
+    shares = new ShareCheck(world, cluster, cluster.tenancy(), ledger);
+    cache = new CacheCheck(world, ledger, clocks);
+    QuorumCheck quorum = new QuorumCheck(world, cluster);
+
+    cluster.listen(replicas);
+    // A single founder asks no peer, and after an upgrade a leader draws the identity.
+    if (plan.peers() > 1 && !plan.faults().contains(Fault.FORMER_VERSION)) {
+      cluster.network().watch(bootstrap);
+    }
+    cluster.network().watch(quorum);
+    List.of(
+            new GrantCheck(world),
+            history,
+            observers,
+            ends,
+            leases,
+            cache,
+            shares,
+            new DeadlockCheck(world, ledger))
+        .forEach(ledger::listen);
+    cluster.clientNetwork().onAcquire(history::sent);
+    List.<ClientNetwork.Tap>of(history, leases, cache, shares, quorum)
+        .forEach(cluster.clientNetwork()::tap);
+  }
+
+  /** Runs the periodic checks, from now on. */
+  public void tick() {
+    ends.tick(cluster.peers());
+    shares.tick();
+    world.afterMillis(TimedEnds.TICK_MILLIS, this::tick);
+  }
+
+  public ReplicaCheck replicas() {
+    return replicas;
+  }
+
+  public BootstrapCheck bootstrap() {
+    return bootstrap;
+  }
+
+  public HistoryRecorder history() {
+    return history;
+  }
+
+  public Observers observers() {
+    return observers;
+  }
+
+  public ClockBounds clocks() {
+    return clocks;
+  }
+
+  public LeaseCheck leases() {
+    return leases;
+  }
+
+  public ShareCheck shares() {
+    return shares;
+  }
+
+  public CacheCheck cache() {
+    return cache;
+  }
+
+  /**
+   * The holds and waits that are left, but for kept locks. Once all calls have ended, no client
+   * knows of them: they were refused, withdrawn, released or never heard of.
+   */
+  public List<Ledger.Stake> abandoned() {
+    return cluster.ledger().open().stream().filter(stake -> !stake.isKept()).toList();
+  }
+}

@@ -1,0 +1,152 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.cluster.Ledger.Asked;
+import io.holdfast.chaos.sim.cluster.Ledger.Entry;
+import io.holdfast.chaos.sim.cluster.Ledger.Stake;
+import io.holdfast.locks.Command;
+import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.LockName;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The log refuses a request as a deadlock only if its wait would close a cycle, and admits no wait
+ * that certainly closes one. The first half counts every doubtful dependency, the second none.
+ */
+final class DeadlockCheck implements Ledger.Listener {
+  private final SimWorld world;
+  private final Ledger ledger;
+
+  DeadlockCheck(SimWorld world, Ledger ledger) {
+    this.world = world;
+    this.ledger = ledger;
+  }
+
+  @Override
+  public void applied(Entry entry) {
+    if (entry.result() instanceof CommandResult.Queued && ledger.level() >= Command.TRIES_LEVEL) {
+      for (Stake wait : ledger.open()) {
+        if (wait.index == entry.index() && blocks(wait) && waitsForItself(wait)) {
+          world.violate("deadlock", wait + " closes a cycle, and is queued");
+        }
+      }
+    }
+    if (entry.result() instanceof CommandResult.Deadlock refusal) {
+      Asked asked = Asked.by(entry.command()).orElseThrow();
+      if (ledger.follows(asked.items().get(0).lock())) {
+        world.coverage().mark("deadlock: refused by the log");
+        if (!closesCycle(asked) && !closesCycleByUsing(asked)) {
+          world.violate("deadlock", entry.command() + " closes no cycle, and gets " + refusal);
+        }
+      }
+    }
+  }
+
+  /** A try is queued only for a recall, and holds up nothing. */
+  private static boolean blocks(Stake stake) {
+    return !stake.isHold() && stake.asked.waitMillis() != Command.NO_WAIT;
+  }
+
+  private boolean waitsForItself(Stake start) {
+    List<Stake> open = ledger.open();
+    List<Stake> reached = new ArrayList<>(List.of(start));
+    for (int at = 0; at < reached.size(); at++) {
+      Stake wait = reached.get(at);
+      for (Stake hold : open.stream().filter(it -> excludes(it, wait)).toList()) {
+        for (Stake next : open.stream().filter(it -> outlasts(hold, it)).toList()) {
+          if (next == start) {
+            return true;
+          }
+          if (!reached.contains(next)) {
+            reached.add(next);
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean excludes(Stake hold, Stake wait) {
+    return hold.isHold()
+        && !hold.isKept()
+        && hold.lock.equals(wait.lock)
+        && (hold.mode.lockMode().isAlone() || wait.mode.lockMode().isAlone());
+  }
+
+  /** Whether the hold is not released before the wait ends. */
+  private static boolean outlasts(Stake hold, Stake wait) {
+    return blocks(wait)
+        && (hold.cached
+            ? isUsedBy(hold, wait.asked)
+            : hold.asked.actor() != null && isSameThread(hold.asked, wait.asked));
+  }
+
+  /** Follows all that the request would wait for, until it comes to its own thread. */
+  private boolean closesCycle(Asked asked) {
+    List<Stake> reached = new ArrayList<>();
+    asked.items().forEach(item -> addAhead(item.lock(), Long.MAX_VALUE, reached));
+    return reaches(reached, blocker -> mayBelongTo(blocker, asked));
+  }
+
+  /**
+   * A request also claims the cached holds in its {@code using} for its thread. That closes a cycle
+   * if another wait of the thread depends on one of them.
+   */
+  private boolean closesCycleByUsing(Asked asked) {
+    List<Stake> reached = new ArrayList<>();
+    for (Stake wait : ledger.open()) {
+      if (!wait.isHold() && isSameThread(wait.asked, asked)) {
+        addAhead(wait.lock, wait.index, reached);
+      }
+    }
+    return reaches(reached, blocker -> isUsedBy(blocker, asked));
+  }
+
+  private static boolean isUsedBy(Stake stake, Asked asked) {
+    return stake.cached
+        && stake.session.id() == asked.session()
+        && asked.using().stream()
+            .anyMatch(it -> it.lock().equals(stake.lock) && it.token().value() == stake.token);
+  }
+
+  private boolean reaches(List<Stake> reached, Predicate<Stake> goal) {
+    for (int at = 0; at < reached.size(); at++) {
+      Stake blocker = reached.get(at);
+      if (goal.test(blocker)) {
+        return true;
+      }
+      for (Stake wait : ledger.open()) {
+        if (!wait.isHold() && mayBelongTo(blocker, wait.asked)) {
+          addAhead(wait.lock, wait.index, reached);
+        }
+      }
+    }
+    return false;
+  }
+
+  /** A kept lock waits for no thread. */
+  private void addAhead(LockName lock, long queuedAt, List<Stake> reached) {
+    for (Stake stake : ledger.open()) {
+      boolean ahead = stake.isHold() ? !stake.isKept() : stake.index < queuedAt;
+      if (ahead && stake.lock.equals(lock) && !reached.contains(stake)) {
+        reached.add(stake);
+      }
+    }
+  }
+
+  /** Any thread of its session may be using a cached hold. */
+  private static boolean mayBelongTo(Stake stake, Asked thread) {
+    return stake.cached
+        ? stake.session.id() == thread.session()
+        : isSameThread(stake.asked, thread);
+  }
+
+  private static boolean isSameThread(Asked one, Asked other) {
+    String actor = one.actor();
+    return one.session() == other.session()
+        && (actor == null ? one.id().equals(other.id()) : actor.equals(other.actor()));
+  }
+}

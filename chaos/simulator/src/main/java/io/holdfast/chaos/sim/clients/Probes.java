@@ -1,0 +1,55 @@
+package io.holdfast.chaos.sim.clients;
+
+import io.holdfast.chaos.sim.checks.Checks;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.locks.LockStateMachine;
+import io.holdfast.raft.sim.SimWorld;
+
+/** The callers that talk to the peers directly, and do what the Java client never does. */
+public final class Probes {
+  private static final int LATE_KEEP_ALIVE_PROBES = 3;
+
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final Plan plan;
+  private final Checks checks;
+  private final RetryProbe retries;
+  private final ResizeProbe resizes;
+
+  public Probes(SimWorld world, Cluster cluster, Plan plan, Checks checks) {
+    this.world = world;
+    this.cluster = cluster;
+    this.plan = plan;
+    this.checks = checks;
+    retries = new RetryProbe(world, cluster, cluster.tenancy());
+    resizes = new ResizeProbe(world, cluster, cluster.tenancy(), checks.history());
+    cluster.ledger().follow(HandOverProbe.LOCK);
+    RetryProbe.LOCKS.forEach(cluster.ledger()::follow);
+    cluster.ledger().listen(retries);
+    cluster.ledger().listen(resizes);
+  }
+
+  /** The cluster begins with this state of another. */
+  public void restoredFrom(LockStateMachine saved) {
+    resizes.restoredFrom(saved);
+  }
+
+  /** Starts those that share locks and limits with the simulator's own clients. */
+  public void startRivals() {
+    retries.start();
+    resizes.start();
+  }
+
+  /** Starts those that run beside any workload. */
+  public void start() {
+    new ProtocolProbe(world, cluster).start();
+    new StaleReadProbe(world, cluster).start();
+    new WatchProbe(world, cluster, checks.observers()).start();
+    for (int i = 0; plan.hasExactClocks() && i < LATE_KEEP_ALIVE_PROBES; i++) {
+      LateKeepAliveProbe probe = new LateKeepAliveProbe(world, cluster, i);
+      cluster.ledger().listen(probe);
+      probe.start();
+    }
+  }
+}

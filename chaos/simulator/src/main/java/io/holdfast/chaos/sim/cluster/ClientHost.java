@@ -1,0 +1,275 @@
+package io.holdfast.chaos.sim.cluster;
+
+import io.holdfast.chaos.driver.Answers;
+import io.holdfast.chaos.holdfast.workload.AnswerListener;
+import io.holdfast.chaos.holdfast.workload.CurrentSession;
+import io.holdfast.client.ClientListener;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.spi.ClientRuntime;
+import io.holdfast.client.spi.Connector;
+import io.holdfast.raft.sim.EventQueue;
+import io.holdfast.raft.sim.PeerClock;
+import io.holdfast.raft.sim.SeededRandom;
+import io.holdfast.raft.sim.SimWorld;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One life of a client process: time, turns and connections for the production client. */
+public final class ClientHost implements ClientRuntime, Connector {
+  private static final long TURN_NANOS = 1_000;
+  private static final String NAME = "client-";
+
+  /**
+   * The settings of a client process.
+   *
+   * @param number of the client, the same for all its lives
+   */
+  public record Settings(
+      int number,
+      List<String> endpoints,
+      Duration sessionTtl,
+      Duration requestTimeout,
+      PeerClock clock) {}
+
+  private final SimWorld world;
+  private final ClientNetwork network;
+  private final Settings settings;
+  private final RandomGenerator random;
+  private final Deque<Runnable> tasks = new ArrayDeque<>();
+  private final Answers answers = new Answers();
+  private final HoldfastClient client;
+  private final CurrentSession session;
+  private long pausedUntilNanos;
+  private EventQueue.@Nullable Planned plannedDrain;
+  private boolean dead;
+  private long sleptNanos;
+  private @Nullable Long stoppedClockNanos;
+  private boolean closed;
+  private boolean blocked;
+
+  public ClientHost(
+      SimWorld world,
+      ClientNetwork network,
+      Settings settings,
+      RandomGenerator random,
+      ClientListener listener) {
+    this.world = world;
+    this.network = network;
+    this.settings = settings;
+    this.random = new SplittableRandom(random.nextLong());
+    RandomGenerator cache = world.random().of("cache", settings.number());
+    this.client =
+        HoldfastClient.builder()
+            .endpoints(settings.endpoints().toArray(String[]::new))
+            .sessionTtl(settings.sessionTtl())
+            .requestTimeout(settings.requestTimeout())
+            .ownerName(name())
+            .cacheIdleTime(Duration.ofMillis(SeededRandom.oneOf(cache, 200L, 10_000L, 10_000L)))
+            .cachedLocksMax(SeededRandom.oneOf(cache, 1, 2, 1_024, 1_024))
+            .listener(listener)
+            .transport(this, this)
+            .callbackExecutor(this::execute)
+            .build();
+    this.session = new CurrentSession(client);
+  }
+
+  public HoldfastClient client() {
+    return client;
+  }
+
+  public Answers answers() {
+    return answers;
+  }
+
+  public CurrentSession session() {
+    return session;
+  }
+
+  public String name() {
+    return NAME + settings.number();
+  }
+
+  /** The number of the client of this name; -1 if it is no client's. */
+  public static int numberOf(String name) {
+    return name.startsWith(NAME) ? Integer.parseInt(name.substring(NAME.length())) : -1;
+  }
+
+  public int number() {
+    return settings.number();
+  }
+
+  PeerClock clock() {
+    return settings.clock();
+  }
+
+  /** Pauses until then. Timers that are due wait. */
+  public void pauseUntil(long nanos) {
+    pausedUntilNanos = Math.max(pausedUntilNanos, nanos);
+  }
+
+  /** Pauses, and stops the monotonic clock meanwhile. */
+  public void suspend(long nanos) {
+    if (stoppedClockNanos == null) {
+      stoppedClockNanos = nanoTime();
+      world.after(nanos, this::wakeUp);
+      pauseUntil(world.now() + nanos + TURN_NANOS);
+    }
+  }
+
+  private void wakeUp() {
+    sleptNanos = wallNanos() - nanoTime();
+    stoppedClockNanos = null;
+  }
+
+  /** Resumes a paused or suspended process. */
+  public void resume() {
+    wakeUp();
+    pausedUntilNanos = world.now();
+    if (plannedDrain != null) {
+      plannedDrain.cancel();
+      planDrain();
+    }
+  }
+
+  boolean isPaused() {
+    return world.now() < pausedUntilNanos;
+  }
+
+  /** Ends the process; no task runs any more, its connections break. */
+  public void crash() {
+    dead = true;
+    tasks.clear();
+    network.died(this);
+  }
+
+  /** Closes the client, as an application does before it exits. */
+  public CompletableFuture<Void> closeClient() {
+    closed = true;
+    return client.closeAsync();
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  public boolean isDead() {
+    return dead;
+  }
+
+  @Override
+  public long nanoTime() {
+    Long stopped = stoppedClockNanos;
+    return stopped != null ? stopped : wallNanos() - sleptNanos;
+  }
+
+  @Override
+  public long wallClockMillis() {
+    return wallNanos() / 1_000_000;
+  }
+
+  /** This machine's time including its sleep, which counts against {@code maxHold}. */
+  public long wallNanos() {
+    return settings.clock().local(world.now());
+  }
+
+  /** Makes a call that waits for one task of the client's core, by running that task at once. */
+  public void blocking(Runnable call) {
+    blocked = true;
+    try {
+      call.run();
+    } finally {
+      blocked = false;
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (dead) {
+      return;
+    }
+    if (blocked) {
+      blocked = false;
+      task.run();
+      return;
+    }
+    tasks.add(task);
+    if (plannedDrain == null) {
+      planDrain();
+    }
+  }
+
+  private void planDrain() {
+    plannedDrain = world.at(Math.max(world.now() + TURN_NANOS, pausedUntilNanos), this::drain);
+  }
+
+  private void drain() {
+    if (world.now() < pausedUntilNanos) {
+      planDrain();
+      return;
+    }
+    Runnable next = tasks.poll();
+    while (next != null && !dead) {
+      next.run();
+      next = tasks.poll();
+    }
+    plannedDrain = null;
+  }
+
+  @Override
+  public Cancellable schedule(long delayNanos, Runnable task) {
+    return new Timer(nanoTime() + Math.max(0, delayNanos), task);
+  }
+
+  /** Runs by the monotonic clock, so it is late by the time that the machine sleeps. */
+  private final class Timer implements Cancellable {
+    private final long dueNanos;
+    private final Runnable task;
+    private EventQueue.Planned planned;
+
+    private Timer(long dueNanos, Runnable task) {
+      this.dueNanos = dueNanos;
+      this.task = task;
+      this.planned = plan();
+    }
+
+    private EventQueue.Planned plan() {
+      long local = wallNanos() + dueNanos - nanoTime();
+      long at = settings.clock().world(local);
+      return world.at(stoppedClockNanos == null ? at : Math.max(at, pausedUntilNanos), this::fire);
+    }
+
+    private void fire() {
+      if (nanoTime() < dueNanos) {
+        planned = plan();
+      } else {
+        execute(task);
+      }
+    }
+
+    @Override
+    public void cancel() {
+      planned.cancel();
+    }
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public void close() {
+    // There is nothing to release.
+  }
+
+  @Override
+  public Connection connect(String address, Listener listener) {
+    return network.connect(this, address, new AnswerListener(listener, address, answers));
+  }
+}

@@ -1,0 +1,364 @@
+package io.holdfast.chaos.sim.cluster;
+
+import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Holder;
+import io.holdfast.api.RequestId;
+import io.holdfast.api.Waiter;
+import io.holdfast.locks.Command;
+import io.holdfast.locks.CommandCodec;
+import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.HoldRef;
+import io.holdfast.locks.LockName;
+import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.LockView;
+import io.holdfast.raft.EntryId;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions, holds and waits that the log began, with their terms and the entries that ended
+ * them. An entry counts from the moment at which the first peer applies it.
+ */
+public final class Ledger implements ServicePeer.Listener {
+  /** An entry of the log. */
+  public record Entry(EntryId id, Command command, CommandResult result) {
+    public long index() {
+      return id.index();
+    }
+  }
+
+  /** A command that asks for one lock or for several, in one form. */
+  public record Asked(
+      long session,
+      RequestId id,
+      String owner,
+      List<Command.Item> items,
+      long waitMillis,
+      long holdMillis,
+      @Nullable String actor,
+      List<HoldRef> using) {
+    public static Optional<Asked> by(Command command) {
+      if (command instanceof Command.Acquire one) {
+        List<Command.Item> items = List.of(new Command.Item(one.lock(), one.mode()));
+        long session = one.request().session();
+        return Optional.of(
+            new Asked(
+                session,
+                one.request().id(),
+                one.owner(),
+                items,
+                one.waitMillis(),
+                one.holdMillis(),
+                one.actor(),
+                one.using()));
+      }
+      if (command instanceof Command.AcquireAll all) {
+        long session = all.request().session();
+        return Optional.of(
+            new Asked(
+                session,
+                all.request().id(),
+                all.owner(),
+                all.items(),
+                all.waitMillis(),
+                all.holdMillis(),
+                all.actor(),
+                all.using()));
+      }
+      return Optional.empty();
+    }
+
+    /** The owner as its client named it: at feature level 0 the log adds the request id. */
+    public String name() {
+      return nameOf(owner);
+    }
+
+    public static String nameOf(String owner) {
+      int added = owner.indexOf(" #");
+      return added < 0 ? owner : owner.substring(0, added);
+    }
+  }
+
+  /**
+   * A session, living or ended.
+   *
+   * @param account its principal or address; empty if it has neither
+   */
+  public record Session(long id, long ttlMillis, String account) {}
+
+  /** A hold of one lock, or a place in its queue. */
+  public static final class Stake {
+    public final LockName lock;
+    public final Asked asked;
+    public final AcquireMode mode;
+    public final Session session;
+
+    /** The entry that granted or queued it. */
+    public final long index;
+
+    /** 0 for a place in the queue. */
+    public final long token;
+
+    private final @Nullable Holder holder;
+
+    /** How long the lock stays taken after its release; 0 before that. */
+    public long keepMillis;
+
+    /** Whether its client may keep the hold for further leases. */
+    public boolean cached;
+
+    public long beganNanos;
+    public @Nullable Entry end;
+    public long endedNanos;
+
+    private Stake(
+        LockName lock,
+        Asked asked,
+        AcquireMode mode,
+        Session session,
+        long index,
+        @Nullable Holder holder) {
+      this.lock = lock;
+      this.asked = asked;
+      this.mode = mode;
+      this.session = session;
+      this.index = index;
+      this.token = holder == null ? 0 : holder.token().value();
+      this.holder = holder;
+    }
+
+    /** The hold as it was granted; empty for a place in the queue. */
+    public Optional<Holder> holder() {
+      return Optional.ofNullable(holder);
+    }
+
+    public boolean isHold() {
+      return token != 0;
+    }
+
+    public boolean isKept() {
+      return keepMillis > 0;
+    }
+
+    @Override
+    public String toString() {
+      String what =
+          isHold() ? "the hold of " + lock + " with token " + token : "the wait for " + lock;
+      return what + " by " + asked.owner() + " of session " + session.id();
+    }
+  }
+
+  /** Learns what an entry did, in this order. */
+  public interface Listener {
+    default void ended(Stake stake, Entry entry) {}
+
+    default void began(Stake stake, Entry entry) {}
+
+    /** A hold was released, and its lock stays taken. */
+    default void kept(Stake hold, Entry entry) {}
+
+    /** A lock after the entry, and those of its holders that the entry granted. */
+    default void changed(LockView view, List<Holder> granted) {}
+
+    default void applied(Entry entry) {}
+  }
+
+  private record HoldId(String lock, long token) {}
+
+  private final SimWorld world;
+  private final List<Listener> listeners = new ArrayList<>();
+  private final List<Stake> open = new ArrayList<>();
+  private final Map<HoldId, Stake> holds = new HashMap<>();
+  private final Map<Long, Session> sessions = new HashMap<>();
+  private final List<Session> living = new ArrayList<>();
+  private final List<LockName> followed = new ArrayList<>();
+  private long appliedIndex;
+  private int level;
+  private long tokenMax;
+
+  Ledger(SimWorld world) {
+    this.world = world;
+  }
+
+  public void listen(Listener listener) {
+    listeners.add(listener);
+  }
+
+  /** Holds and waits are recorded only for the locks that are followed. */
+  public void follow(String name) {
+    followed.add(LockName.of(name));
+  }
+
+  public boolean follows(LockName name) {
+    return followed.contains(name);
+  }
+
+  public long appliedIndex() {
+    return appliedIndex;
+  }
+
+  /** The feature level in force after the last entry. */
+  public int level() {
+    return level;
+  }
+
+  /** The highest token that a followed lock was granted with. */
+  public long tokenMax() {
+    return tokenMax;
+  }
+
+  /** One of the holds that have not ended, if there are any. */
+  public Optional<Stake> anyHold(RandomGenerator random) {
+    List<Stake> held =
+        open.stream()
+            .filter(Stake::isHold)
+            .sorted(
+                Comparator.<Stake, LockName>comparing(it -> it.lock)
+                    .thenComparingLong(it -> it.token))
+            .toList();
+    return held.isEmpty() ? Optional.empty() : Optional.of(held.get(random.nextInt(held.size())));
+  }
+
+  /** The holds and waits that have not ended, oldest first. */
+  public List<Stake> open() {
+    return open;
+  }
+
+  public List<Session> livingSessions() {
+    return living;
+  }
+
+  /** A hold, ended or not. */
+  public Optional<Stake> hold(String lock, long token) {
+    return Optional.ofNullable(holds.get(new HoldId(lock, token)));
+  }
+
+  @Override
+  public void applied(
+      ServicePeer peer, EntryId id, CommandResult result, byte @Nullable [] command) {
+    if (id.index() > appliedIndex) {
+      appliedIndex = id.index();
+      level = peer.machine().level();
+      world.mix(id.index() * 31 + id.term());
+      if (command != null) {
+        record(new Entry(id, CommandCodec.decode(command), result), peer.machine());
+      }
+    }
+  }
+
+  private void record(Entry entry, LockStateMachine machine) {
+    if (entry.command() instanceof Command.OpenSession opening
+        && entry.result() instanceof CommandResult.SessionOpened opened
+        && opened.session() == entry.index()) {
+      String account = opening.principal().isEmpty() ? opening.address() : opening.principal();
+      Session session = new Session(opened.session(), opened.ttlMillis(), account);
+      sessions.put(session.id(), session);
+      living.add(session);
+    }
+    if (entry.result() instanceof CommandResult.SessionClosed
+        || entry.result() instanceof CommandResult.SessionsExpired) {
+      living.removeIf(session -> endsSession(entry, session.id()));
+    }
+    for (LockName name : followed) {
+      machine
+          .lock(name)
+          .filter(it -> it.changedAt() == entry.index())
+          .ifPresent(it -> compare(it, entry));
+    }
+    tell(it -> it.applied(entry));
+  }
+
+  public static boolean endsSession(Entry entry, long session) {
+    return (entry.command() instanceof Command.CloseSession close && close.session() == session)
+        || (entry.command() instanceof Command.ExpireSessions expiry
+            && expiry.sessions().contains(session));
+  }
+
+  private void tell(Consumer<Listener> what) {
+    listeners.forEach(what);
+  }
+
+  private void compare(LockView view, Entry entry) {
+    List<Stake> before = open.stream().filter(stake -> stake.lock.equals(view.name())).toList();
+    for (Stake stake : before) {
+      if (!stands(stake, view)) {
+        open.remove(stake);
+        stake.end = entry;
+        stake.endedNanos = world.now();
+        tell(it -> it.ended(stake, entry));
+      }
+    }
+    List<Holder> granted = new ArrayList<>();
+    for (Holder holder : view.holders()) {
+      long token = holder.token().value();
+      Stake hold = holds.get(new HoldId(view.name().value(), token));
+      if (hold == null || hold.end != null) {
+        granted.add(holder);
+        tokenMax = Math.max(tokenMax, token);
+        Optional<Asked> waited =
+            before.stream()
+                .filter(it -> !it.isHold() && it.end != null)
+                .map(it -> it.asked)
+                .filter(it -> it.session() == holder.session() && it.owner().equals(holder.owner()))
+                .findFirst();
+        begin(
+            view.name(), waited.or(() -> Asked.by(entry.command())), holder.mode(), holder, entry);
+      } else if (holder.kept() && !hold.isKept()) {
+        keep(hold, entry);
+      }
+    }
+    for (Waiter waiter : view.waiters()) {
+      if (waiter.queuedAt() == entry.index()) {
+        begin(view.name(), Asked.by(entry.command()), waiter.mode(), null, entry);
+      }
+    }
+    tell(it -> it.changed(view, granted));
+  }
+
+  private static boolean stands(Stake stake, LockView view) {
+    return stake.isHold()
+        ? view.holders().stream().anyMatch(it -> it.token().value() == stake.token)
+        : view.waiters().stream().anyMatch(it -> it.queuedAt() == stake.index);
+  }
+
+  /**
+   * @param holder null for a wait
+   */
+  private void begin(
+      LockName lock,
+      Optional<Asked> asked,
+      AcquireMode mode,
+      @Nullable Holder holder,
+      Entry entry) {
+    Session session = asked.map(it -> sessions.get(it.session())).orElse(null);
+    if (session == null) {
+      world.violate("history", entry + " gives " + lock + " a holder or waiter without a request");
+      return;
+    }
+    Stake stake = new Stake(lock, asked.orElseThrow(), mode, session, entry.index(), holder);
+    stake.cached = holder != null && holder.cached();
+    stake.beganNanos = world.now();
+    open.add(stake);
+    if (stake.isHold()) {
+      holds.put(new HoldId(lock.value(), stake.token), stake);
+    }
+    tell(it -> it.began(stake, entry));
+  }
+
+  private void keep(Stake hold, Entry entry) {
+    if (entry.command() instanceof Command.Release release && release.keepMillis() > 0) {
+      hold.keepMillis = release.keepMillis();
+      tell(it -> it.kept(hold, entry));
+    } else {
+      world.violate("history", hold + " is kept by " + entry.command());
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.holdfast.chaos.sim.cluster;
+
+import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.LockStateMachine;
+import io.holdfast.raft.EntryId;
+import io.holdfast.raft.driver.ForwardingListener;
+import io.holdfast.raft.driver.NodeListener;
+import io.holdfast.raft.driver.RaftNode;
+import io.holdfast.raft.sim.DiskBackend;
+import io.holdfast.raft.sim.PeerNetwork;
+import io.holdfast.raft.sim.RaftInvariants;
+import io.holdfast.raft.sim.SimPeer;
+import io.holdfast.raft.sim.SimWorld;
+import io.holdfast.service.PeerService;
+import io.holdfast.service.PeerServiceSettings;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** A peer that runs the whole lock service. */
+public final class ServicePeer extends SimPeer {
+  private final RaftInvariants invariants;
+  private final List<Listener> listeners;
+  private final PeerServiceSettings settings;
+  private final DiskBackend disk;
+  private @Nullable PeerService service;
+  private @Nullable LockStateMachine machine;
+  private boolean endsTurnsEarly;
+  private boolean stopping;
+
+  ServicePeer(
+      SimWorld world,
+      PeerNetwork network,
+      RaftInvariants invariants,
+      List<Listener> listeners,
+      Parts parts,
+      PeerServiceSettings settings) {
+    super(world, network, invariants, parts);
+    this.invariants = invariants;
+    this.listeners = listeners;
+    this.settings = settings;
+    this.disk = parts.disk();
+  }
+
+  @Override
+  protected Program install(Machine on) {
+    LockStateMachine locks = new LockStateMachine();
+    PeerService serving = new PeerService(id(), settings, locks, on.random());
+    RaftNode<CommandResult> node = on.node(locks, new Observed(serving.listener()));
+    serving.bind(node);
+    if (endsTurnsEarly) {
+      RandomGenerator random = on.random();
+      node.endTurnsWhen(() -> random.nextInt(3) != 0);
+    }
+    stopping = false;
+    service = serving;
+    machine = locks;
+    return new Program(node, serving);
+  }
+
+  /** From the next start on, most turns leave requests and entries to the following one. */
+  void endTurnsEarly() {
+    endsTurnsEarly = true;
+  }
+
+  /** The first step of a graceful stop. */
+  public void beginStop() {
+    stopping = true;
+    boolean unused =
+        node()
+            .execute(
+                () -> {
+                  service().beginStop();
+                  node().beginClose();
+                });
+  }
+
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  /** Its disk, in a run on the real storage. */
+  public VolumeDisk volume() {
+    return (VolumeDisk) disk;
+  }
+
+  public String clientAddress() {
+    return member().clientAddress();
+  }
+
+  public PeerService service() {
+    return running(service);
+  }
+
+  public LockStateMachine machine() {
+    return running(machine);
+  }
+
+  private <T> T running(@Nullable T part) {
+    if (part == null || !isUp()) {
+      throw new IllegalStateException(id() + " is down");
+    }
+    return part;
+  }
+
+  /** Learns what the state machine of a peer does. */
+  public interface Listener {
+    /**
+     * @param command null for an entry of Raft's own
+     */
+    void applied(ServicePeer peer, EntryId id, CommandResult result, byte @Nullable [] command);
+
+    default void restored(ServicePeer peer, EntryId last) {}
+  }
+
+  private final class Observed extends ForwardingListener<CommandResult> {
+    private Observed(NodeListener<CommandResult> next) {
+      super(next);
+    }
+
+    @Override
+    public void applied(EntryId entry, CommandResult result) {
+      byte[] command = invariants.payload(entry);
+      listeners.forEach(it -> it.applied(ServicePeer.this, entry, result, command));
+      super.applied(entry, result);
+    }
+
+    @Override
+    public void restored(EntryId snapshotLast) {
+      listeners.forEach(it -> it.restored(ServicePeer.this, snapshotLast));
+      super.restored(snapshotLast);
+    }
+  }
+}
