@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 
 /** What {@code holdfast simulate --bug} and {@code --bugs} do. */
@@ -28,19 +30,22 @@ final class PlantedBugs {
 
   private final PrintWriter out;
   private final Catalogue catalogue = Catalogue.find();
-  private final BugHunter hunter = new BugHunter(Planter.of(catalogue));
+  private final BugHunter hunter;
 
-  PlantedBugs(PrintWriter out) {
+  PlantedBugs(PrintWriter out, int jobs) {
     this.out = out;
+    this.hunter = new BugHunter(Planter.of(catalogue), jobs);
   }
 
   /**
    * Runs the given command again, in the code with the bug.
    *
+   * @param control whether a seed is clean under an attack without the bug
    * @return 0 if it found a violation, 1 if it found none, otherwise its own exit code
    */
-  static int simulate(String name, CommandLine given) {
-    PlantedBugs planted = new PlantedBugs(given.getOut());
+  @SuppressWarnings("unchecked") // The command, loaded once more, implements the shared interface.
+  static int simulate(String name, CommandLine given, BiPredicate<String, Long> control) {
+    PlantedBugs planted = new PlantedBugs(given.getOut(), 1);
     PlantedBug bug = planted.catalogue.named(name);
     given.getOut().printf("%s: %s%n", name, bug.title());
     if (bug.attack() == PlantedBug.Attack.NONE) {
@@ -48,6 +53,7 @@ final class PlantedBugs {
       return MISSED;
     }
     Object faulty = planted.hunter.load(bug, SimulateCommand.class);
+    ((Consumer<BiPredicate<String, Long>>) faulty).accept(control);
     int code =
         new CommandLine(faulty)
             .setOut(given.getOut())
@@ -124,11 +130,8 @@ final class PlantedBugs {
     for (PlantedBug bug : catalogue.simulated()) {
       store.get(bug).ifPresent(known::add);
     }
-    Hunt control = BugHunter.control(known);
-    out.println(
-        "control: " + control.found() + " violations in " + control.tries().size() + " seeds");
     Path page = catalogue.root().resolve(PAGE);
-    Files.writeString(page, PlantedPage.of(known, control, catalogue.all()));
+    Files.writeString(page, PlantedPage.of(known, catalogue.all()));
     out.println("written: " + page);
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.cli;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.planted.PlantedBugException;
+import io.holdfast.chaos.sim.Seeds;
 import io.holdfast.chaos.sim.SimAttack;
 import io.holdfast.chaos.sim.SimFailure;
 import io.holdfast.chaos.sim.SimOutcome;
@@ -14,6 +15,7 @@ import io.holdfast.raft.sim.Coverage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +23,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -44,7 +48,8 @@ import picocli.CommandLine.Spec;
       "  holdfast simulate --seeds 1..200",
       "  holdfast simulate --bug M07 --seeds 1..2000"
     })
-public final class SimulateCommand implements Callable<Integer> {
+public final class SimulateCommand
+    implements Callable<Integer>, Consumer<BiPredicate<String, Long>> {
   /** The first release's names of faults, and today's. */
   private static final Map<String, String> FORMER_FAULT_NAMES =
       Map.of(
@@ -73,6 +78,12 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "Continue past the last seed until this many minutes have passed.")
   private @Nullable Double minutes;
+
+  @Option(
+      names = "--jobs",
+      paramLabel = "N",
+      description = "Seeds to run at once; the results are the same (default: one per core).")
+  private int jobs = Runtime.getRuntime().availableProcessors();
 
   @Option(names = "--peers", paramLabel = "N", description = "1, 3 or 5 (default: drawn).")
   private @Nullable Integer peers;
@@ -165,6 +176,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private boolean json;
 
   private final Coverage coverage = new Coverage();
+  private BiPredicate<String, Long> isCleanWithoutBug = (attack, seed) -> true;
   private long runs;
   private long violations;
   private long undecided;
@@ -182,42 +194,73 @@ public final class SimulateCommand implements Callable<Integer> {
     long[] range = range();
     SimOptions options = options();
     List<SimAttack> chosen = attacks();
+    if (jobs < 1) {
+      throw usage("--jobs is " + jobs + "; expected 1 or more");
+    }
     try {
       if (bug != null) {
-        return PlantedBugs.simulate(bug, spec.commandLine());
+        return PlantedBugs.simulate(
+            bug,
+            spec.commandLine(),
+            (attack, seed) -> SimAttack.valueOf(attack).run(seed, options).isClean());
       }
       if (bugs != null) {
         PlantedBugs.Search search = new PlantedBugs.Search(chosen, range[0], range[1], starts());
-        return new PlantedBugs(out()).hunt(bugs, search, writesTable);
+        return new PlantedBugs(out(), jobs).hunt(bugs, search, writesTable);
       }
     } catch (PlantedBugException wrong) {
       throw usage(wrong.getMessage());
     }
     beganNanos = System.nanoTime();
-    long seed = range[0];
-    boolean more = true;
-    while (more) {
-      runs++;
-      boolean clean = true;
-      for (SimAttack attack : chosen) {
-        if (clean || keepGoing) {
-          clean &= runSeed(attack, seed, options);
+    long last = minutes == null ? range[1] : Long.MAX_VALUE - 1;
+    try (Seeds<List<Run>> all = new Seeds<>(range[0], last, jobs, it -> run(chosen, it, options))) {
+      do {
+        for (Run run : all.next()) {
+          count(run);
         }
-      }
-      progress(seed);
-      seed++;
-      more = (clean || keepGoing) && (minutes == null ? seed <= range[1] : isTimeLeft());
+        progress(range[0] + runs++);
+      } while ((violations == 0 || keepGoing) && all.hasNext() && isTimeLeft());
     }
     summary();
     return violations > 0 ? RunExit.INVALID : undecided > 0 ? RunExit.UNKNOWN : RunExit.VALID;
   }
 
-  private boolean isTimeLeft() {
-    return minutes != null && System.nanoTime() - beganNanos < minutes * 60e9;
+  /** In code with a planted bug: takes the test of an attack and a seed on the code without it. */
+  @Override
+  public void accept(BiPredicate<String, Long> control) {
+    isCleanWithoutBug = control;
   }
 
-  private boolean runSeed(SimAttack attack, long seed, SimOptions options) throws IOException {
-    SimOutcome outcome = attack.run(seed, options);
+  private boolean isTimeLeft() {
+    return minutes == null || System.nanoTime() - beganNanos < minutes * 60e9;
+  }
+
+  /**
+   * One seed under one attack.
+   *
+   * @param repeats false if a second run had another hash
+   * @param counts false if the seed also fails without the planted bug
+   */
+  private record Run(SimAttack attack, SimOutcome outcome, boolean repeats, boolean counts) {}
+
+  /** Runs on any thread. */
+  private List<Run> run(List<SimAttack> chosen, long seed, SimOptions options) {
+    List<Run> made = new ArrayList<>();
+    for (SimAttack attack : chosen) {
+      SimOutcome outcome = attack.run(seed, options);
+      boolean repeats = !twice || attack.run(seed, options).hash() == outcome.hash();
+      boolean counts = outcome.isClean() || isCleanWithoutBug.test(attack.name(), seed);
+      made.add(new Run(attack, outcome, repeats, counts));
+      if (!keepGoing && (!repeats || (counts && !outcome.isClean()))) {
+        break;
+      }
+    }
+    return made;
+  }
+
+  private void count(Run run) throws IOException {
+    SimOutcome outcome = run.outcome();
+    long seed = outcome.seed();
     virtualNanos += outcome.virtualNanos();
     events += outcome.events();
     operations += outcome.operations();
@@ -230,17 +273,16 @@ public final class SimulateCommand implements Callable<Integer> {
       undecided++;
       out().println("seed " + seed + ": the checker exceeded its budget");
     }
-    if (twice && attack.run(seed, options).hash() != outcome.hash()) {
+    if (!run.repeats()) {
       violations++;
       out().println("seed " + seed + ": two runs have different hashes (I18)");
-      return false;
-    }
-    if (!outcome.isClean()) {
+    } else if (!run.counts()) {
+      spec.commandLine().getErr().println("seed " + seed + " also fails without the bug");
+    } else if (!outcome.isClean()) {
       violations++;
-      SimFailure failure = SimFailure.of(attack, outcome, !asDrawn);
-      failed(attack, planted == null ? failure : failure.withBug(planted));
+      SimFailure failure = SimFailure.of(run.attack(), outcome, !asDrawn);
+      failed(run.attack(), planted == null ? failure : failure.withBug(planted));
     }
-    return outcome.isClean();
   }
 
   private void failed(SimAttack attack, SimFailure failure) throws IOException {

@@ -33,6 +33,17 @@ class SimulateCommandTest {
   }
 
   @Test
+  void severalThreadsPrintWhatOneThreadPrints() {
+    assertThat(simulate("--seeds", "3..6", "--trace", "--json", "--jobs", "1")).isZero();
+    String alone = out.toString().replaceFirst("\"realSeconds\":[^,]*", "");
+    out.getBuffer().setLength(0);
+
+    assertThat(simulate("--seeds", "3..6", "--trace", "--json", "--jobs", "3")).isZero();
+    assertThat(out.toString().replaceFirst("\"realSeconds\":[^,]*", "").equals(alone)).isTrue();
+    assertThat(alone).contains("\"runs\":4", "leads term");
+  }
+
+  @Test
   void programsGetOneObject() {
     assertThat(simulate("--seeds", "3", "--json")).isZero();
     assertThat(out.toString()).contains("\"violations\":0").startsWith("{");
@@ -57,6 +68,7 @@ class SimulateCommandTest {
     assertThat(simulate("--seeds", "5..1")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--seeds", "all")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--bugs", "M04", "--starts", "0")).isEqualTo(RunExit.USAGE);
+    assertThat(simulate("--jobs", "0")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--faults", "meteor")).isEqualTo(RunExit.USAGE);
     assertThat(err.toString()).contains("meteor").contains("client-crash");
   }
@@ -65,20 +77,13 @@ class SimulateCommandTest {
   @Tag("nightly")
   void aPlantedBugMeetsEveryAttackAndTheReportNamesTheOneThatFoundIt(@TempDir Path reports) {
     String[] args = {
-      "--bug",
-      "C10",
-      "--seeds",
-      "21..30",
-      "--keep-going",
-      "--no-minimise",
-      "--reports",
-      "" + reports
+      "--bug", "M04", "--seeds", "1..3", "--keep-going", "--no-minimise", "--reports", "" + reports
     };
 
     assertThat(simulate(args)).isZero();
     assertThat(out.toString())
         .contains("found by attack: simulation")
-        .contains("found by attack: applications", "--attacks applications --bug C10");
+        .contains("found by attack: applications", "--attacks applications --bug M04");
   }
 
   @Test

@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** Runs the simulation on code with a planted bug in it. */
 public final class BugHunter {
   private final Planter planter;
+  private final int jobs;
 
-  public BugHunter(Planter planter) {
+  /**
+   * @param jobs how many seeds run at once
+   */
+  public BugHunter(Planter planter, int jobs) {
+    this.jobs = jobs;
     this.planter = planter;
   }
 
@@ -30,7 +35,13 @@ public final class BugHunter {
     ordered.sort(Comparator.comparing(attack -> !isNamedBy(bug, attack)));
     List<Hunt> hunts = new ArrayList<>();
     for (SimAttack attack : ordered) {
-      Hunt hunt = Hunt.of(bug, firstSeeds, seedsMax, probe(faulty, attack, isNamedBy(bug, attack)));
+      Hunt hunt =
+          Hunt.of(
+              bug,
+              firstSeeds,
+              seedsMax,
+              jobs,
+              probe(faulty, new SeedProbe(), attack, isNamedBy(bug, attack)));
       if (hunt.medianSeeds().isPresent()) {
         return hunt;
       }
@@ -44,38 +55,21 @@ public final class BugHunter {
   }
 
   /**
-   * Runs each seed that found a bug on the unchanged code, with every attack. What is found there
-   * does not come from a planted bug.
-   */
-  public static Hunt control(List<Hunt> hunts) {
-    List<Long> seeds =
-        hunts.stream()
-            .flatMap(hunt -> hunt.tries().stream())
-            .flatMap(one -> one.finding().stream())
-            .map(Finding::seed)
-            .distinct()
-            .sorted()
-            .toList();
-    List<Hunt.Try> tries = new ArrayList<>();
-    for (long seed : seeds) {
-      Optional<Finding> finding = Optional.empty();
-      for (SimAttack attack : SimAttack.values()) {
-        finding = finding.or(() -> probe(new SeedProbe(), attack, false).run(seed));
-      }
-      tries.add(new Hunt.Try(seed, 1, finding));
-    }
-    return new Hunt(PlantedBug.NO_BUG, 1, tries);
-  }
-
-  /**
+   * A seed finds the bug only if it is clean without it.
+   *
    * @param expected if false, findings name the attack after the check
    */
   @SuppressWarnings("unchecked") // SeedProbe, loaded once more, implements the shared interface.
-  private static Hunt.Probe probe(Object loaded, SimAttack attack, boolean expected) {
+  static Hunt.Probe probe(
+      Object loaded,
+      BiFunction<String, Long, @Nullable List<String>> control,
+      SimAttack attack,
+      boolean expected) {
     var simulation = (BiFunction<String, Long, @Nullable List<String>>) loaded;
     String suffix = expected ? "" : " (attack " + attack.title() + ")";
     return seed ->
         Optional.ofNullable(simulation.apply(attack.name(), seed))
+            .filter(told -> control.apply(attack.name(), seed) == null)
             .map(told -> new Finding(seed, told.get(0) + suffix, told.get(1)));
   }
 

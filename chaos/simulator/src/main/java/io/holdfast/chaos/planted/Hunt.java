@@ -1,5 +1,6 @@
 package io.holdfast.chaos.planted;
 
+import io.holdfast.chaos.sim.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +26,7 @@ public record Hunt(PlantedBug bug, int seedsMax, List<Try> tries) {
    */
   public record Try(long firstSeed, int seeds, Optional<Finding> finding) {}
 
-  /** Runs one seed against the code with the bug in it. */
+  /** Runs one seed against the code with the bug in it. Called on any thread. */
   @FunctionalInterface
   public interface Probe {
     /** The finding of the seed, if there is one. */
@@ -35,11 +36,12 @@ public record Hunt(PlantedBug bug, int seedsMax, List<Try> tries) {
   /**
    * @param seedsMax from each first seed; 1 or more
    */
-  public static Hunt of(PlantedBug bug, List<Long> firstSeeds, int seedsMax, Probe probe) {
+  public static Hunt of(
+      PlantedBug bug, List<Long> firstSeeds, int seedsMax, int jobs, Probe probe) {
     List<Try> tries = new ArrayList<>();
     int missed = 0;
     for (long first : firstSeeds) {
-      Try one = from(first, seedsMax, probe);
+      Try one = from(first, seedsMax, jobs, probe);
       tries.add(one);
       missed += one.finding().isPresent() ? 0 : 1;
       if (2 * missed > firstSeeds.size()) {
@@ -49,11 +51,14 @@ public record Hunt(PlantedBug bug, int seedsMax, List<Try> tries) {
     return new Hunt(bug, seedsMax, tries);
   }
 
-  private static Try from(long first, int seedsMax, Probe probe) {
-    for (int tried = 1; tried <= seedsMax; tried++) {
-      Optional<Finding> finding = probe.run(first + tried - 1);
-      if (finding.isPresent()) {
-        return new Try(first, tried, finding);
+  private static Try from(long first, int seedsMax, int jobs, Probe probe) {
+    try (Seeds<Optional<Finding>> seeds =
+        new Seeds<>(first, first + seedsMax - 1, jobs, probe::run)) {
+      for (int tried = 1; seeds.hasNext(); tried++) {
+        Optional<Finding> finding = seeds.next();
+        if (finding.isPresent()) {
+          return new Try(first, tried, finding);
+        }
       }
     }
     return new Try(first, seedsMax, Optional.empty());

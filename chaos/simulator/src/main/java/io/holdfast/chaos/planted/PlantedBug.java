@@ -31,11 +31,6 @@ public record PlantedBug(
     List<Edit> edits) {
   private static final Pattern NAME = Pattern.compile("[A-Z][0-9]{2}[a-z]?");
 
-  /** Stands for the unchanged code. */
-  public static final PlantedBug NO_BUG =
-      new PlantedBug(
-          "S00", "nothing", "nothing", "the sources", Attack.NONE, Campaign.NONE, "", List.of());
-
   /**
    * An attack on real peers.
    *

@@ -62,10 +62,9 @@ public final class PlantedPage {
 
   /**
    * @param hunts one for each bug that was looked for
-   * @param control the seeds that found them, on the code as it is
    * @param bugs the whole catalogue
    */
-  public static String of(List<Hunt> hunts, Hunt control, Collection<PlantedBug> bugs) {
+  public static String of(List<Hunt> hunts, Collection<PlantedBug> bugs) {
     Map<String, Hunt> byName = new TreeMap<>();
     hunts.forEach(hunt -> byName.put(hunt.bug().name(), hunt));
     List<Long> starts =
@@ -81,7 +80,7 @@ public final class PlantedPage {
         "--seeds " + first + ".." + (first + seedsMax - 1) + " --starts " + starts.size();
     StringBuilder page = new StringBuilder(HEAD.replace("RANGES", ranges));
     page.append("\n## Found by the simulator\n\n")
-        .append(summary(hunts, starts, seedsMax, control))
+        .append(summary(hunts, starts, seedsMax))
         .append('\n');
     page.append(COLUMNS);
     of(bugs, PlantedBug.Attack.SIMULATION)
@@ -108,24 +107,19 @@ public final class PlantedPage {
     return bugs.stream().filter(bug -> bug.attack() == attack).toList();
   }
 
-  private static String summary(List<Hunt> hunts, List<Long> starts, int seedsMax, Hunt control) {
+  private static String summary(List<Hunt> hunts, List<Long> starts, int seedsMax) {
     long found = hunts.stream().filter(hunt -> hunt.medianSeeds().isPresent()).count();
     return """
     Found: %d of the %d bugs that were looked for. The search ran at most %d seeds from each start (seed %s),
     first with the attack that the bug's definition names and, if that missed it, with the others. "Starts" counts
     the starts that found the bug. The median is over the numbers of seeds that they needed; a dash means that most
-    starts found nothing. As a control, the %d seeds that found a bug were run with every attack on the
-    unmodified code: %s.
+    starts found nothing. A seed counts only if it is clean without the bug.
     """
         .formatted(
             found,
             hunts.size(),
             seedsMax,
-            starts.stream().map(String::valueOf).collect(Collectors.joining(", ")),
-            control.tries().size(),
-            control.found() == 0
-                ? "nothing was found"
-                : "%d failed, by %s".formatted(control.found(), control.checks()));
+            starts.stream().map(String::valueOf).collect(Collectors.joining(", ")));
   }
 
   private static String row(PlantedBug bug, Optional<Hunt> hunt) {

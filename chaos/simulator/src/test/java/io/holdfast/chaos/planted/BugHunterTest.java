@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.sim.SimAttack;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +16,7 @@ class BugHunterTest {
   private static final int SEEDS = 10;
   private static final List<SimAttack> ATTACKS = List.of(SimAttack.values());
   private static final Catalogue CATALOGUE = Catalogue.find();
-  private static final BugHunter HUNTER = new BugHunter(Planter.of(CATALOGUE));
+  private static final BugHunter HUNTER = new BugHunter(Planter.of(CATALOGUE), 2);
 
   @ParameterizedTest
   @CsvSource({
@@ -46,6 +47,20 @@ class BugHunterTest {
     Hunt hunt = HUNTER.hunt(misfiled, ATTACKS, List.of(1L), SEEDS);
 
     assertThat(hunt.checks()).singleElement().asString().endsWith("(attack applications)");
+  }
+
+  @Test
+  void aSeedThatAlsoFailsWithoutTheBugDoesNotFindIt() {
+    BiFunction<String, Long, List<String>> faulty = (attack, seed) -> List.of("I1", "two leaders");
+    Hunt.Probe probe =
+        BugHunter.probe(
+            faulty,
+            (attack, seed) -> seed == 1 ? List.of("liveness", "no leader") : null,
+            SimAttack.SIMULATION,
+            true);
+
+    assertThat(probe.run(1)).isEmpty();
+    assertThat(probe.run(2)).map(Finding::check).contains("I1");
   }
 
   @Test

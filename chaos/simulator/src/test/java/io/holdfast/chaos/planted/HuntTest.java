@@ -16,6 +16,7 @@ class HuntTest {
         BUG,
         List.of(1L, 11L, 22L),
         5,
+        2,
         seed ->
             seed % everyNth == 0 ? Optional.of(new Finding(seed, "I1", "seen")) : Optional.empty());
   }
@@ -43,12 +44,11 @@ class HuntTest {
         PlantedBug.parse(
             "X02",
             List.of("title: other", "breaks: b", "source: us", "note: why", "", "in A", "-x"));
-    Hunt nothing = Hunt.of(missed, List.of(1L), 5, seed -> Optional.empty());
-    String page = PlantedPage.of(List.of(huntFor(4), nothing), huntFor(25), List.of(BUG, missed));
+    Hunt nothing = Hunt.of(missed, List.of(1L), 5, 1, seed -> Optional.empty());
+    String page = PlantedPage.of(List.of(huntFor(4), nothing), List.of(BUG, missed));
     assertThat(page)
         .contains("--seeds 1..5 --starts 3 --write-table")
         .contains("Found: 1 of the 2 bugs")
-        .contains("unmodified code: nothing was found")
         .contains("| X01 | a fault | a rule | 4 | 3 | 3 of 3 | I1 | us |")
         .contains("| X02 | other | b | - | - | 0 of 1 | **not found** | us |")
         .contains("- **X02**: why");

@@ -111,7 +111,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   /** The acquire has failed, or its lease is about to be released. */
-  void ended(Use use) {
+  public void ended(Use use) {
     open.remove(use);
     world.note(use.host.name(), () -> "is done as " + use);
   }

@@ -42,7 +42,7 @@ public final class Judge {
    *
    * @return whether all were decided
    */
-  boolean judge(Map<String, History> histories) {
+  public boolean judge(Map<String, History> histories) {
     boolean decided = true;
     for (Map.Entry<String, History> of : histories.entrySet()) {
       decided &= judge(Models.named(model(of.getKey())), of.getValue());

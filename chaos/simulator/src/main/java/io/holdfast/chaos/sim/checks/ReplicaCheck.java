@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Compares every peer's results and state with those of the first peer that applied the entry. */
-final class ReplicaCheck implements ServicePeer.Listener {
+public final class ReplicaCheck implements ServicePeer.Listener {
   private static final int DIGEST_EVERY = 64;
   private static final int CHECK_EVERY = 16;
   private static final int SNAPSHOT_EVERY = 32;
@@ -54,7 +54,7 @@ final class ReplicaCheck implements ServicePeer.Listener {
   }
 
   /** Checks the whole state of a peer now. */
-  void checkState(ServicePeer peer) {
+  public void checkState(ServicePeer peer) {
     checkMachine(peer);
     compareDigest(peer, peer.core().appliedIndex());
   }

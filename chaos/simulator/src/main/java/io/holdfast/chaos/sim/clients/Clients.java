@@ -222,7 +222,7 @@ public final class Clients {
     drawn(choices).clock.jump(world.now(), aheadNanos);
   }
 
-  void crash(Random choices, long lastsNanos) {
+  public void crash(Random choices, long lastsNanos) {
     Place place = drawn(choices);
     crash(place, place.host, lastsNanos);
   }

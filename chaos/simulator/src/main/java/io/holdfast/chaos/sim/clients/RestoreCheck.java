@@ -85,7 +85,7 @@ public final class RestoreCheck implements Ledger.Listener {
                 : fails(reply, ErrorCode.LIMIT_EXCEEDED));
   }
 
-  boolean isAnswered() {
+  public boolean isAnswered() {
     return unanswered == 0;
   }
 

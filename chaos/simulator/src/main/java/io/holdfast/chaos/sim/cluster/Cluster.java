@@ -354,11 +354,11 @@ public final class Cluster {
     network.healAll();
   }
 
-  void transferLeadership(Random choices) {
+  public void transferLeadership(Random choices) {
     leader().ifPresent(from -> transferLeadership(from, peers.get(choices.nextInt(peers.size()))));
   }
 
-  void transferLeadership(ServicePeer from, ServicePeer to) {
+  public void transferLeadership(ServicePeer from, ServicePeer to) {
     boolean unused =
         from.node().execute(() -> from.node().transferLeadership(to.id(), new Transferred()));
   }
@@ -384,7 +384,7 @@ public final class Cluster {
    * Those of them that are members now. The others need not be up to date. If a late change has
    * removed them all, the leader stands for them.
    */
-  Set<ServicePeer> members(Set<ServicePeer> some) {
+  public Set<ServicePeer> members(Set<ServicePeer> some) {
     Configuration now = configuration();
     Set<ServicePeer> members = new LinkedHashSet<>(some);
     members.removeIf(peer -> !now.members().containsKey(peer.id()));
