@@ -41,7 +41,6 @@ public sealed interface Judgement {
   }
 
   /** A check that gives the times of its findings as values. */
-  @FunctionalInterface
   interface Finder extends OwnCheck {
     @Override
     List<Finding> findings(History history);
