@@ -5,6 +5,7 @@ import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockDriver.Hold;
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.chaos.driver.OutcomeException;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.history.Value;
@@ -38,8 +39,9 @@ public final class Caller {
    * A hold and its process.
    *
    * @param process which must release it
+   * @param token as recorded
    */
-  public record Held(Hold hold, long process, LockRequest wish) {}
+  public record Held(Hold hold, long process, LockRequest wish, long token) {}
 
   public LockDriver driver() {
     return driver;
@@ -92,9 +94,29 @@ public final class Caller {
                 refused(open, wish);
                 return Optional.empty();
               }
-              open.ok(granted(hold.get(), wish, invokedNanos));
-              return Optional.of(new Held(hold.get(), asking, wish));
+              long token =
+                  context.has(Capability.TOKENS)
+                      ? hold.get().token()
+                      : context.environment().nowNanos();
+              if (lacksTokens(wish) && hold.get().remainingNanos() <= 0) {
+                hold.get().abandon();
+                end(open, new OutcomeException(false, "lease-lost", "granted too late"), wish);
+                return Optional.empty();
+              }
+              Held held = new Held(hold.get(), asking, wish, token);
+              open.ok(granted(held, invokedNanos));
+              return Optional.of(held);
             });
+  }
+
+  /**
+   * The model of leases needs tokens. Without the service's, an instant at which the hold is
+   * certain stands in: those of exclusive holds are in the order of their grants.
+   */
+  private boolean lacksTokens(LockRequest wish) {
+    return wish.mode() == LockRequest.Mode.EXCLUSIVE
+        && context.has(Capability.LEASES)
+        && !context.has(Capability.TOKENS);
   }
 
   private static void refused(OpenOperation open, LockRequest wish) {
@@ -123,17 +145,20 @@ public final class Caller {
    * The client is certain of the hold until some instant. The recorded lease is the time from the
    * request to that instant.
    */
-  private Map<String, Object> granted(Hold hold, LockRequest wish, long invokedNanos) {
-    Map<String, Object> value = new TreeMap<>(token(hold));
+  private Map<String, Object> granted(Held held, long invokedNanos) {
+    LockRequest wish = held.wish();
+    Map<String, Object> value = new TreeMap<>(token(held));
     boolean timed = wish.mode() == LockRequest.Mode.EXCLUSIVE || wish.cached();
     if (timed && context.has(Capability.LEASES)) {
-      value.put("ttl", certainMillis(hold, invokedNanos));
+      value.put("ttl", certainMillis(held.hold(), invokedNanos));
     }
     return value;
   }
 
-  private Map<String, Object> token(Hold hold) {
-    return context.has(Capability.TOKENS) ? Value.token(hold.token()) : Map.of();
+  private Map<String, Object> token(Held held) {
+    return context.has(Capability.TOKENS) || lacksTokens(held.wish())
+        ? Value.token(held.token())
+        : Map.of();
   }
 
   /**
@@ -158,11 +183,9 @@ public final class Caller {
       return false;
     }
     OpenOperation open =
-        context
-            .recorder()
-            .invoke(held.process(), "keepAlive", held.hold().lock(), token(held.hold()));
+        context.recorder().invoke(held.process(), "keepAlive", held.hold().lock(), token(held));
     long invokedNanos = context.environment().nowNanos();
-    Map<String, Object> lease = granted(held.hold(), held.wish(), invokedNanos);
+    Map<String, Object> lease = granted(held, invokedNanos);
     if (held.hold().remainingNanos() <= 0) {
       open.info("lease already lost");
       return false;
@@ -209,7 +232,7 @@ public final class Caller {
     LockRequest wish = held.wish();
     return wish.mode() == LockRequest.Mode.SEMAPHORE
         ? Value.permits(wish.permits(), wish.limit())
-        : token(held.hold());
+        : token(held);
   }
 
   /** Reads who holds the lock, and records it. Never fails. */

@@ -22,6 +22,7 @@ class CallerTest implements Environment {
   private static final long MILLI = 1_000_000;
 
   private long now;
+  private Set<Capability> capabilities = Set.of(Capability.LEASES, Capability.TOKENS);
 
   @Test
   void leaseCountsFromTheRecordedInvocation() {
@@ -31,6 +32,14 @@ class CallerTest implements Environment {
   @Test
   void leaseThatArrivesLostClaimsNoTime() {
     assertThat(recorded(0)).contains("\"ttl\":0}");
+  }
+
+  @Test
+  void leaseWithoutATokenIsOrderedByAnInstantAtWhichItIsCertain() {
+    capabilities = Set.of(Capability.LEASES);
+
+    assertThat(recorded(500 * MILLI)).contains("\"token\":" + 1_005 * MILLI);
+    assertThat(recorded(0)).contains("lease-lost").doesNotContain("token");
   }
 
   /** Each line of the history takes 5 ms to record, and the grant takes a second. */
@@ -53,8 +62,7 @@ class CallerTest implements Environment {
     WorkloadContext context =
         new WorkloadContext(this, recorder, WorkloadContext.Load.DEFAULT, "", new Problems());
     Caller caller = new Caller(context, driver);
-    assertThat(caller.acquire(LockRequest.exclusive("a", caller.owner(), Duration.ZERO)).join())
-        .isPresent();
+    caller.acquire(LockRequest.exclusive("a", caller.owner(), Duration.ZERO)).join();
     return history.toString();
   }
 
@@ -72,7 +80,7 @@ class CallerTest implements Environment {
 
   @Override
   public Set<Capability> capabilities() {
-    return Set.of(Capability.LEASES, Capability.TOKENS);
+    return capabilities;
   }
 
   @Override
