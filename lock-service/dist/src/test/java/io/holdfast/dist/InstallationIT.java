@@ -1,6 +1,7 @@
 package io.holdfast.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import java.io.BufferedReader;
@@ -125,6 +126,41 @@ class InstallationIT {
       assertThat(home.resolve("lib").resolve(original.getFileName()))
           .hasSameBinaryContentAs(original);
     }
+  }
+
+  @Test
+  void theExampleDescriptorSurvivesAKill() throws Exception {
+    assumeTrue(succeeds("docker info"), "Docker (docker/start-docker.sh)");
+    assumeTrue(succeeds("python3 --version"), "Python 3.10+ (apt install python3)");
+    String example = home.resolve("docs/examples/redis-lock/redis-lock.json").toString();
+    ProcessBuilder chaos =
+        holdfast(
+            "chaos", "run", "--system", example, "--faults=kill", "--time-limit=6s", "--every=4s");
+
+    assertThat(run(chaos, 0, 3))
+        .contains("kill ended; verified")
+        .containsPattern("(?m)^valid +fenced-lock +leased-lock");
+
+    Path record =
+        files(work).stream().filter(file -> file.endsWith("run.json")).findFirst().orElseThrow();
+    assertThat(record).content().contains("\"redis-lock\"", "--system '" + example + "'");
+  }
+
+  @Test
+  void theClientsDriversAreIncluded() throws Exception {
+    assumeTrue(succeeds("python3 --version"), "Python 3.10+ (apt install python3)");
+    Path clients = home.resolve("lock-service/clients");
+    Path hello = Files.writeString(work.resolve("hello"), "{\"id\":1,\"op\":\"hello\"}\n");
+    String driver = clients.resolve("python/tools/driver.py").toString();
+
+    // Without site packages, so that an installed client cannot stand in.
+    run(new ProcessBuilder("python3", "-BS", driver).redirectInput(hello.toFile()), 0);
+    assertThat(List.of("go.mod", "client.go", "internal/driver/main.go"))
+        .allSatisfy(file -> assertThat(clients.resolve("go").resolve(file)).isNotEmptyFile());
+  }
+
+  private static boolean succeeds(String command) throws Exception {
+    return new ProcessBuilder("sh", "-c", command + " >/dev/null 2>&1").start().waitFor() == 0;
   }
 
   @Test

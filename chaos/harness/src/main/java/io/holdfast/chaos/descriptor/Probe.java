@@ -55,7 +55,8 @@ final class Probe {
     expected = pattern(field.get("expect"));
     otherPort = field.get("port").isGiven() ? field.get("port").port() : 0;
     if (http.isGiven()) {
-      String path = http.text("/[\\w/.~:@!$&'()*+,;=?%-]*", "a path such as /health");
+      String path =
+          http.text("/([\\w/.~:@!$&'()*+,;=?-]|%\\p{XDigit}{2})*", "a path such as /health");
       question = (host, port) -> get(URI.create("http://" + host + ":" + port + path));
     } else if (run.isGiven()) {
       run.shellCommand();

@@ -38,6 +38,10 @@ public final class SystemFile implements SystemUnderTest {
   private static final List<String> PROMISES =
       List.of("tokens", "leases", "reads", "shared", "semaphores", "fairness");
 
+  /** Promises that can only be tested together with another. */
+  private static final Map<String, String> NEEDS =
+      Map.of("reads", "tokens", "shared", "tokens", "fairness", "reads");
+
   /** A peer has minutes to start, which is too long to wait for news of a wrong probe. */
   private static final Duration HINT_AFTER = Duration.ofSeconds(15);
 
@@ -65,7 +69,7 @@ public final class SystemFile implements SystemUnderTest {
   private final Probe ready;
   private final Optional<Probe> leader;
   private final String driver;
-  private final Set<Capability> capabilities = EnumSet.of(Capability.CLIENT_FAULTS);
+  private final Set<Capability> capabilities;
 
   /** When each endpoint was first probed. */
   private final Map<String, Long> probedNanos = new ConcurrentHashMap<>();
@@ -116,7 +120,7 @@ public final class SystemFile implements SystemUnderTest {
     ready = new Probe(root.get("ready"), directory);
     leader = leader(root.get("leader"), directory);
     driver = root.get("driver").shellCommand();
-    root.get("promises").elements().forEach(promise -> capabilities.add(capability(promise)));
+    capabilities = capabilities(root.get("promises"));
     root.get("files")
         .members()
         .forEach((target, source) -> files.put(target, local(target, source, directory)));
@@ -152,7 +156,7 @@ public final class SystemFile implements SystemUnderTest {
       return () -> Images.debian(system, packages);
     }
     String meaning = "the name of an image, or {\"packages\": [...]}";
-    String image = field.text("\\S+", meaning);
+    String image = field.text("[\\w./-]+([:@][\\w./-]+)*", meaning);
     try {
       DockerImageName.parse(image).assertValid();
     } catch (IllegalArgumentException invalid) {
@@ -172,9 +176,19 @@ public final class SystemFile implements SystemUnderTest {
     return Optional.of(probe);
   }
 
-  private static Capability capability(Field promise) {
-    String word = promise.text(String.join("|", PROMISES), "one of " + String.join(", ", PROMISES));
-    return Capability.valueOf(word.toUpperCase(Locale.ROOT));
+  private static Set<Capability> capabilities(Field promises) {
+    List<String> words =
+        promises.elements().stream()
+            .map(it -> it.text(String.join("|", PROMISES), "one of " + String.join(", ", PROMISES)))
+            .toList();
+    Set<Capability> capabilities = EnumSet.of(Capability.CLIENT_FAULTS);
+    for (String word : words) {
+      if (!words.contains(NEEDS.getOrDefault(word, word))) {
+        throw promises.wrong("has " + word + ", which cannot be tested without " + NEEDS.get(word));
+      }
+      capabilities.add(Capability.valueOf(word.toUpperCase(Locale.ROOT)));
+    }
+    return Set.copyOf(capabilities);
   }
 
   private static Path local(String target, Field source, Path directory) {
@@ -292,7 +306,7 @@ public final class SystemFile implements SystemUnderTest {
 
   @Override
   public LockDriver.Factory driver() {
-    return new Promises(Set.copyOf(capabilities));
+    return new Promises(capabilities);
   }
 
   private record Promises(Set<Capability> capabilities) implements LockDriver.Factory {

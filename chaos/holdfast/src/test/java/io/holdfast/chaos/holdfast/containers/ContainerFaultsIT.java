@@ -1,20 +1,25 @@
 package io.holdfast.chaos.holdfast.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.github.dockerjava.api.DockerClient;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.nemesis.NemesisException;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.fixtures.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -30,6 +35,13 @@ import org.testcontainers.DockerClientFactory;
 class ContainerFaultsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final Testbed TESTBED = new HoldfastContainerTestbed(new Holdfast());
+
+  /** They need other peer settings, and have groups of their own in the nightly run. */
+  private static final Set<String> NEED_SETTINGS =
+      Set.of("damage", "damage-while-down", "damage-majority", "damage-all", "split-vote");
+
+  /** The earliest time at which a fault may be verified. */
+  private static final Duration VERIFY_DELAY = Duration.ofMillis(600);
 
   private ClusterUnderTest cluster;
 
@@ -47,42 +59,51 @@ class ContainerFaultsIT {
     }
   }
 
-  static List<String> faults() {
-    return TESTBED.nemeses().stream().map(Nemesis::name).toList();
+  static Stream<Named<Nemesis>> faults() {
+    return TESTBED.nemeses().stream()
+        .filter(nemesis -> !NEED_SETTINGS.contains(nemesis.name()))
+        .map(nemesis -> Named.of(nemesis.name(), nemesis));
   }
 
   @ParameterizedTest
   @MethodSource("faults")
-  void everyFaultIsSeenAndHealedOrSaidToBeUnsupported(String name) throws Exception {
-    Nemesis nemesis =
-        TESTBED.nemeses().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
-    String unsupported = nemesis.unsupportedWhy(cluster).orElse("");
-    if (!unsupported.isEmpty()) {
-      System.out.println(name + ": unsupported: " + unsupported);
-      assertThat(unsupported).containsAnyOf("kernel", "use --peer-set");
-      return;
+  void faultIsSeenAndHealed(Nemesis nemesis) throws Exception {
+    Optional<String> unsupported = nemesis.unsupportedWhy(cluster);
+    if (unsupported.isPresent()) {
+      assertThat(unsupported.get()).containsAnyOf("kernel", "loop devices", "libfaketime");
+      // .ci/run lists the skipped tests with these words, and fails on any other.
+      abort("this host cannot make the fault " + nemesis.name() + ": " + unsupported.get());
     }
-    long begin = System.nanoTime();
-    Nemesis.Injection injection = nemesis.inject(cluster, new Random(name.hashCode()));
-    long injected = System.nanoTime();
+    Nemesis.Injection injection = nemesis.inject(cluster, new Random(nemesis.name().hashCode()));
     try {
-      // The contract: a fault is looked at no earlier than half a second after it was made.
-      assertThat(new CountDownLatch(1).await(600, TimeUnit.MILLISECONDS)).isFalse();
-      String seen = injection.verify();
-      System.out.println(name + ": " + injection.description() + ": " + seen);
+      Waits.await("the effect of " + injection.description())
+          .pollDelay(VERIFY_DELAY)
+          .ignoreException(NemesisException.class)
+          .until(injection::verify, proof -> !proof.isBlank());
     } finally {
-      long verified = System.nanoTime();
       injection.heal();
-      System.out.println(
-          name
-              + ": injected in "
-              + (injected - begin) / 1_000_000
-              + " ms, healed in "
-              + (System.nanoTime() - verified) / 1_000_000
-              + " ms");
     }
     cluster.startAll(PATIENCE);
     assertThat(cluster.leader()).isPresent();
+  }
+
+  @Test
+  void faultsThatNeedSettingsNameThem() {
+    assertThat(TESTBED.nemeses())
+        .filteredOn(nemesis -> NEED_SETTINGS.contains(nemesis.name()))
+        .hasSameSizeAs(NEED_SETTINGS)
+        .allSatisfy(it -> assertThat(it.unsupportedWhy(cluster).orElse("")).contains("--peer-set"));
+  }
+
+  @Test
+  void localEnginePublishesPeersOnLoopbackOnly() {
+    DockerClient docker = DockerClientFactory.instance().client();
+
+    assertThat(docker.listContainersCmd().withLabelFilter(List.of("io.holdfast.chaos.run")).exec())
+        .flatMap(container -> List.of(container.getPorts()))
+        .filteredOn(port -> port.getPublicPort() != null)
+        .isNotEmpty()
+        .allSatisfy(port -> assertThat(port.getIp()).isEqualTo("127.0.0.1"));
   }
 
   @Test
