@@ -185,13 +185,7 @@ class ClusterTest {
     Path started = folder.resolve("started");
     CompletableFuture<Integer> running =
         runAsync("lock", "jobs/forced", "--", "sh", "-c", append("x", started) + "; sleep 120");
-    try (HoldfastClient watcher = clients(Duration.ofSeconds(10)).get()) {
-      long deadline = System.nanoTime() + PATIENCE.toNanos();
-      while (!Files.exists(started)) {
-        assertThat(watcher.reads().lock("jobs/forced")).isNotNull();
-        assertThat(System.nanoTime()).isLessThan(deadline);
-      }
-    }
+    await("the command starts").until(() -> Files.exists(started));
     assertThat(run("force-release", "jobs/forced", "--yes", "--reason", "stuck & gone"))
         .isEqualTo(0);
     StringBuilder logs = new StringBuilder();
@@ -221,16 +215,12 @@ class ClusterTest {
     Process wrapper = command.inheritIO().start();
     long target = signal.toGroup ? -wrapper.pid() : wrapper.pid();
     try (HoldfastClient other = clients(Duration.ofSeconds(20)).get()) {
-      long deadline = System.nanoTime() + PATIENCE.toNanos();
-      while (!Files.exists(pids) || Files.readAllLines(pids).size() < 2) {
-        assertThat(other.reads().lock(lock)).isNotNull();
-        assertThat(System.nanoTime()).isLessThan(deadline);
-      }
+      await("the command starts")
+          .until(() -> Files.exists(pids) && Files.readAllLines(pids).size() >= 2);
       if (signal == Silencing.KILL_WITHIN_GRACE || signal == Silencing.STOP_WITHIN_GRACE) {
         signal("TERM", target);
-        while (Files.readAllLines(pids).stream().allMatch(ClusterTest::runs)) {
-          assertThat(System.nanoTime()).isLessThan(deadline);
-        }
+        await("a process ends")
+            .until(() -> !Files.readAllLines(pids).stream().allMatch(ClusterTest::runs));
       }
       signal(signal.sent, target);
       other.lock(lock).acquire(PATIENCE);

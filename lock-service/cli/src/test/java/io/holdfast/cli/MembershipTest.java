@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,26 +146,18 @@ class MembershipTest {
 
   /** Asks one peer alone until the status shows these lines. */
   private void awaitStatus(String address, String... lines) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    String shown = "";
-    while (!hasAll(shown, lines)) {
-      assertThat(System.nanoTime()).as(shown).isLessThan(deadline);
-      StringWriter status = new StringWriter();
-      run(status, "status", "--endpoints=" + address);
-      shown = status.toString();
-    }
-  }
-
-  private static boolean hasAll(String text, String... patterns) {
-    return Stream.of(patterns).allMatch(it -> Pattern.compile(it).matcher(text).find());
+    await("the status")
+        .untilAsserted(
+            () -> {
+              StringWriter status = new StringWriter();
+              run(status, "status", "--endpoints=" + address);
+              Stream.of(lines).forEach(line -> assertThat(status.toString()).containsPattern(line));
+            });
   }
 
   private int leaderOf(ClusterPlan plan) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
     StringWriter table = new StringWriter();
-    while (run(table, "member", "list", endpoints(plan)) != 0) {
-      assertThat(System.nanoTime()).isLessThan(deadline);
-    }
+    await("a list of members").until(() -> run(table, "member", "list", endpoints(plan)) == 0);
     return table
         .toString()
         .lines()

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
@@ -77,10 +78,10 @@ class RepairTest {
   }
 
   private void moveTheSecond(ClusterPlan.PeerPlan place) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (member("move", null, "2", place) != 0) { // refused until the others hold the last change
-      assertThat(System.nanoTime() - deadline).as(err.toString()).isNegative();
-    }
+    // Refused until the others hold the last change.
+    await("the move")
+        .untilAsserted(
+            () -> assertThat(member("move", null, "2", place)).as(err::toString).isZero());
     running.remove(2).close();
     places.put(2, place);
     start(2, false).awaitReady(TIMEOUT);

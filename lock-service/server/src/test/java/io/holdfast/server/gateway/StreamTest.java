@@ -1,5 +1,6 @@
 package io.holdfast.server.gateway;
 
+import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -186,11 +186,7 @@ class StreamTest {
           events,
           new Event.LockChanged(1, 9, Event.Change.VALUE, "a", 7, "main", 3, "v".repeat(60_000)));
       harness.peer.push(channel, events);
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-      while (channel.isReady() && System.nanoTime() - deadline < 0) {
-        Thread.onSpinWait();
-      }
-      assertThat(channel.isReady()).isFalse();
+      await("the channel is full").until(() -> !channel.isReady());
       for (int i = 0; i < events.length; i++) {
         assertThat(stream.next().path("event").asText()).isEqualTo("lock");
       }
