@@ -37,8 +37,7 @@ public final class ChaosMain {
         .setOut(MaskingWriter.around(command.getOut()))
         .setErr(MaskingWriter.aroundProgress(command.getErr()))
         .setParameterExceptionHandler((mistake, given) -> explain(mistake))
-        .setExitCodeExceptionMapper(
-            e -> e instanceof CommandLine.ParameterException ? RunExit.USAGE : RunExit.UNKNOWN)
+        .setExitCodeExceptionMapper(RunExit::of)
         .execute(args);
   }
 

@@ -34,7 +34,7 @@ final class PlantedBugs {
 
   PlantedBugs(PrintWriter out, int jobs) {
     this.out = out;
-    this.hunter = new BugHunter(Planter.of(catalogue), jobs);
+    this.hunter = new BugHunter(Planter.of(catalogue), jobs, out::println);
   }
 
   /**
@@ -58,6 +58,7 @@ final class PlantedBugs {
         new CommandLine(faulty)
             .setOut(given.getOut())
             .setErr(given.getErr())
+            .setExitCodeExceptionMapper(RunExit::of)
             .execute(arguments(given.getParseResult().originalArgs(), name));
     if (code == RunExit.VALID && bug.attack() == PlantedBug.Attack.PROCESSES) {
       given.getOut().println("It is in code that the simulation replaces. " + bug.note());

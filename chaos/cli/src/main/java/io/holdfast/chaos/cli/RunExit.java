@@ -2,6 +2,7 @@ package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunStatus;
+import picocli.CommandLine;
 
 /** Exit codes of the commands that judge runs. */
 final class RunExit {
@@ -26,5 +27,10 @@ final class RunExit {
       return INVALID;
     }
     return Math.max(one, other);
+  }
+
+  /** A failure of the command itself is no verdict. */
+  static int of(Throwable failure) {
+    return failure instanceof CommandLine.ParameterException ? USAGE : UNKNOWN;
   }
 }

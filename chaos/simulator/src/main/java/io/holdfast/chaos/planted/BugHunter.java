@@ -7,17 +7,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the simulation on code with a planted bug in it. */
 public final class BugHunter {
   private final Planter planter;
   private final int jobs;
+  private final Consumer<String> warnings;
 
   /**
    * @param jobs how many seeds run at once
+   * @param warnings told of each seed that fails without a bug, on any thread
    */
-  public BugHunter(Planter planter, int jobs) {
+  public BugHunter(Planter planter, int jobs, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.jobs = jobs;
     this.planter = planter;
   }
@@ -60,7 +64,7 @@ public final class BugHunter {
    * @param expected if false, findings name the attack after the check
    */
   @SuppressWarnings("unchecked") // SeedProbe, loaded once more, implements the shared interface.
-  static Hunt.Probe probe(
+  Hunt.Probe probe(
       Object loaded,
       BiFunction<String, Long, @Nullable List<String>> control,
       SimAttack attack,
@@ -69,7 +73,20 @@ public final class BugHunter {
     String suffix = expected ? "" : " (attack " + attack.title() + ")";
     return seed ->
         Optional.ofNullable(simulation.apply(attack.name(), seed))
-            .filter(told -> control.apply(attack.name(), seed) == null)
+            .filter(
+                told -> {
+                  List<String> without = control.apply(attack.name(), seed);
+                  if (without != null) {
+                    warnings.accept(
+                        "seed "
+                            + seed
+                            + " of "
+                            + attack.title()
+                            + " also fails without the bug: "
+                            + without.get(0));
+                  }
+                  return without == null;
+                })
             .map(told -> new Finding(seed, told.get(0) + suffix, told.get(1)));
   }
 

@@ -47,7 +47,7 @@ public final class Seeds<T> implements AutoCloseable {
     return started.remove().join();
   }
 
-  /** Drops the seeds that have not begun. Those that have run to their end, unseen. */
+  /** Drops the seeds that have not begun. Running seeds finish; their results are dropped. */
   @Override
   public void close() {
     started.forEach(unwanted -> unwanted.cancel(false));

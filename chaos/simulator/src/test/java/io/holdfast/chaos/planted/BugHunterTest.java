@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.sim.SimAttack;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,8 @@ class BugHunterTest {
   private static final int SEEDS = 10;
   private static final List<SimAttack> ATTACKS = List.of(SimAttack.values());
   private static final Catalogue CATALOGUE = Catalogue.find();
-  private static final BugHunter HUNTER = new BugHunter(Planter.of(CATALOGUE), 2);
+  private static final BugHunter HUNTER =
+      new BugHunter(Planter.of(CATALOGUE), 2, System.err::println);
 
   @ParameterizedTest
   @CsvSource({
@@ -52,15 +54,18 @@ class BugHunterTest {
   @Test
   void aSeedThatAlsoFailsWithoutTheBugDoesNotFindIt() {
     BiFunction<String, Long, List<String>> faulty = (attack, seed) -> List.of("I1", "two leaders");
+    List<String> warnings = new ArrayList<>();
     Hunt.Probe probe =
-        BugHunter.probe(
-            faulty,
-            (attack, seed) -> seed == 1 ? List.of("liveness", "no leader") : null,
-            SimAttack.SIMULATION,
-            true);
+        new BugHunter(Planter.of(CATALOGUE), 1, warnings::add)
+            .probe(
+                faulty,
+                (attack, seed) -> seed == 1 ? List.of("liveness", "no leader") : null,
+                SimAttack.SIMULATION,
+                true);
 
     assertThat(probe.run(1)).isEmpty();
     assertThat(probe.run(2)).map(Finding::check).contains("I1");
+    assertThat(warnings).singleElement().asString().contains("seed 1", "liveness");
   }
 
   @Test

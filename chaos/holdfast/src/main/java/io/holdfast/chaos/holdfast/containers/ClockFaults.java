@@ -234,17 +234,12 @@ final class ClockFaults {
       set(peer, "+3600");
       peer.copyToPeer(
           MountableFile.forClasspathResource(CHECK_CLASS), CHECK_FOLDER + "/" + CHECK_CLASS);
-      String said =
-          peer.inPeer(
-              USER,
-              "java",
-              "-XX:TieredStopAtLevel=1",
-              "-cp",
-              CHECK_FOLDER,
-              ClockCheck.class.getName());
+      String check =
+          "java -XX:TieredStopAtLevel=1 -cp " + CHECK_FOLDER + " " + ClockCheck.class.getName();
+      String said = peer.inPeer(USER, "sh", "-c", check + " || echo ended with exit code $?");
       String[] words = said.split("\\s+", -1);
       if (words.length != 3) {
-        throw new IOException(said);
+        return Optional.of("the check of the clock library failed: " + said);
       }
       List<String> wrong = new ArrayList<>();
       long moved = Long.parseLong(words[0]) - System.currentTimeMillis();
@@ -257,8 +252,6 @@ final class ClockFaults {
       return wrong.isEmpty()
           ? Optional.empty()
           : Optional.of("libfaketime does not work on this system: " + String.join("; ", wrong));
-    } catch (IOException e) {
-      return Optional.of("the check of the clock library failed: " + e.getMessage());
     } finally {
       set(peer, "+0");
     }

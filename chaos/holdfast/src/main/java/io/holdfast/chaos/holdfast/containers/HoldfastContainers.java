@@ -202,7 +202,7 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
   public List<String> snapshotDrafts(int peer, Duration timeout)
       throws IOException, InterruptedException {
     String script =
-        "cd /data/peer-%d; for _ in $(seq 0 %d); do set -- snap-*.tmp; [ ! -e \"$1\" ] || exec ls \"$@\"; sleep 0.01; done";
+        "cd /data/peer-%d; for _ in $(seq 0 %d); do set -- snap-*.tmp; [ ! -e \"$1\" ] || exec printf '%%s\\n' \"$@\"; sleep 0.01; done";
     return containers(peer)
         .atDisk(script.formatted(memberId(peer), timeout.toMillis() / 10))
         .lines()

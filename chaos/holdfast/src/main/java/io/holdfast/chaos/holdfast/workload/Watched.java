@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Compares what watchers were told with what clients were granted. */
-public final class Watched {
+final class Watched {
   private final List<Finding> wrong = new ArrayList<>();
 
   /** Tokens that clients were granted, by lock, with the time of their answer. */
@@ -33,7 +33,7 @@ public final class Watched {
     private long firstNanos = Long.MAX_VALUE;
   }
 
-  public static List<Finding> findings(History history) {
+  static List<Finding> findings(History history) {
     Watched watched = new Watched();
     for (int id = 0; id < history.size(); id++) {
       if (history.outcome(id) == Outcome.OK) {

@@ -3,7 +3,6 @@ package io.holdfast.chaos.sim.plan;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.chaos.sim.clients.ProtocolProbe;
 import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockName;
 import io.holdfast.raft.sim.SeededRandom;
@@ -34,7 +33,7 @@ public record Tenancy(
 
   private static final long FEW_KEYS = 16;
 
-  /** Enough for the requests that {@link ProtocolProbe} repeats. */
+  /** Enough for the requests that a probe repeats. */
   private static final long FEW_ANSWERS = 4;
 
   /**

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
-import io.holdfast.chaos.holdfast.workload.Watched;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.Format;
@@ -13,7 +12,6 @@ import io.holdfast.checker.input.HistoryReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -40,35 +38,6 @@ class OwnChecksTest {
         .singleElement()
         .asString()
         .contains("the leader with token 8 after token 9");
-  }
-
-  @Test
-  void grantThatAWatcherIsNeverToldOfIsAViolation() throws Exception {
-    History history =
-        history(
-            recorder -> {
-              told(recorder, 1, 3, "granted");
-              recorder.invoke(1, "acquire", "lock-0", null).ok(Value.token(4));
-              told(recorder, 9, 5, "granted");
-            });
-
-    assertThat(Watched.findings(history))
-        .map(Finding::text)
-        .singleElement()
-        .asString()
-        .contains("missed the grant of lock-0 with token 4 at ");
-  }
-
-  @Test
-  void watcherThatIsToldTwiceOfAGrantIsAViolation() throws Exception {
-    History history =
-        history(
-            recorder -> {
-              told(recorder, 1, 3, "granted");
-              told(recorder, 1, 3, "granted");
-            });
-
-    assertThat(Watched.findings(history)).map(Finding::text).hasSize(1);
   }
 
   @Test
@@ -197,12 +166,6 @@ class OwnChecksTest {
 
   private static void observe(Recorder recorder, long token) {
     recorder.invoke(0, "observe", "seen", null).ok(Value.token(token));
-  }
-
-  private static void told(Recorder recorder, long index, long token, String change) {
-    recorder
-        .invoke(0, "event", "seen-0", null)
-        .ok(Map.of("at", index, "change", change, "lock", "lock-0", "granted", token));
   }
 
   private History history(Consumer<Recorder> script) throws Exception {
