@@ -9,6 +9,7 @@ import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.api.model.Info;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -110,10 +111,16 @@ final class DockerEngine {
     must(container, "sh", "-c", "(" + script + ") </dev/null >/dev/null 2>&1 &");
   }
 
-  /** Where this process reaches published ports; empty if that is the loopback interface. */
+  /**
+   * The engine's host, unless it shares this process's network. Inside a container, Testcontainers
+   * names a gateway even if the engine runs in the same container.
+   */
   static Optional<String> remoteHost() throws IOException {
     String host = DockerClientFactory.instance().dockerHostIpAddress();
-    return InetAddress.getByName(host).isLoopbackAddress() ? Optional.empty() : Optional.of(host);
+    InetAddress address = InetAddress.getByName(host);
+    return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null
+        ? Optional.empty()
+        : Optional.of(host);
   }
 
   static boolean isRootless(Info info) {
