@@ -91,7 +91,8 @@ public final class Assessment {
   private static RunRecord conclude(
       RunFolder folder, RunRecord course, History history, Traffic traffic, Subject subject)
       throws IOException {
-    RunRecord draft = course.with(course.outcome(), traffic.judge(course.faults()), List.of());
+    List<Fault> faults = traffic.judge(course.faults(), course.outcome().healMillis());
+    RunRecord draft = course.with(course.outcome(), faults, List.of());
     List<Fact> untested = Traffic.untestedFaults(draft);
     List<Judged> judged = new ArrayList<>();
     Judge judge = new Judge(folder, history, facts(draft), subject.capabilities());

@@ -67,20 +67,17 @@ final class Traffic {
   }
 
   /** The faults in the order of their start, each with whether it met traffic. */
-  List<Fault> judge(List<Fault> faults) {
+  List<Fault> judge(List<Fault> faults, long healMillis) {
     List<Fault> judged = new ArrayList<>();
     for (Fault fault : faults.stream().sorted(Comparator.comparing(Fault::startMillis)).toList()) {
-      judged.add(fault.withTraffic(meets(fault, judged)));
+      // What a simulation sets up at time 0, such as a large state, shapes the whole run.
+      long start = fault.startMillis();
+      judged.add(fault.withTraffic(start == 0 ? isAny(0, healMillis) : meets(start, judged)));
     }
     return judged;
   }
 
-  private boolean meets(Fault fault, List<Fault> earlier) {
-    long start = fault.startMillis();
-    if (start == 0) {
-      // It is a condition of the whole run, such as a lossy network in a simulation.
-      return isAny(0, fault.stopMillis());
-    }
+  private boolean meets(long start, List<Fault> earlier) {
     long lastEnd = 0;
     for (Fault other : earlier) {
       if (other.stopMillis() <= start) {

@@ -69,6 +69,13 @@ class TrafficTest {
   }
 
   @Test
+  void whatASimulationSetsUpAtTimeZeroCounts() throws IOException {
+    grants(2_000, 33_000);
+
+    assertThat(judged(fault("large-state", 0, 1)).conclusion()).isEqualTo("valid");
+  }
+
+  @Test
   void runWithoutFaultsIsValid() throws IOException {
     grants(0, 33_000);
 
@@ -91,7 +98,8 @@ class TrafficTest {
     recorder.invoke(1, "acquire", LOCK, Map.of("mode", "shared", "owner", 1)).ok(Value.token(1));
 
     assertThat(recorder.lastTrafficMillis()).isEqualTo(-1);
-    assertThat(new Traffic(history()).judge(List.of(fault("kill", 5, 7)))).noneMatch(Fault::counts);
+    assertThat(new Traffic(history()).judge(List.of(fault("kill", 5, 7)), 30_000))
+        .noneMatch(Fault::counts);
   }
 
   @Test
@@ -100,7 +108,8 @@ class TrafficTest {
     recorder.invoke(1, "write", "register/a", 1).ok(null);
 
     assertThat(recorder.lastTrafficMillis()).isEqualTo(4_900);
-    assertThat(new Traffic(history()).judge(List.of(fault("kill", 5, 7)))).allMatch(Fault::counts);
+    assertThat(new Traffic(history()).judge(List.of(fault("kill", 5, 7)), 30_000))
+        .allMatch(Fault::counts);
   }
 
   @Test
