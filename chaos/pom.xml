@@ -17,6 +17,7 @@
     <module>holdfast</module>
     <module>simulator</module>
     <module>cli</module>
+    <module>mutation</module>
   </modules>
 
   <build>

@@ -255,3 +255,23 @@ jobs:
           sudo apt-get install -y -qq --no-install-recommends lintian
           lintian --fail-on error,warning lock-service/dist/target/holdfast_*.deb
       - run: lock-service/dist/try-install
+  mutate:
+    name: mutants of the day's changes, against the simulator
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - name: Mutate; an hour more than a day covers a late start
+        run: |
+          since=$(git rev-list -1 --first-parent --before='25 hours ago' HEAD)
+          ./holdfast mutate --since "$since" --sample 400 --seed "$GITHUB_RUN_NUMBER" >mutants.txt
+      - name: Show the report
+        if: always()
+        run: sed 's/^/    /' mutants.txt >>"$GITHUB_STEP_SUMMARY"

@@ -23,7 +23,7 @@ class CommandsTest {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
   /** Commands of other programs, which the launcher starts. */
-  private static final Set<String> ELSEWHERE = Set.of("check", "compare", "jmh");
+  private static final Set<String> ELSEWHERE = Set.of("check", "compare", "jmh", "mutate");
 
   private static List<String> commandsOf(Page page) {
     List<String> commands = new ArrayList<>();
