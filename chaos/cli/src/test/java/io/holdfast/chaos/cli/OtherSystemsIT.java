@@ -57,7 +57,7 @@ class OtherSystemsIT {
     assumeTrue(succeeds("python3 --version"), "Python 3.10+ (apt install python3)");
     assumeTrue(succeeds("redis-server --version"), "Redis (apt install redis-server)");
     int port;
-    try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
     Process redis =

@@ -197,7 +197,7 @@ class SystemFileTest {
 
   /** Answers each request after its empty line, and closes the connection. */
   private static ServerSocket serving(String response) throws IOException {
-    ServerSocket server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+    ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     new Thread(
             () -> {
               while (!server.isClosed()) {

@@ -33,7 +33,7 @@ import org.testcontainers.DockerClientFactory;
 @Tag("nightly")
 @Tag("slow")
 class ContainerFaultsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Testbed TESTBED = new HoldfastContainerTestbed(new Holdfast());
 
   /** They need other peer settings, and have groups of their own in the nightly run. */
