@@ -271,6 +271,7 @@ jobs:
       - name: Mutate; an hour more than a day covers a late start
         run: |
           since=$(git rev-list -1 --first-parent --before='25 hours ago' HEAD)
+          since=${since:-$(git rev-list --max-parents=0 HEAD | tail -n 1)}
           ./holdfast mutate --since "$since" --sample 400 --seed "$GITHUB_RUN_NUMBER" >mutants.txt
       - name: Show the report
         if: always()

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +98,19 @@ final class Peer extends ChildProcess implements AutoCloseable {
 
   /** Polls until the condition holds; fails with the peer's log if it ends or time runs out. */
   void await(String what, Callable<Boolean> condition) throws Exception {
-    await(what, TIMEOUT, condition);
+    Callable<Boolean> strict =
+        () -> {
+          try {
+            return condition.call();
+          } catch (RuntimeException notTransient) {
+            throw new AssertionError(what, notTransient); // Exceptions would be retried.
+          }
+        };
+    try {
+      await(what, TIMEOUT, strict);
+    } catch (IllegalStateException failed) {
+      throw new AssertionError(Files.readString(plan.logFile()), failed);
+    }
   }
 
   Answer get(String path) throws IOException, InterruptedException {

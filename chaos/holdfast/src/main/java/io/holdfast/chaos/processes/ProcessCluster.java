@@ -211,10 +211,12 @@ public final class ProcessCluster implements HoldfastCluster {
 
   @Override
   public void startAll(Duration timeout) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     startStopped();
     try {
       for (int peer : peers()) {
-        life(peer).await("it is ready", timeout, () -> isReady(peer));
+        Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+        life(peer).await("it is ready", left, () -> isReady(peer));
       }
     } catch (IllegalStateException notReady) {
       throw new IOException(notReady.getMessage(), notReady);

@@ -8,8 +8,10 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.internal.net.NioConnector;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.Connector;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
@@ -56,7 +58,7 @@ final class RealTestClient implements TestClient {
   private static final class Tracking implements Connector {
     private final Connector actual;
     private final Answers answers = new Answers();
-    private final List<Connection> connections = new ArrayList<>();
+    private final Set<Connection> connections = Collections.newSetFromMap(new WeakHashMap<>());
 
     private Tracking(Connector actual) {
       this.actual = actual;
