@@ -58,9 +58,12 @@ public final class SimulatedConductor {
     return system.name().equals(new Holdfast().name());
   }
 
-  /** The names of the simulator's faults. */
+  /** The names of the simulator's faults, except the one that sets the length of a run. */
   public static List<String> faults() {
-    return Arrays.stream(Fault.values()).map(Fault::title).toList();
+    return Arrays.stream(Fault.values())
+        .filter(it -> it != Fault.LONG_LIFE)
+        .map(Fault::title)
+        .toList();
   }
 
   /**

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.raft.sim.Coverage;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -26,21 +24,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class SeedsTest {
-  private static final int SEEDS = Integer.getInteger("holdfast.simulate.seeds", 200);
+  private static final int SEEDS = Integer.getInteger("holdfast.simulate.seeds", 1_000);
   private static final long FIRST_SEED = Long.getLong("holdfast.simulate.firstSeed", 1);
 
   static Stream<Long> regressionSeeds() throws IOException {
-    try (InputStream file = SeedsTest.class.getResourceAsStream("/regression-seeds.txt");
-        BufferedReader lines =
-            new BufferedReader(
-                new InputStreamReader(Objects.requireNonNull(file), StandardCharsets.UTF_8))) {
-      List<Long> seeds = new ArrayList<>();
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (!line.startsWith("#") && !line.isBlank()) {
-          seeds.add(Long.parseLong(line.split(" +", 2)[0]));
-        }
-      }
-      return seeds.stream();
+    return lines("/regression-seeds.txt").stream().map(it -> Long.valueOf(it.split(" +", 2)[0]));
+  }
+
+  private static List<String> lines(String resource) throws IOException {
+    try (InputStream file = SeedsTest.class.getResourceAsStream(resource)) {
+      return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.startsWith("#") && !line.isBlank())
+          .toList();
     }
   }
 
@@ -60,13 +56,21 @@ class SeedsTest {
 
   @Test
   @Tag("nightly")
-  void noSeedFindsAnythingAndTogetherTheyReachTheRarePaths() {
+  void noSeedFindsAnythingAndTogetherTheyReachTheRarePaths() throws IOException {
     Coverage coverage = new Coverage();
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      SimOutcome outcome = SimRun.run(seed, SimOptions.DRAWN);
-      assertClean(outcome);
-      coverage.add(outcome.coverage());
+    Coverage seedsByPath = new Coverage();
+    int jobs = Runtime.getRuntime().availableProcessors();
+    try (Seeds<SimOutcome> seeds =
+        new Seeds<>(
+            FIRST_SEED, FIRST_SEED + SEEDS - 1, jobs, it -> SimRun.run(it, SimOptions.DRAWN))) {
+      while (seeds.hasNext()) {
+        SimOutcome outcome = seeds.next();
+        assertClean(outcome);
+        coverage.add(outcome.coverage());
+        outcome.coverage().marks().keySet().forEach(seedsByPath::mark);
+      }
     }
+    assertThat(timersBelowTheirRates(seedsByPath)).isEmpty();
     // Too few drawn seeds have a large state to be sure that a peer loads one.
     SimOptions large =
         SimOptions.DRAWN.withFaults(EnumSet.of(Fault.LARGE_STATE, Fault.AT_SNAPSHOT, Fault.KILL));
@@ -157,6 +161,12 @@ class SeedsTest {
             "snapshot: several production chunks loaded",
             "stop: drained",
             "stop: timed out",
+            "succession: backup restored again",
+            "succession: cluster from empty disks",
+            "succession: lease outlives its cluster",
+            "succession: operator waits for leases",
+            "succession: restore of a restore",
+            "succession: watch reset",
             "timed end: after several elections",
             "timed end: bounded wait",
             "timed end: kept lock",
@@ -194,6 +204,20 @@ class SeedsTest {
       coverage.add(outcome.coverage());
     }
     assertThat(coverage.marks().keySet()).containsAll(paths);
+  }
+
+  private static List<String> timersBelowTheirRates(Coverage seedsByPath) throws IOException {
+    List<String> tooRare = new ArrayList<>();
+    for (String line : lines("/timer-rates.txt")) {
+      String[] columns = line.split("\\|", -1);
+      String path = columns[1].strip();
+      long needed = Long.parseLong(columns[0].strip()) * SEEDS / 1_000;
+      long reached = seedsByPath.marks().getOrDefault(path, 0L);
+      if (reached < needed) {
+        tooRare.add("%s: %d seeds instead of %d".formatted(path, reached, needed));
+      }
+    }
+    return tooRare;
   }
 
   private static void assertClean(SimOutcome outcome) {

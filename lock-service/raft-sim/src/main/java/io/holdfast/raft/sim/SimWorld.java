@@ -17,18 +17,43 @@ public final class SimWorld {
 
   private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
-  private final EventQueue queue = new EventQueue();
+  private final SimWorld whole;
+  private final EventQueue queue;
   private final SeededRandom draws;
-  private final Coverage coverage = new Coverage();
-  private final Deque<String> trace = new ArrayDeque<>();
+  private final Coverage coverage;
+  private final Deque<String> trace;
   private final boolean tracing;
   private long hash = HASH_FACTOR;
   private long events;
   private @Nullable Violation violation;
+  private boolean ended;
 
   public SimWorld(long seed, boolean tracing) {
+    this.whole = this;
+    this.queue = new EventQueue();
     this.draws = new SeededRandom(seed);
+    this.coverage = new Coverage();
+    this.trace = new ArrayDeque<>();
     this.tracing = tracing;
+  }
+
+  private SimWorld(SimWorld whole, SeededRandom draws) {
+    this.whole = whole;
+    this.queue = whole.queue;
+    this.draws = draws;
+    this.coverage = whole.coverage;
+    this.trace = whole.trace;
+    this.tracing = whole.tracing;
+  }
+
+  /** A view of this world with its own random sources, whose events can {@link #end} together. */
+  public SimWorld part(SeededRandom ownDraws) {
+    return new SimWorld(whole, ownDraws);
+  }
+
+  /** No event that was or will be planned through this part happens any more. */
+  public void end() {
+    ended = true;
   }
 
   public long now() {
@@ -49,19 +74,28 @@ public final class SimWorld {
   }
 
   public long events() {
-    return events;
+    return whole.events;
   }
 
   public long hash() {
-    return hash;
+    return whole.hash;
   }
 
   public EventQueue.Planned at(long nanos, Runnable action) {
-    return queue.at(nanos, action);
+    if (whole == this) {
+      return queue.at(nanos, action);
+    }
+    return queue.at(
+        nanos,
+        () -> {
+          if (!ended) {
+            action.run();
+          }
+        });
   }
 
   public EventQueue.Planned after(long delayNanos, Runnable action) {
-    return queue.at(queue.now() + delayNanos, action);
+    return at(queue.now() + delayNanos, action);
   }
 
   public EventQueue.Planned afterMillis(long delayMillis, Runnable action) {
@@ -70,8 +104,8 @@ public final class SimWorld {
 
   /** Adds an event to the hash of the run. */
   public void mix(long value) {
-    hash = (hash ^ value) * HASH_FACTOR;
-    hash ^= hash >>> 29;
+    long mixed = (whole.hash ^ value) * HASH_FACTOR;
+    whole.hash = mixed ^ (mixed >>> 29);
   }
 
   /**
@@ -81,10 +115,10 @@ public final class SimWorld {
    */
   public boolean runUntil(long untilNanos) {
     boolean more = true;
-    while (more && violation == null) {
+    while (more && whole.violation == null) {
       more = stepOnce(untilNanos);
     }
-    return violation == null;
+    return whole.violation == null;
   }
 
   /** Runs one event. */
@@ -92,7 +126,7 @@ public final class SimWorld {
     try {
       boolean stepped = queue.step(untilNanos);
       if (stepped) {
-        events++;
+        whole.events++;
         mix(queue.now());
         mix(queue.lastSequence());
       }
@@ -115,14 +149,14 @@ public final class SimWorld {
 
   /** Ends the run; the first violation counts. */
   public void violate(String check, String message) {
-    if (violation == null) {
-      violation = new Violation(check, message, queue.now());
+    if (whole.violation == null) {
+      whole.violation = new Violation(check, message, queue.now());
       note("VIOLATION", () -> check + " " + message);
     }
   }
 
   public Optional<Violation> violation() {
-    return Optional.ofNullable(violation);
+    return Optional.ofNullable(whole.violation);
   }
 
   /** Adds a line to the trace. */

@@ -52,6 +52,10 @@ public final class Checks {
       cluster.network().watch(bootstrap);
     }
     cluster.network().watch(quorum);
+    TimerPaths.follow(world, cluster, plan);
+    if (plan.isLong()) {
+      new RecordedTimeCheck(world, cluster, clocks).start();
+    }
     List.of(
             new GrantCheck(world),
             history,

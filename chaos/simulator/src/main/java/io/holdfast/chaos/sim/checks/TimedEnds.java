@@ -132,7 +132,7 @@ final class TimedEnds implements Ledger.Listener {
   }
 
   /** A timeout may also grant the waits behind its own, which end as well. */
-  private static boolean isTimeout(Entry entry, Stake wait) {
+  static boolean isTimeout(Entry entry, Stake wait) {
     return entry.result() instanceof CommandResult.WaitCancelled cancelled
         && cancelled.reason() == WaitEnd.TIMEOUT
         && entry.command() instanceof Command.CancelWait cancel

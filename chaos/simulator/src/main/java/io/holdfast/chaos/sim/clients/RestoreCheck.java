@@ -8,16 +8,19 @@ import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.DirectClient;
 import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.MachineCounts;
 import io.holdfast.locks.SessionView;
 import io.holdfast.raft.sim.SimWorld;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Judges a cluster that was restored from a backup against all that the old cluster did, also after
- * the backup: every lock is free, no old session lives, and tokens and session ids are higher.
+ * Judges a cluster that was restored from a backup against all that the earlier clusters did, also
+ * after the backup: every lock is free, no old session lives, and tokens and session ids are
+ * higher.
  */
 public final class RestoreCheck implements Ledger.Listener {
   private static final int SESSIONS_PER_BATCH = 1_000;
@@ -31,12 +34,13 @@ public final class RestoreCheck implements Ledger.Listener {
   private final long oldTokenMax;
   private int unanswered;
 
-  public RestoreCheck(SimWorld world, Cluster cluster, LockStateMachine saved, Cluster old) {
+  public RestoreCheck(
+      SimWorld world, Cluster cluster, LockStateMachine saved, List<Cluster> earlier) {
     this.world = world;
     this.cluster = cluster;
     this.saved = saved;
-    oldIndexMax = old.invariants().committed();
-    oldTokenMax = old.ledger().tokenMax();
+    oldIndexMax = earlier.stream().mapToLong(it -> it.invariants().committed()).max().orElseThrow();
+    oldTokenMax = earlier.stream().mapToLong(it -> it.ledger().tokenMax()).max().orElseThrow();
     cluster.ledger().listen(this);
   }
 
@@ -62,6 +66,14 @@ public final class RestoreCheck implements Ledger.Listener {
         world.violate(
             "restore", stake.lock + " has token " + stake.token + " after " + oldTokenMax);
       }
+    }
+  }
+
+  @Override
+  public void applied(Ledger.Entry entry) {
+    if (entry.result() instanceof CommandResult.SessionOpened opened
+        && opened.session() <= oldIndexMax) {
+      world.violate("restore", "session " + opened.session() + " opens after index " + oldIndexMax);
     }
   }
 

@@ -50,6 +50,15 @@ public final class Backup {
     return all.toByteArray();
   }
 
+  /** How long a lease may outlive the cluster, as {@code snapshot inspect} prints it. */
+  public long leaseMillisMax() {
+    return new BackupReader.Backup(header, load(), state.length).leaseMillisMax();
+  }
+
+  public boolean isOfRestoredCluster() {
+    return header.last().index() >= BackupRestore.RAISE;
+  }
+
   /** A new copy of the state. */
   public LockStateMachine load() {
     LockStateMachine machine = new LockStateMachine();

@@ -38,7 +38,8 @@ public final class ClientHost implements ClientRuntime, Connector {
       PeerClock clock) {}
 
   private final SimWorld world;
-  private final ClientNetwork network;
+  private final TimerEffects timers;
+  private ClientNetwork network;
   private final Settings settings;
   private final RandomGenerator random;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
@@ -60,6 +61,7 @@ public final class ClientHost implements ClientRuntime, Connector {
       RandomGenerator random,
       ClientListener listener) {
     this.world = world;
+    this.timers = new TimerEffects(world.coverage());
     this.network = network;
     this.settings = settings;
     this.random = new SplittableRandom(random.nextLong());
@@ -106,6 +108,11 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   PeerClock clock() {
     return settings.clock();
+  }
+
+  /** Another cluster has the addresses from now on. */
+  public void meet(ClientNetwork next) {
+    network = next;
   }
 
   /** Pauses until then. Timers that are due wait. */
@@ -190,6 +197,7 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   @Override
   public void execute(Runnable task) {
+    timers.note();
     if (dead) {
       return;
     }
@@ -223,7 +231,7 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   @Override
   public Cancellable schedule(long delayNanos, Runnable task) {
-    return new Timer(nanoTime() + Math.max(0, delayNanos), task);
+    return new Timer(nanoTime() + Math.max(0, delayNanos), timers.counted(task));
   }
 
   /** Runs by the monotonic clock, so it is late by the time that the machine sleeps. */
@@ -270,6 +278,7 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   @Override
   public Connection connect(String address, Listener listener) {
-    return network.connect(this, address, new AnswerListener(listener, address, answers));
+    return timers.opened(
+        network.connect(this, address, new AnswerListener(listener, address, answers)));
   }
 }

@@ -31,7 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The peers and networks of one run, with the operations on them. */
+/** The peers and networks of one cluster, with the operations on them. */
 public final class Cluster {
   /** The part of the disks that are slow, if some are. */
   private static final double SLOW_DISKS = 0.5;
@@ -69,8 +69,10 @@ public final class Cluster {
     network = new PeerNetwork(world, plan.identities(), plan.conditions(), invariants);
     boolean large = plan.hasLargeState();
     forgetful = !large && SeededRandom.chance(limits.of("few-locks", 0), 0.25);
-    tenancy =
+    Tenancy drawn =
         ownClients && !large ? Tenancy.draw(limits.of("tenancy", 0), forgetful) : Tenancy.UNLIMITED;
+    tenancy =
+        plan.client().ttlMillis() > Tenancy.TTL_CEILING_MILLIS ? drawn.withoutTtlCeiling() : drawn;
     boolean far = SeededRandom.chance(world.random().of("client-link", 0), 0.12);
     clientNetwork =
         new ClientNetwork(

@@ -55,9 +55,14 @@ final class LongFaults {
           case 0 -> () -> cluster.crash(victim);
           case 1 -> () -> cluster.cutOff(victim);
           case 2 -> () -> victim.health().stallUntil(Long.MAX_VALUE);
-          default -> () -> dropEntriesTo(victim);
+          default -> () -> dropEntriesTo(victim, Long.MAX_VALUE);
         };
     withWaiter(victim, () -> keepUp(fault, () -> {}));
+  }
+
+  /** For a time, a peer gets heartbeats but no entries. */
+  void starve(Random choices, long lastsNanos) {
+    dropEntriesTo(victim(choices), world.now() + lastsNanos);
   }
 
   /** Mostly a follower: a leader gives way, and its clients follow the next one. */
@@ -74,13 +79,14 @@ final class LongFaults {
     new UnheardGrantProbe(world, cluster, victim, "unheard-" + probes, begin).start();
   }
 
-  private void dropEntriesTo(ServicePeer victim) {
+  private void dropEntriesTo(ServicePeer victim, long untilNanos) {
     cluster
         .network()
         .dropWhen(
             (to, message) ->
                 to.equals(victim.id())
                     && !cluster.isHealing()
+                    && world.now() < untilNanos
                     && (message instanceof AppendEntries || message instanceof InstallSnapshot));
   }
 

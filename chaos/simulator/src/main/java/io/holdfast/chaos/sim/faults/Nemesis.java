@@ -16,7 +16,6 @@ import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.message.Message.TimeoutNow;
-import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,19 +24,15 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Draws the schedule of faults before the run begins, so that it can be minimised by leaving some
- * out, and carries it out. Each fault heals itself.
- */
+/** Carries out a {@link Schedule}. Each fault heals itself. */
 public final class Nemesis {
   /**
    * One fault.
    *
    * @param number its place in the schedule that the seed drew
-   * @param atMillis when it begins, from the beginning of the run
+   * @param atMillis when it begins, from the start of its cluster
    * @param lastsMillis how long it lasts
    * @param draw decides which peers it hits
    */
@@ -85,75 +80,6 @@ public final class Nemesis {
     cluster.clientNetwork().tap(clientFaults);
   }
 
-  /** The faults of a plan that come and go; the others are part of the network or the clocks. */
-  public static List<Action> schedule(SeededRandom draws, Plan plan) {
-    RandomGenerator random = draws.of("nemesis", 0);
-    List<Fault> kinds = new ArrayList<>(plan.faults());
-    kinds.removeAll(
-        List.of(
-            Fault.LOSS,
-            Fault.DUPLICATE,
-            Fault.REORDER,
-            Fault.CLOCK_RATE,
-            Fault.SLOW_DISK,
-            Fault.TIGHT_DISK));
-    kinds.remove(Fault.MEMBERSHIP);
-    kinds.remove(Fault.HEALING);
-    kinds.removeAll(LongFaults.KINDS);
-    kinds.removeAll(Fault.OF_HOLDS);
-    kinds.removeAll(Fault.ONCE);
-    kinds.removeAll(Fault.RARE);
-    kinds.removeAll(Fault.AT_EVENTS);
-    Collections.sort(kinds);
-    List<Action> actions = new ArrayList<>();
-    addLongFaults(draws.of("long-faults", 0), plan, actions);
-    long at = 500 + SeededRandom.between(random, 0, plan.gapMillisMean());
-    while (!kinds.isEmpty() && at < plan.faultMillis()) {
-      Fault fault = kinds.get(random.nextInt(kinds.size()));
-      double skewed = random.nextDouble();
-      long lasts = 20 + (long) (skewed * skewed * 4_000);
-      actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
-      at += SeededRandom.between(random, 0, 2 * plan.gapMillisMean());
-    }
-    if (plan.faults().contains(Fault.MEMBERSHIP)) {
-      addChanges(draws.of("members", 0), plan, actions);
-    }
-    for (Fault fault : Fault.OF_HOLDS) {
-      if (plan.faults().contains(fault)) {
-        addAimed(draws.of(fault.title(), 0), fault, plan, actions);
-      }
-    }
-    for (Fault fault : Fault.AT_EVENTS) {
-      if (plan.faults().contains(fault)) {
-        addAimed(draws.of(fault.title(), 0), fault, plan, actions);
-      }
-    }
-    addOnce(draws.of("once", 0), plan, actions);
-    for (Fault fault :
-        List.of(
-            Fault.SIGTERM, Fault.CLIENT_CLOSE, Fault.CLIENT_SUSPEND, Fault.MOVE, Fault.HEALING)) {
-      if (plan.faults().contains(fault)) {
-        addAimed(draws.of(fault.title(), 0), fault, plan, actions);
-      }
-    }
-    return actions;
-  }
-
-  /** The backup is taken in the last third of the faults; the others begin with the run. */
-  private static void addOnce(RandomGenerator random, Plan plan, List<Action> actions) {
-    for (Fault fault : Fault.ONCE) {
-      long late = SeededRandom.between(random, plan.faultMillis() * 2 / 3, plan.faultMillis());
-      long lasts = SeededRandom.between(random, 50, 2_000);
-      if (plan.faults().contains(Fault.LARGE_STATE)) {
-        late = plan.faultMillis() - 1; // the state grows until then
-      }
-      long at = fault == Fault.RESTORE ? late : 0;
-      if (plan.faults().contains(fault)) {
-        actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
-      }
-    }
-  }
-
   /**
    * Ends the faults, and takes back the damage that no cluster could survive.
    *
@@ -172,42 +98,10 @@ public final class Nemesis {
     return Optional.ofNullable(backup);
   }
 
-  private static void addLongFaults(RandomGenerator random, Plan plan, List<Action> actions) {
-    for (Fault fault : LongFaults.KINDS) {
-      long at = SeededRandom.between(random, 1_000, 3_000);
-      if (plan.faults().contains(fault) && at < plan.faultMillis()) {
-        long lasts = plan.faultMillis() - at;
-        actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
-      }
-    }
-  }
-
-  private static void addAimed(
-      RandomGenerator random, Fault fault, Plan plan, List<Action> actions) {
-    long gapMax = fault == Fault.ELECTIONS ? 12_000 : 3_000;
-    long at = 500 + SeededRandom.between(random, 0, 3_000);
-    while (at < plan.faultMillis()) {
-      long lasts = SeededRandom.between(random, 50, 3_000);
-      actions.add(new Action(actions.size(), fault, at, lasts, random.nextLong()));
-      at += SeededRandom.between(random, gapMax / 4, gapMax);
-    }
-  }
-
-  /** Changes of members follow their own rhythm, so that they meet all kinds of faults. */
-  private static void addChanges(RandomGenerator random, Plan plan, List<Action> actions) {
-    long gapMean = SeededRandom.oneOf(random, 150L, 500L, 1_500L);
-    long at = 500 + SeededRandom.between(random, 0, gapMean);
-    while (at < plan.faultMillis()) {
-      long lasts = SeededRandom.between(random, 50, 3_000);
-      actions.add(new Action(actions.size(), Fault.MEMBERSHIP, at, lasts, random.nextLong()));
-      at += SeededRandom.between(random, 0, 2 * gapMean);
-    }
-  }
-
   public void carryOut(List<Action> actions, ScheduleFilter kept) {
     for (Action action : actions) {
       if (kept.keepsAction(action.number())) {
-        world.at(action.atMillis() * 1_000_000, () -> begin(action));
+        world.afterMillis(action.atMillis(), () -> begin(action));
       }
     }
   }
@@ -262,6 +156,13 @@ public final class Nemesis {
       case SIGTERM -> new GracefulStop(world, cluster, target(choices), lastsNanos).begin(choices);
       case CLIENT_CLOSE -> clients.close(choices, lastsNanos);
       case CLIENT_SUSPEND -> clients.suspend(choices, lastsNanos);
+      case LONG_LIFE -> {
+        if (choices.nextInt(3) == 0) {
+          longFaults.starve(choices, plan.stretch() * lastsNanos);
+        } else {
+          leadAfterRestart(choices, lastsNanos);
+        }
+      }
       case CORNER_CASES -> new CornerCases(world, cluster, choices).start();
       case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK, LONG_TURNS, FULL_SEGMENT ->
           throw new IllegalStateException(action + " is not an event");
@@ -303,6 +204,18 @@ public final class Nemesis {
       cluster.crash(victim);
       later(restNanos + choices.nextInt(20_000_000), () -> cluster.restart(victim));
     }
+  }
+
+  /** The next leader has not seen the running timers start, so it needs their recorded time. */
+  private void leadAfterRestart(Random choices, long lastsNanos) {
+    ServicePeer next = target(choices);
+    for (ServicePeer peer : choices.nextInt(3) == 0 ? shuffled(choices) : List.of(next)) {
+      cluster.crash(peer);
+      later(choices.nextInt(20_000_000), () -> cluster.restart(peer));
+    }
+    later(
+        2 * lastsNanos,
+        () -> cluster.leader().ifPresent(from -> cluster.transferLeadership(from, next)));
   }
 
   private void elections(Random choices) {

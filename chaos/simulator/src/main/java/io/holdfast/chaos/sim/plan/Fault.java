@@ -78,7 +78,7 @@ public enum Fault {
   LONG_OUTAGE,
   /** More than 1,000 sessions hold locks, and a snapshot has several chunks of production size. */
   LARGE_STATE,
-  /** A backup is taken, and a new cluster is restored from it after the run. */
+  /** A backup is taken, and after the run one to three clusters replace each other. */
   RESTORE,
   /** A founder is struck at one step of the bootstrap. */
   BOOTSTRAP,
@@ -105,12 +105,21 @@ public enum Fault {
   /** Members get other addresses, one by one or all at once, and a step of that is struck. */
   MOVE,
   /** Files of one, two or all peers with {@code data.heal} are damaged. */
-  HEALING;
+  HEALING,
+  /** The run lasts minutes, with few clients and long times, and restarted peers take the lead. */
+  LONG_LIFE;
 
   /** Faults that are drawn last, each with its own share. They come beside the others. */
   public static final Set<Fault> RARE =
       EnumSet.of(
-          SIGTERM, CLIENT_CLOSE, CLIENT_SUSPEND, LONG_TURNS, CORNER_CASES, FULL_SEGMENT, MOVE);
+          SIGTERM,
+          CLIENT_CLOSE,
+          CLIENT_SUSPEND,
+          LONG_TURNS,
+          CORNER_CASES,
+          FULL_SEGMENT,
+          MOVE,
+          LONG_LIFE);
 
   /** Faults that happen once in a run. */
   public static final Set<Fault> ONCE =
@@ -121,6 +130,10 @@ public enum Fault {
 
   /** Faults that cost much time. They are drawn separately, each with its own share. */
   static final Set<Fault> COSTLY = EnumSet.of(DAMAGED_FILE, FULL_DISK, LONG_OUTAGE, HEALING);
+
+  /** What would cost too much, or hide the timers, in a run of minutes. */
+  static final Set<Fault> NOT_IN_LONG_LIVES =
+      EnumSet.of(FULL_DISK, LONG_OUTAGE, LARGE_STATE, RESTORE, CORNER_CASES, FULL_SEGMENT);
 
   /** Faults that operators cause. They are drawn separately, because each is rare. */
   static final Set<Fault> OF_OPERATORS =

@@ -51,9 +51,26 @@ public record Plan(
           SnapshotPolicy.DEFAULT.chunkBytes(),
           SnapshotPolicy.DEFAULT.windowChunks());
 
+  private static final Timing SLOW_TIMING = new Timing(100, 500, 1_000, 2_000, 50, 50_000);
+
   private static final long FULL_DISK_MILLIS = 14_000;
   private static final long OUTAGE_MILLIS = 40_000;
-  private static final long RESTORED_FAULT_MILLIS = 3_000;
+  private static final long SUCCESSOR_FAULT_MILLIS = 3_000;
+
+  /** A long life has the faults of an ordinary run, this many times further apart. */
+  private static final int LONG_LIFE_STRETCH = 20;
+
+  private static final long LONG_LIFE_MILLIS_MIN = 180_000;
+
+  /** Whether the run lasts minutes, so that the long timers of the product expire. */
+  public boolean isLong() {
+    return faults.contains(Fault.LONG_LIFE);
+  }
+
+  /** How many times further apart the faults are than in an ordinary run. */
+  public int stretch() {
+    return isLong() ? LONG_LIFE_STRETCH : 1;
+  }
 
   /** The highest identity that a peer can have. */
   public int identities() {
@@ -121,6 +138,9 @@ public record Plan(
     }
     addAimed(draws.of("aimed", 0), faults);
     addRare(draws.of("rare", 0), faults);
+    if (faults.contains(Fault.LONG_LIFE)) {
+      faults.removeAll(Fault.NOT_IN_LONG_LIVES);
+    }
     if (options.faults() != null) {
       faults = EnumSet.noneOf(Fault.class);
       faults.addAll(options.faults());
@@ -129,7 +149,7 @@ public record Plan(
     Timing timing =
         switch (random.nextInt(4)) {
           case 0 -> new Timing(20, 100, 200, 1_000, 10, 0);
-          case 1 -> new Timing(100, 500, 1_000, 2_000, 50, 50_000);
+          case 1 -> SLOW_TIMING;
           default -> Timing.DEFAULT;
         };
     long gap = SeededRandom.oneOf(random, 300L, 800L, 2_000L);
@@ -144,6 +164,14 @@ public record Plan(
             SeededRandom.oneOf(random, 2_000L, 4_000L, 8_000L),
             SeededRandom.oneOf(random, 100L, 300L, 600L),
             1 + random.nextInt(3));
+    if (faults.contains(Fault.LONG_LIFE)) {
+      RandomGenerator life = draws.of("long-life", 0);
+      clients = 2 + life.nextInt(2);
+      faultMillis = SeededRandom.between(life, LONG_LIFE_MILLIS_MIN, 2 * LONG_LIFE_MILLIS_MIN);
+      node = new Node(SLOW_TIMING, node.snapshots(), node.replication(), node.limits());
+      client =
+          new Clients(SeededRandom.oneOf(life, 10_000L, 30_000L), 20_000, 6_000, client.locks());
+    }
     boolean slowDisk = SeededRandom.chance(random, 0.2);
     return new Plan(
         options.peers() == null ? peers : options.peers(),
@@ -160,15 +188,22 @@ public record Plan(
         SeededRandom.chance(random, 0.12) || !Collections.disjoint(faults, Fault.OF_VOLUMES));
   }
 
-  /** The plan of a cluster that is restored from this one's backup: shorter, with fewer faults. */
-  public Plan afterRestore() {
+  /**
+   * The plan of a cluster that replaces this one: shorter, with fewer faults.
+   *
+   * @param backedUp whether a backup is taken of it
+   */
+  public Plan successor(boolean backedUp) {
     Set<Fault> kept = EnumSet.of(Fault.KILL, Fault.PARTITION, Fault.PAUSE, Fault.TRANSFER);
     kept.retainAll(faults);
     kept.add(Fault.BOOTSTRAP);
+    if (backedUp) {
+      kept.add(Fault.RESTORE);
+    }
     return new Plan(
         peers,
         clients,
-        RESTORED_FAULT_MILLIS,
+        SUCCESSOR_FAULT_MILLIS,
         Collections.unmodifiableSet(kept),
         gapMillisMean,
         node,
@@ -207,7 +242,8 @@ public record Plan(
 
   private static void addRare(RandomGenerator random, Set<Fault> faults) {
     for (Fault fault : Fault.RARE) {
-      if (SeededRandom.chance(random, fault == Fault.FULL_SEGMENT ? 0.01 : 0.1)) {
+      double share = fault == Fault.FULL_SEGMENT ? 0.01 : fault == Fault.LONG_LIFE ? 0.05 : 0.1;
+      if (SeededRandom.chance(random, share)) {
         faults.add(fault);
       }
     }

@@ -68,6 +68,14 @@ public record Tenancy(
     return new Tenancy(principals, clientsPerAccount, shares ? 1 : 100, limits);
   }
 
+  /** The same for clients whose TTL is above {@link #TTL_CEILING_MILLIS}. */
+  public Tenancy withoutTtlCeiling() {
+    Map<Limit, Long> others = new EnumMap<>(Limit.class);
+    others.putAll(limits);
+    others.remove(Limit.TTL_CEILING_MILLIS);
+    return new Tenancy(principals, clientsPerAccount, sharePercent, others);
+  }
+
   /** The principal of the administrator's requests; empty in a run without principals. */
   public String administrator() {
     return principals ? ADMINISTRATOR : "";
