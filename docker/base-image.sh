@@ -1,6 +1,7 @@
 #!/bin/sh
 # Prints the image that the others are built on: the one that the Dockerfile names by its digest. On a
 # machine that cannot pull it, makes a like one by debootstrap, from packages that Debian has signed.
+# Installs debootstrap on this machine if it is missing, unless --no-install is given.
 set -eu
 
 here=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
@@ -14,16 +15,17 @@ limited=
 ! command -v timeout >/dev/null || limited='timeout 60' # macOS has none
 why=$($limited docker pull -q "$pinned" 2>&1) && echo "$pinned" && exit 0
 
-if [ "$(id -u)" -ne 0 ] || ! { command -v debootstrap || command -v apt-get; } >/dev/null; then
-  echo "base-image: $pinned could not be pulled: ${why:-no answer in 60 s}" >&2
-  echo "base-image: to make a replacement instead, run $0 as root on a machine with debootstrap or apt-get" >&2
-  exit 1
-fi
-
-if ! command -v debootstrap >/dev/null; then
+echo "base-image: $pinned could not be pulled: ${why:-no answer in 60 s}" >&2
+if [ "$(id -u)" -eq 0 ] && [ "${1:-}" != --no-install ] && ! command -v debootstrap >/dev/null && command -v apt-get >/dev/null; then
+  echo "base-image: installing the package debootstrap" >&2
   apt-get update -qq >&2
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends debootstrap >&2
 fi
+if [ "$(id -u)" -ne 0 ] || ! command -v debootstrap >/dev/null; then
+  echo "base-image: to make a replacement instead, run as root: apt-get install debootstrap && '$here/base-image.sh'" >&2
+  exit 1
+fi
+echo "base-image: making the replacement $image, which is used until you run: docker rmi $image" >&2
 
 root=$(mktemp -d)
 trap 'rm -rf "$root" "$root.log"' EXIT

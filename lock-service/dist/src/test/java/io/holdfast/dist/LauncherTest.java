@@ -1,5 +1,6 @@
 package io.holdfast.dist;
 
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,15 +82,35 @@ class LauncherTest {
   }
 
   @Test
-  void theReaperIsDisabledOnlyWhereNoRegistryAnswers() throws IOException {
+  void theReaperIsDisabledUnlessTheCallerWantsIt() throws IOException {
     Files.createFile(home.resolve("holdfast-chaos.jar"));
-    Path docker = Files.writeString(home.resolve("bin/docker"), "#!/bin/sh\nexit $NO_LOCAL_BASE\n");
-    assertThat(docker.toFile().setExecutable(true)).isTrue();
-    String call = " TESTCONTAINERS_RYUK_DISABLED= PATH=${0%/*}:$PATH sh $0 chaos run";
-    String disabled = "${TESTCONTAINERS_RYUK_DISABLED:-false}";
+    String call = "DOCKER_HOST=own TESTCONTAINERS_RYUK_DISABLED=%s sh $0 chaos run";
+    String disabled = "$TESTCONTAINERS_RYUK_DISABLED";
 
-    assertThat(seenByJava("NO_LOCAL_BASE=0" + call, disabled)).isEqualTo("true");
-    assertThat(seenByJava("NO_LOCAL_BASE=1" + call, disabled)).isEqualTo("false");
+    assertThat(seenByJava(call.formatted(""), disabled)).isEqualTo("true");
+    assertThat(seenByJava(call.formatted("false"), disabled)).isEqualTo("false");
+  }
+
+  @Test
+  void withoutARegistryTheLauncherInstallsNothingAndSaysWhatToRun() throws IOException {
+    Files.createFile(home.resolve("holdfast-chaos.jar"));
+    Path docker = Files.createDirectories(home.resolve("docker"));
+    for (String file : List.of("base-image.sh", "Dockerfile")) {
+      Files.copy(Path.of("../../docker", file), docker.resolve(file), COPY_ATTRIBUTES);
+    }
+    Map<String, String> commands =
+        Map.of("docker", "[ $1 = info ]", "id", "echo 0", "apt-get", "echo INSTALLED");
+    for (Map.Entry<String, String> command : commands.entrySet()) {
+      Path file = home.resolve("bin").resolve(command.getKey());
+      Files.writeString(file, "#!/bin/sh\n" + command.getValue() + "\n");
+      assertThat(file.toFile().setExecutable(true)).isTrue();
+    }
+    // A debootstrap of this machine is in sbin.
+    String call = "PATH=${0%/*}:/usr/bin:/bin sh $0 chaos run --system a.json 2>&1 | tr '\\n' ' '";
+
+    assertThat(seenByJava(call, ""))
+        .contains("apt-get install debootstrap")
+        .doesNotContain("INSTALLED");
   }
 
   @Test
