@@ -1,4 +1,4 @@
-"""A lock with fencing tokens on one Redis server, behind the driver protocol (docs/driver-protocol.md)."""
+"""A lock with fencing tokens on one Redis server, as a driver (docs/driver-protocol.md)."""
 
 import json
 import socket
@@ -30,7 +30,9 @@ def exchange(connection: socket.socket, *words: object) -> bytes:
     """Sends a command whose response is one line. Closes the connection if that fails."""
     try:
         parts = [str(word).encode() for word in words]
-        connection.sendall(b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(p), p) for p in parts))
+        connection.sendall(
+            b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(p), p) for p in parts)
+        )
         with connection.makefile("rb") as responses:
             line = responses.readline()
         if not line.endswith(b"\r\n") or line.startswith(b"-"):
@@ -52,7 +54,8 @@ class Client:
         host, port = self.endpoint.rsplit(":", 1)
         try:
             connection = socket.create_connection((host, int(port)), self.timeout_seconds)
-            exchange(connection, "PING")  # The harness's proxy accepts connections even while Redis is down.
+            # The harness's proxy accepts connections even while Redis is down.
+            exchange(connection, "PING")
         except OSError as cause:
             raise Failure("unavailable", cause, definite=True) from cause
         return connection
@@ -90,12 +93,21 @@ def acquire(request: Message) -> Message:
     client, lock, secret = clients[request["client"]], request["lock"], uuid.uuid4().hex
     deadline = time.monotonic() + request["waitMillis"] / 1000
     while True:
-        sent = time.monotonic()  # Redis starts the TTL later than this, however slow the response is.
-        token = client.call("EVAL", ACQUIRE, 2, "lock:" + lock, "token:" + lock, secret, client.ttl_millis)
+        # Redis starts the TTL later than this, however slow the response is.
+        sent = time.monotonic()
+        token = client.call(
+            "EVAL", ACQUIRE, 2, "lock:" + lock, "token:" + lock, secret, client.ttl_millis
+        )
         if token:
-            lease = Lease(client, lock, secret, sent + client.ttl_millis / 1000 * TRUSTED_SHARE_OF_TTL)
+            lease = Lease(
+                client, lock, secret, sent + client.ttl_millis / 1000 * TRUSTED_SHARE_OF_TTL
+            )
             leases[request["id"]] = lease
-            return {"result": "granted", "token": token, "remainingMillis": lease.remaining_millis()}
+            return {
+                "result": "granted",
+                "token": token,
+                "remainingMillis": lease.remaining_millis(),
+            }
         if request["waitMillis"] >= 0 and time.monotonic() >= deadline:
             return {"result": "busy"}
         time.sleep(POLL_SECONDS)
