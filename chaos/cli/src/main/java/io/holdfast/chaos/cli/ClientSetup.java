@@ -109,11 +109,7 @@ final class ClientSetup implements AutoCloseable {
       processes =
           driver == null
               ? ClientProcesses.start(system, wanted, access(system))
-              : ClientProcesses.start(
-                  DriverProcess.shell(driver),
-                  wanted,
-                  system.driver().capabilities(),
-                  access(system));
+              : ClientProcesses.start(system, DriverProcess.shell(driver), wanted, access(system));
     } catch (IOException e) {
       String option =
           driver == null ? "the 'driver' of " + system.name() : "--driver " + quoted(driver);

@@ -100,8 +100,14 @@ class OtherSystemsIT {
   void promiseThatTheDriverCannotTestIsRefused() throws Exception {
     assumeTrue(succeeds("python3 --version"), "Python 3.10+ (apt install python3)");
 
-    assertThat(run("--system=" + exampleWith("\"leases\"", "\"reads\""))).isEqualTo(RunExit.USAGE);
-    assertThat(said.toString()).contains("promises 'reads'", "lacks the feature 'read'");
+    String system = "--system=" + exampleWith("\"leases\"", "\"reads\"");
+
+    assertThat(run(system)).isEqualTo(RunExit.USAGE);
+    assertThat(run(system, "--driver=python3 " + EXAMPLE.resolve("driver.py")))
+        .isEqualTo(RunExit.USAGE);
+    assertThat(said.toString())
+        .contains(
+            "promises 'reads'", "lacks the feature 'read'", "driver.py': the system promises");
   }
 
   @Test

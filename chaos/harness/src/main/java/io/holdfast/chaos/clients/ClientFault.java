@@ -52,11 +52,11 @@ public enum ClientFault {
     return description;
   }
 
-  Nemesis on(List<ClientHost> hosts, ClientProcesses.Access access) {
-    return new Aimed(this, hosts, access.dialect() != null);
+  Nemesis on(List<ClientHost> hosts, ClientProcesses.Access access, boolean leases) {
+    return new Aimed(this, hosts, access.dialect() != null, leases);
   }
 
-  private record Aimed(ClientFault fault, List<ClientHost> hosts, boolean relayed)
+  private record Aimed(ClientFault fault, List<ClientHost> hosts, boolean relayed, boolean leases)
       implements Nemesis {
     @Override
     public String name() {
@@ -75,6 +75,9 @@ public enum ClientFault {
 
     @Override
     public Optional<String> unsupportedWhy(ClusterUnderTest cluster) {
+      if (fault == KILL && !leases) {
+        return Optional.of("without the promise 'leases', a killed client keeps its locks");
+      }
       return fault == PARTITION && !relayed
           ? Optional.of("the clients connect directly, without a relay that could be cut")
           : Optional.empty();

@@ -99,26 +99,41 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
     return all;
   }
 
-  /**
-   * Starts processes of a system's own driver.
-   *
-   * @throws IOException also if the driver lacks a feature, which would leave a promise untested
-   */
+  /** Starts processes of a system's own driver. */
   public static ClientProcesses start(SystemUnderTest system, int count, Access access)
       throws IOException, InterruptedException {
     List<String> own = system.driverCommand();
+    return start(system, own.isEmpty() ? SystemDriver.command(system) : own, count, access);
+  }
+
+  /**
+   * Starts processes of any driver for a system, and warns of promises that it cannot test.
+   *
+   * @throws IOException instead of that warning if the system has no other clients
+   */
+  public static ClientProcesses start(
+      SystemUnderTest system, List<String> command, int count, Access access)
+      throws IOException, InterruptedException {
     Set<Capability> promised = system.driver().capabilities();
-    ClientProcesses all =
-        start(own.isEmpty() ? SystemDriver.command(system) : own, count, promised, access);
+    ClientProcesses all = start(command, count, promised, access);
+    List<String> untested = new ArrayList<>();
     for (Capability promise : Capability.values()) {
       if (FEATURES.containsKey(promise)
           && promised.contains(promise)
           && !all.capabilities.contains(promise)) {
-        all.close();
-        throw new IOException(
-            "the system promises '%s', but the driver's response to 'hello' lacks the feature '%s'"
-                .formatted(promise.name().toLowerCase(Locale.ROOT), FEATURES.get(promise)));
+        String name = promise.name().toLowerCase(Locale.ROOT);
+        if (system.needsClientProcesses()) {
+          all.close();
+          throw new IOException(
+              "the system promises '%s', but the driver's response to 'hello' lacks the feature '%s'"
+                  .formatted(name, FEATURES.get(promise)));
+        }
+        untested.add(name);
       }
+    }
+    if (!untested.isEmpty()) {
+      System.err.println(
+          "chaos: the driver lacks the features to test " + String.join(", ", untested));
     }
     return all;
   }
@@ -161,7 +176,8 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   /** The same testbed with the faults that hit these processes. */
   public Testbed withFaults(Testbed testbed) {
     List<Nemesis> nemeses = new ArrayList<>(testbed.nemeses());
-    ClientFault.all().forEach(fault -> nemeses.add(fault.on(hosts, access)));
+    boolean leases = capabilities.contains(Capability.LEASES);
+    ClientFault.all().forEach(fault -> nemeses.add(fault.on(hosts, access, leases)));
     return new Extended(testbed, List.copyOf(nemeses));
   }
 

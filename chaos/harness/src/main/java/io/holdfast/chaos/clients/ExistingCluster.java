@@ -11,9 +11,10 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
@@ -29,9 +30,6 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
   public static final String ON = "endpoints";
 
   private static final int CONNECT_MILLIS_MAX = 1_000;
-
-  /** The service may speak another protocol, and then should not be asked for ever. */
-  private static final int PROBES_PER_PEER_MAX = 5;
 
   private static final String NOT_OURS = "the harness does not manage this cluster";
 
@@ -66,7 +64,7 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
 
   private static final class Cluster implements ClusterUnderTest, Links {
     private final ExistingCluster of;
-    private final AtomicInteger probes = new AtomicInteger();
+    private final Map<Integer, Integer> calls = new ConcurrentHashMap<>();
     private volatile boolean hasStatus;
 
     Cluster(ExistingCluster of) {
@@ -103,8 +101,8 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
 
     @Override
     public Optional<PeerStatus> status(int peer) {
-      int probesMax = of.probed ? PROBES_PER_PEER_MAX * of.endpoints.size() : 0;
-      if (!hasStatus && probes.incrementAndGet() > probesMax) {
+      // The service may speak another protocol: until it responds, the intervals double.
+      if (!of.probed || (!hasStatus && Integer.bitCount(calls.merge(peer, 1, Integer::sum)) > 1)) {
         return Optional.empty();
       }
       Optional<PeerStatus> status = of.system.status(peer, clientAddress(peer));

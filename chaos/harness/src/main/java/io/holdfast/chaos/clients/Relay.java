@@ -127,10 +127,16 @@ public final class Relay implements AutoCloseable {
           server.setTcpNoDelay(true);
           client.setTcpNoDelay(true);
           Source answers = dialect.answers(server.getInputStream(), addresses);
-          Daemons.start(
-              "relay-to-client",
-              () -> pump(client, server, () -> copy(answers, client, peer, Direction.TO_CLIENT)));
-          copy(Dialect.chunks(client.getInputStream()), server, peer, Direction.TO_PEER);
+          Thread toClient =
+              Daemons.start(
+                  "relay-to-client",
+                  () ->
+                      pump(client, server, () -> copy(answers, client, peer, Direction.TO_CLIENT)));
+          if (copy(Dialect.chunks(client.getInputStream()), server, peer, Direction.TO_PEER)) {
+            // A client that has stopped sending may still wait for a response.
+            server.shutdownOutput();
+            toClient.join();
+          }
         });
   }
 
@@ -151,17 +157,18 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  private void copy(Source from, Socket to, String peer, Direction direction)
+  /** Returns whether everything passed, including the end. */
+  private boolean copy(Source from, Socket to, String peer, Direction direction)
       throws IOException, InterruptedException {
     OutputStream out = to.getOutputStream();
     for (byte[] data = from.next(); data != null; data = from.next()) {
       if (!filter.passes(peer, direction, data)) {
-        return;
+        return false;
       }
       out.write(data);
     }
     // A partition hides the end of a connection as well.
-    filter.passes(peer, direction, new byte[0]);
+    return filter.passes(peer, direction, new byte[0]);
   }
 
   private void discard(Closeable socket) {

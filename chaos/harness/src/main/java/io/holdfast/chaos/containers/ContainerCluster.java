@@ -69,6 +69,12 @@ public class ContainerCluster implements ClusterUnderTest {
   /** Makes everything but the peers themselves. If anything fails, removes all of it again. */
   public final ContainerCluster create() throws IOException, InterruptedException {
     Labels.sweepOrphans(engine);
+    // The reaper belongs to the whole JVM, so only its owner can turn it off.
+    if (System.getenv("TESTCONTAINERS_RYUK_DISABLED") == null) {
+      System.err.println(
+          "chaos: Testcontainers' reaper listens on all interfaces, without authentication; the"
+              + " harness does not need it: set TESTCONTAINERS_RYUK_DISABLED=true");
+    }
     boolean made = false;
     try {
       assemble();

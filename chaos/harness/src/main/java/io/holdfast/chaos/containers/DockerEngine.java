@@ -1,22 +1,30 @@
 package io.holdfast.chaos.containers;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
+import com.github.dockerjava.api.model.CpuStatsConfig;
 import com.github.dockerjava.api.model.Info;
+import com.github.dockerjava.api.model.Ports;
+import com.github.dockerjava.api.model.Statistics;
+import com.github.dockerjava.api.model.ThrottlingDataConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.ContainerState;
@@ -27,6 +35,8 @@ import org.testcontainers.containers.ExecConfig;
  * timeout. Its refusals become {@link IOException}s.
  */
 final class DockerEngine {
+  static final String LOOPBACK = "127.0.0.1";
+
   private static final Duration EXEC_PATIENCE = Duration.ofSeconds(30);
   private static final Duration END_PATIENCE = Duration.ofSeconds(30);
   private static final long POLL_MILLIS = 50;
@@ -121,6 +131,46 @@ final class DockerEngine {
     return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null
         ? Optional.empty()
         : Optional.of(host);
+  }
+
+  /** Where to publish a port without authentication: on all interfaces only of a remote engine. */
+  Ports.Binding narrowestBinding() throws IOException {
+    String host = remoteHost().orElse(LOOPBACK);
+    // A container with the engine's socket reaches the engine's machine at a network's gateway.
+    boolean isLocal =
+        host.equals(LOOPBACK)
+            || client.listNetworksCmd().exec().stream()
+                .map(network -> network.getIpam().getConfig())
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)
+                .anyMatch(subnet -> host.equals(subnet.getGateway()));
+    return isLocal ? Ports.Binding.bindIp(host) : Ports.Binding.empty();
+  }
+
+  /**
+   * In how many periods the kernel has applied a CPU limit to a container. Takes a second or two.
+   */
+  long limitedPeriods(ContainerState container) throws IOException, InterruptedException {
+    AtomicLong periods = new AtomicLong();
+    try (ResultCallback.Adapter<Statistics> reader =
+        new ResultCallback.Adapter<>() {
+          @Override
+          public void onNext(Statistics sample) {
+            Optional.ofNullable(sample.getCpuStats())
+                .map(CpuStatsConfig::getThrottlingData)
+                .map(ThrottlingDataConfig::getPeriods)
+                .ifPresent(periods::set);
+          }
+        }) {
+      client.statsCmd(container.getContainerId()).withNoStream(true).exec(reader);
+      if (!reader.awaitCompletion(EXEC_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        throw new IOException(
+            "Docker sent no statistics within " + EXEC_PATIENCE.toSeconds() + " s");
+      }
+    } catch (DockerException e) {
+      throw refused("statistics", e);
+    }
+    return periods.get();
   }
 
   static boolean isRootless(Info info) {

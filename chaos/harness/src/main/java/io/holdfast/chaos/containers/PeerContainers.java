@@ -7,7 +7,6 @@ import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.PortBinding;
-import com.github.dockerjava.api.model.Ports;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import java.io.IOException;
 import java.util.List;
@@ -30,8 +29,6 @@ import org.testcontainers.utility.MountableFile;
  * process. Where possible, each container competes for itself.
  */
 public final class PeerContainers {
-  private static final String LOOPBACK = "127.0.0.1";
-
   private final DockerEngine engine;
   private final PeerPlan plan;
   private final GenericContainer<?> holder;
@@ -47,7 +44,7 @@ public final class PeerContainers {
       Optional<GenericContainer<?>> disk,
       GenericContainer<?> node)
       throws IOException {
-    this.publishedHost = DockerEngine.remoteHost().orElse(LOOPBACK);
+    this.publishedHost = DockerEngine.remoteHost().orElse(DockerEngine.LOOPBACK);
     this.engine = engine;
     this.plan = plan;
     this.holder = holder;
@@ -81,13 +78,8 @@ public final class PeerContainers {
   static PeerContainers make(DockerEngine engine, PeerPlan plan, GenericContainer<?> node)
       throws IOException, InterruptedException {
     makeVolumes(engine.client(), plan);
-    // The peers have no authentication, so only a remote engine opens them to the network.
     PortBinding published =
-        new PortBinding(
-            DockerEngine.remoteHost().isEmpty()
-                ? Ports.Binding.bindIp(LOOPBACK)
-                : Ports.Binding.empty(),
-            ExposedPort.tcp(plan.clientPort()));
+        new PortBinding(engine.narrowestBinding(), ExposedPort.tcp(plan.clientPort()));
     GenericContainer<?> holder =
         idle(Images.tools())
             .withCommand("sleep", "infinity")

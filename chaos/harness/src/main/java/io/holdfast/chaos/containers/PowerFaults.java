@@ -38,7 +38,7 @@ final class PowerFaults {
             "slow-cpu",
             Scope.MACHINE,
             "Limits one peer, the leader or a minority to 2 to 10 % of a CPU.",
-            cluster -> Optional.empty(),
+            PowerFaults::noCpuLimitWhy,
             PowerFaults::starve));
   }
 
@@ -154,12 +154,12 @@ final class PowerFaults {
         "limits " + targets.describe() + " to " + percent + " % of a CPU",
         () -> {
           for (int peer : targets.peers()) {
-            long times = throttled(cluster, peer);
-            if (times == 0) {
-              throw new NemesisException("slow-cpu: peer " + peer + " was never throttled");
+            // An idle peer stays below any limit, so throttling cannot be required.
+            if (cluster.engine().limitedPeriods(cluster.containers(peer).node()) == 0) {
+              throw new NemesisException("slow-cpu: the kernel applied no limit to peer " + peer);
             }
           }
-          return "the kernel throttled it";
+          return "the kernel applied the limit";
         },
         () -> {
           for (int peer : targets.peers()) {
@@ -180,21 +180,10 @@ final class PowerFaults {
         () -> update.withCpuPeriod(CPU_PERIOD_MICROS).withCpuQuota(quotaMicros).exec());
   }
 
-  /** Works with both versions of control groups. */
-  private static long throttled(ContainerCluster cluster, int peer)
-      throws IOException, InterruptedException {
-    GenericContainer<?> node = cluster.containers(peer).node();
-    String stat =
-        cluster
-            .engine()
-            .must(
-                node,
-                "sh",
-                "-c",
-                "cat /sys/fs/cgroup/cpu.stat 2>/dev/null || cat /sys/fs/cgroup/cpu/cpu.stat");
-    return stat.lines()
-        .filter(line -> line.startsWith("nr_throttled "))
-        .mapToLong(line -> Long.parseLong(line.substring("nr_throttled ".length()).strip()))
-        .sum();
+  /** The engine probes its control groups when it starts. */
+  private static Optional<String> noCpuLimitWhy(ContainerCluster cluster) {
+    return Boolean.TRUE.equals(cluster.engine().client().infoCmd().exec().getCpuCfsQuota())
+        ? Optional.empty()
+        : Optional.of("the engine cannot limit CPU time: it has no 'cpu' control group");
   }
 }

@@ -196,7 +196,9 @@ final class Probe {
   private Result matched(boolean succeeded, InputStream response) throws IOException {
     try (response) {
       String text = new String(response.readNBytes(RESPONSE_BYTES_MAX), ISO_8859_1);
-      return new Result(true, succeeded && expected.matcher(text).find(), text);
+      // Without 'expect', a command's failure is its answer.
+      boolean responded = succeeded || expected.pattern().isEmpty();
+      return new Result(responded, succeeded && expected.matcher(text).find(), text);
     }
   }
 }

@@ -108,11 +108,11 @@ class SystemFileTest {
         with(
             """
             "command": ["{{peer}}@{{host}}:{{port}}", "{{host1}},{{host2}}", "{{sync}}"],
-            "environment": {"LOG": "{{log}}"}, "settings": {"sync": "on", "log": "$all"}""");
+            "environment": {"LOG": "{{log}}"}, "settings": {"sync": "on", "log": "$all {{ a b }}"}""");
     Peer second = new Peer(2, List.of("a", "b"), Map.of("sync", "off"));
 
     assertThat(system.command(second)).containsExactly("2@b:7000", "a,b", "off");
-    assertThat(system.environment(second)).isEqualTo(Map.of("LOG", "$all"));
+    assertThat(system.environment(second)).isEqualTo(Map.of("LOG", "$all {{ a b }}"));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> system.checkSettings(Map.of("fsync", "off")))
         .withMessageContaining("fsync is not in the field 'settings'");
@@ -169,6 +169,15 @@ class SystemFileTest {
       assertThat(system.isReady(endpoint(server))).isFalse();
       assertThat(system.status(1, endpoint(server))).isEmpty();
     }
+  }
+
+  @Test
+  void commandThatFailsToAskForTheRoleGivesNone() throws IOException {
+    SystemFile asks = with("\"leader\": {\"run\": \"echo refused; false\", \"expect\": \"a\"}");
+
+    assertThat(asks.status(1, "127.0.0.1:0")).isEmpty();
+    assertThat(roleOnceKnown(with("\"leader\": {\"run\": \"false\"}"), "127.0.0.1:0"))
+        .isEqualTo("follower");
   }
 
   @Test
