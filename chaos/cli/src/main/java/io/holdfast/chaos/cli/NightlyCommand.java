@@ -265,9 +265,7 @@ final class NightlyCommand implements Callable<Integer> {
   /** What no run of this night can test. */
   private static List<Fact> untested(List<NightlyGroup> groups) {
     return Stream.concat(
-            groups.stream()
-                .filter(group -> group.faults().isEmpty())
-                .map(group -> new Fact("group " + group.name(), group.needs())),
+            groups.stream().flatMap(NightlyGroup::untested).distinct(),
             NightlyGroup.UNTESTED.stream())
         .toList();
   }

@@ -75,10 +75,11 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
               "clients",
               "client-kill client-pause client-partition kill partition",
               "--client-processes 3 --overlap 2"),
+          // Its faults outlast the time for which availability allows no grant.
           of(
               "cached",
               "kill kill-all pause partition",
-              "--workload cached-locks --rate 50 --clients 5"),
+              "--workload cached-locks,availability --every 30s --rate 50 --clients 5"),
           of("load", "kill pause partition", "--workload many-locks --rate 1000 --clients 16"),
           // A cluster is upgraded once.
           of(UPGRADE, UPGRADE, "--on processes --every 24h"));
@@ -123,7 +124,18 @@ record NightlyGroup(String name, List<String> faults, List<String> options) {
     return name.equals(UPGRADE) ? new NightlyGroup(name, List.of(UPGRADE), all) : this;
   }
 
-  /** What it lacks if it has no faults. */
+  /** What it leaves out, with the reason: itself, or the faults that are not available. */
+  Stream<Fact> untested() {
+    return faults.isEmpty()
+        ? Stream.of(new Fact("group " + name, needs()))
+        : NAMED.stream()
+            .filter(whole -> whole.name.equals(name))
+            .flatMap(whole -> whole.faults.stream())
+            .filter(fault -> !faults.contains(fault))
+            .map(fault -> new Fact("fault " + fault, needs()));
+  }
+
+  /** What it lacks if faults are missing. */
   String needs() {
     return name.equals(UPGRADE)
         ? "needs --upgrade-from with an archive of a former version, from .ci/former-program"

@@ -27,6 +27,8 @@ import org.w3c.dom.Element;
 import picocli.CommandLine;
 
 class NightlyCommandTest {
+  private static final String UNSUPPORTED = "unsupported";
+
   @TempDir private Path out;
   private final StringWriter err = new StringWriter();
   private final List<List<String>> started = new ArrayList<>();
@@ -93,6 +95,40 @@ class NightlyCommandTest {
     assertThat(started).hasSize(1);
     assertThat(out.resolve("summary.md")).content().contains("group upgrade: needs --upgrade-from");
     assertThat(out.resolve("index.html")).content().contains("Not tested", "needs --upgrade-from");
+  }
+
+  @Test
+  void groupWhoseFaultsTheHostCannotMakeIsNotTestedAndDoesNotFail() throws Exception {
+    assertThat(nightly(Map.of("disk", UNSUPPORTED), "--group", "disk")).isZero();
+
+    assertThat(out.resolve("summary.md"))
+        .content()
+        .startsWith("# Nightly chaos: nothing tested")
+        .contains("- group disk: ");
+    assertThat(junit().getAttribute("skipped")).isEqualTo(junit().getAttribute("tests"));
+    assertThat(nightly(Map.of("disk", "unknown"), "--group", "disk")).isEqualTo(3);
+  }
+
+  @Test
+  void faultsThatProcessesLackAreListedAsUntested() {
+    nightly(Map.of("network", "valid"), "--on", "processes", "--group", "network");
+
+    assertThat(out.resolve("summary.md"))
+        .content()
+        .contains("fault poweroff: needs --on containers")
+        .doesNotContain("fault partition");
+  }
+
+  @Test
+  void availabilityIsJudgedUnderFaultsThatOutlastItsBound() {
+    nightly(Map.of());
+
+    assertThat(started)
+        .map(arguments -> String.join(" ", arguments))
+        .anySatisfy(
+            it ->
+                assertThat(it)
+                    .contains("availability", "kill", "pause", "partition", "--every 30s"));
   }
 
   @Test
@@ -224,7 +260,7 @@ class NightlyCommandTest {
           Path folder = out.resolve("run-" + arguments.get(arguments.indexOf("--seed") + 1));
           RunFolder.writeJson(
               new RunFolder(Files.createDirectory(folder)).record(), record(conclusion));
-          return RunExit.of(conclusion);
+          return RunExit.of(record(conclusion).conclusion());
         };
     List<String> arguments = new ArrayList<>(List.of("--out", out.toString()));
     arguments.addAll(List.of(options));
@@ -234,7 +270,9 @@ class NightlyCommandTest {
         .execute(arguments.toArray(String[]::new));
   }
 
-  private static RunRecord record(String conclusion) {
+  private static RunRecord record(String ending) {
+    String conclusion = ending.equals(UNSUPPORTED) ? "unknown" : ending;
+    List<String> faults = ending.equals(UNSUPPORTED) ? List.of() : List.of("kill");
     List<Fact> unsupported = List.of(new Fact("delay", "no netem"));
     return new RunRecord(
         "id",
@@ -244,7 +282,7 @@ class NightlyCommandTest {
         conclusion.equals("valid") ? List.of() : List.of("two holders of <a>\0"),
         List.of(),
         new RunRecord.Settings(
-            "containers", 3, List.of("w"), List.of("kill"), unsupported, 1, 9, 1, 1, 1, List.of()),
+            "containers", 3, List.of("w"), faults, unsupported, 1, 9, 1, 1, 1, List.of()),
         new RunRecord.Outcome(1, 9, 10, 3, 3, 0, 0, 2, 5, 1, List.of(), "equal", 1L),
         List.of(),
         List.of());

@@ -2,18 +2,20 @@ package io.holdfast.chaos.report;
 
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Figures of a history: operations by outcome, grants, and times without a grant. */
+/** Figures of a history: operations by outcome, grants, and times without an uncached grant. */
 public final class Figures {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final long[] grantsNanos;
   private final Map<Outcome, Integer> byOutcome = new EnumMap<>(Outcome.class);
   private final int operations;
+  private int granted;
   private final long lastAnswerMillis;
 
   /** Reads the history once. */
@@ -27,7 +29,10 @@ public final class Figures {
       last = Math.max(last, history.returnedLine(id) > 0 ? history.returnedNanos(id) : 0);
       boolean asksForLock = Recorder.isGrant(history.functions().get(history.functionId(id)));
       if (asksForLock && history.outcome(id) == Outcome.OK) {
-        grants[found++] = history.returnedNanos(id);
+        granted++;
+        if (isUncachedGrant(history, id)) {
+          grants[found++] = history.returnedNanos(id);
+        }
       }
     }
     grantsNanos = Arrays.copyOf(grants, found);
@@ -35,12 +40,20 @@ public final class Figures {
     lastAnswerMillis = last / NANOS_PER_MILLI;
   }
 
+  /** Whether this operation's success shows that the service granted a lock, and no cache did. */
+  public static boolean isUncachedGrant(History history, int id) {
+    return Recorder.isGrant(history.functions().get(history.functionId(id)))
+        && !(history.hasInput(id)
+            && history.operation(id).input() instanceof LockValue asked
+            && asked.owner() != LockValue.NONE);
+  }
+
   public int operations() {
     return operations;
   }
 
   public int grants() {
-    return grantsNanos.length;
+    return granted;
   }
 
   /** Operations with this outcome. */

@@ -30,8 +30,16 @@ public record Night(List<Attempt> attempts, List<Fact> skipped, @Nullable String
    */
   public record Attempt(
       String group, int round, long millis, @Nullable RunRecord record, String detail) {
+    /** Whether the run's only flaw is that the host can make none of its faults. */
+    boolean isSkipped() {
+      return record != null
+          && record.supportsNoFault()
+          && record.conclusion().equals("unknown")
+          && record.reasons().size() == 1;
+    }
+
     String conclusion() {
-      return record == null ? "unknown" : record.conclusion();
+      return record == null ? "unknown" : isSkipped() ? "skipped" : record.conclusion();
     }
 
     String reason() {
@@ -65,6 +73,9 @@ public record Night(List<Attempt> attempts, List<Fact> skipped, @Nullable String
       tested.addAll(own);
     }
     untested.keySet().removeAll(tested);
+    attempts.stream()
+        .filter(Attempt::isSkipped)
+        .forEach(it -> untested.put("group " + it.group(), it.reason()));
     List<Fact> skipped = new ArrayList<>(notRun);
     untested.forEach((name, why) -> skipped.add(new Fact(name, why)));
     return new Night(List.copyOf(attempts), skipped, running);
@@ -91,7 +102,9 @@ public record Night(List<Attempt> attempts, List<Fact> skipped, @Nullable String
     JunitXml xml = new JunitXml("holdfast.chaos");
     for (Attempt run : attempts) {
       String name = run.group() + ", round " + run.round();
-      xml.add(name, run.millis(), run.conclusion(), run.reason(), run.details());
+      if (!run.isSkipped()) {
+        xml.add(name, run.millis(), run.conclusion(), run.reason(), run.details());
+      }
     }
     skipped.forEach(it -> xml.skip(it.name(), it.value()));
     return xml.toString();
@@ -100,7 +113,9 @@ public record Night(List<Attempt> attempts, List<Fact> skipped, @Nullable String
   /** A summary with one row for each group, then the failures. */
   public String markdown() {
     List<RunRecord> records = records(attempts);
-    String state = running == null ? conclusion() : "unfinished, at the group " + running;
+    String result =
+        attempts.stream().allMatch(Attempt::isSkipped) ? "nothing tested" : conclusion();
+    String state = running == null ? result : "unfinished, at the group " + running;
     StringBuilder text = new StringBuilder("# Nightly chaos: " + state + "\n\n");
     text.append(
         "%s: %s valid, %s invalid, %s unknown. Commit %s.\n\n"

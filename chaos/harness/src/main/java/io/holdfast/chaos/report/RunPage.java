@@ -60,7 +60,7 @@ public final class RunPage {
     charts(history);
     violations();
     verdicts();
-    faults();
+    faults(new Figures(history));
     settings();
     body.append(PeerLogs.section(folder, record)).append("</main>\n");
     return framed("Chaos run " + record.id(), body.toString());
@@ -300,7 +300,7 @@ public final class RunPage {
             + Html.link(judged.history(), "history"));
   }
 
-  private void faults() {
+  private void faults(Figures figures) {
     body.append("<section class=\"card\"><h2>Faults</h2>\n");
     if (record.faults().isEmpty()) {
       body.append(
@@ -322,14 +322,17 @@ public final class RunPage {
                   Column.of("Verification"),
                   Column.number("No grant for"),
                   Column.number("Grant after")),
-              record.faults().stream().map(RunPage::row).toList()));
+              record.faults().stream().map(fault -> row(fault, figures)).toList()));
       body.append("<p class=\"quiet\">Grant after: from the end of the fault to the next grant,");
       body.append(" unless another fault was still active.</p></details>\n");
     }
     body.append("</section>\n");
   }
 
-  private static List<String> row(Fault fault) {
+  /**
+   * The gap comes from the history, since earlier versions stored it cut off at the fault's end.
+   */
+  private static List<String> row(Fault fault, Figures figures) {
     String verified = Objects.requireNonNullElse(fault.verified(), "");
     return List.of(
         Html.time(fault.startMillis()),
@@ -337,7 +340,7 @@ public final class RunPage {
         Html.text(fault.nemesis()),
         Html.text(fault.description()) + (fault.counts() ? "" : " <b>(met no traffic)</b>"),
         Html.text(fault.error() == null ? verified : "failed: " + fault.error()),
-        Html.seconds(fault.gapMillis()),
+        Html.seconds(figures.gapMillis(fault.startMillis(), fault.stopMillis())),
         Html.seconds(fault.recoveryMillis()));
   }
 

@@ -103,6 +103,11 @@ public record RunRecord(
     return !settings.on().equals("simulation") || outcome.longestOutageMillis() != null;
   }
 
+  /** Whether the run asked for faults, and the machine supports none of them. */
+  public boolean supportsNoFault() {
+    return settings.faults().isEmpty() && !unsupported(settings).isEmpty();
+  }
+
   /** The same with another conclusion. */
   public RunRecord concluded(String word, List<String> why, List<Judged> verdicts) {
     return new RunRecord(

@@ -63,10 +63,6 @@ final class ActiveFaults {
     return entries.stream().anyMatch(entry -> nowMillis > entry.dueMillis + OVERDUE_MILLIS);
   }
 
-  synchronized boolean isAnyStarted() {
-    return !started().isEmpty();
-  }
-
   /** The number of starts and ends so far. */
   synchronized long changes() {
     return changes;

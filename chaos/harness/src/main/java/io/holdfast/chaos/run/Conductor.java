@@ -130,7 +130,9 @@ public final class Conductor {
         FaultPlan plan = plan(usable, Math.min(LEAD_MILLIS_MAX, limit / 6), limit);
         warmUp(recorder, clock);
         makeFaults(plan, usable, driver, clock);
-        clock.waitUntil(clock.nowMillis() + limit - driver.scheduleMillis());
+        // However slow the last fault and its recovery, the workloads get their time after it.
+        driver.awaitTraffic();
+        clock.waitUntil(clock.nowMillis() + limit - plan.endMillis());
         recorder.mark("harness", "phase", "heal");
         long healed = heal(cluster, clock, facts);
         clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);

@@ -141,8 +141,13 @@ public final class FaultDriver implements AutoCloseable {
       boolean mayDrop) {}
 
   /** The time since {@link #start}, without the time in which faults waited for a grant. */
-  long scheduleMillis() {
+  private long scheduleMillis() {
     return gate.scheduleMillis();
+  }
+
+  /** Waits, for a limited time, until a fault that began now would count. */
+  void awaitTraffic() throws InterruptedException {
+    gate.await(gate::isCovered);
   }
 
   /** Whether every lane has healed its last fault. */
@@ -218,7 +223,7 @@ public final class FaultDriver implements AutoCloseable {
             boolean unused = Readiness.await(cluster, peer, recoveryMillisMax);
           }
         }
-        gate.await(active::isAnyStarted);
+        awaitTraffic();
         if (!nemesis.scope().reservesTargets()) {
           begin();
         }
@@ -230,7 +235,7 @@ public final class FaultDriver implements AutoCloseable {
     private void targetsReserved(Shared shared) {
       try {
         if (startMillis < 0 && shared.overlapping()) {
-          gate.await(active::isAnyStarted);
+          awaitTraffic();
         }
       } catch (InterruptedException stoppedEarly) {
         Thread.currentThread().interrupt();
@@ -244,6 +249,7 @@ public final class FaultDriver implements AutoCloseable {
         long changes = active.changes();
         ready = cluster.peers().stream().filter(cluster::isReady).collect(Collectors.toSet());
         startMillis = nowMillis();
+        gate.faultBegan(this);
         active.start(entry, changes);
       }
     }
@@ -277,7 +283,7 @@ public final class FaultDriver implements AutoCloseable {
           error += haltUnlessRecovered(reservation.targets());
         }
         stopMillis = nowMillis();
-        gate.faultEnded(stopMillis);
+        gate.faultEnded(this, stopMillis);
         active.remove(entry);
       }
       made.add(new Made(planned, startMillis, stopMillis, description, verified, error));

@@ -2,7 +2,6 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
-import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
@@ -13,8 +12,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The operations on some keys of a run's history. It equals what the checker reads from the file
@@ -28,37 +29,47 @@ final class HistoryPart {
   private final History whole;
   private final HistoryBuilder builder = new HistoryBuilder();
   private final ValueSlot slot = new ValueSlot();
+
+  /** The numbers of its lines in the whole file, not counting blank ones. */
   private final BitSet lines = new BitSet();
+
   private final History history;
   private int written = 1;
 
   /**
-   * @param whole read from a file with one event or mark on each line
+   * @param whole read from a file with one event or mark on each line that is not blank
    * @param prefix of the keys
    */
   HistoryPart(History whole, String prefix, Predicate<Mark> keeps) {
     this.whole = whole;
-    int[] idAtLine = new int[whole.events() + whole.marks().size() + 1];
+    int last =
+        IntStream.range(0, whole.size())
+            .map(id -> Math.max(whole.invokedLine(id), whole.returnedLine(id)))
+            .max()
+            .orElse(0);
+    int[] idAtLine = new int[last + 1];
     for (int id = 0; id < whole.size(); id++) {
-      if (Math.max(whole.invokedLine(id), whole.returnedLine(id)) >= idAtLine.length) {
-        throw new HistoryException("history.jsonl has lines that are no events; remove them");
-      }
       idAtLine[whole.invokedLine(id)] = id + 1;
       idAtLine[whole.returnedLine(id)] = id + 1;
     }
     builder.mark("harness", "origin", "", 0);
     int marks = 0;
-    for (int line = 1; line < idAtLine.length; line++) {
-      int id = idAtLine[line] - 1;
-      if (id < 0) {
+    int events = 0;
+    for (int line = 1; line <= last || marks < whole.marks().size(); line++) {
+      int id = line <= last ? idAtLine[line] - 1 : -1;
+      if (id >= 0) {
+        events++;
+        if (whole.keys().get(whole.keyId(id)).startsWith(prefix)) {
+          keep(events + marks);
+          copy(whole.operation(id), line == whole.invokedLine(id));
+        }
+      } else if (marks < whole.marks().size()
+          && (line > last || whole.marks().get(marks).position() <= events)) {
         Mark mark = whole.marks().get(marks++);
         if (keeps.test(mark)) {
-          keep(line);
+          keep(events + marks);
           builder.mark(mark.process(), mark.function(), mark.detail(), mark.timeNanos());
         }
-      } else if (whole.keys().get(whole.keyId(id)).startsWith(prefix)) {
-        keep(line);
-        copy(whole.operation(id), line == whole.invokedLine(id));
       }
     }
     this.history =
@@ -97,8 +108,9 @@ final class HistoryPart {
     try (BufferedReader in = Files.newBufferedReader(source);
         BufferedWriter out = Files.newBufferedWriter(target)) {
       out.write(ORIGIN);
+      Iterator<String> filled = in.lines().filter(line -> !line.isBlank()).iterator();
       for (int number = 1; number < lines.length(); number++) {
-        String line = in.readLine();
+        String line = filled.next();
         if (lines.get(number)) {
           out.append(line).append('\n');
         }

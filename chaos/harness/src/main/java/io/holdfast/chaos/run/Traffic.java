@@ -2,11 +2,11 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +34,7 @@ final class Traffic {
     boolean usesLocks = history.functions().stream().anyMatch(Recorder::isGrant);
     this.millis =
         successes()
-            .filter(id -> !usesLocks || isUncachedGrant(id))
+            .filter(id -> !usesLocks || Figures.isUncachedGrant(history, id))
             .mapToLong(this::returnedMillis)
             .sorted()
             .toArray();
@@ -48,13 +48,6 @@ final class Traffic {
     return history.returnedNanos(id) / 1_000_000;
   }
 
-  private boolean isUncachedGrant(int id) {
-    return Recorder.isGrant(history.functions().get(history.functionId(id)))
-        && !(history.hasInput(id)
-            && history.operation(id).input() instanceof LockValue asked
-            && asked.owner() != LockValue.NONE);
-  }
-
   /** The time of the first grant; 0 if there was none before the healing. */
   long warmUpMillis(long healMillis) {
     return isAny(0, healMillis) ? millis[0] : 0;
@@ -66,31 +59,39 @@ final class Traffic {
     return next < millis.length && millis[next] <= toMillis;
   }
 
-  /** The faults in the order of their start, each with whether it met traffic. */
+  /**
+   * The faults in the order of their start, each with whether it met traffic. One that began during
+   * traffic may stop all grants, so those that begin while it lasts count too.
+   */
   List<Fault> judge(List<Fault> faults, long healMillis) {
     List<Fault> judged = new ArrayList<>();
+    long coveredUntil = 0;
     for (Fault fault : faults.stream().sorted(Comparator.comparing(Fault::startMillis)).toList()) {
-      // What a simulation sets up at time 0, such as a large state, shapes the whole run.
       long start = fault.startMillis();
-      judged.add(fault.withTraffic(start == 0 ? isAny(0, healMillis) : meets(start, judged)));
+      if (start == 0) {
+        // What a simulation sets up at time 0, such as a large state, shapes the whole run.
+        judged.add(fault.withTraffic(isAny(0, healMillis)));
+      } else if (isFlowing(start, judged)) {
+        coveredUntil = Math.max(coveredUntil, fault.stopMillis());
+        judged.add(fault.withTraffic(true));
+      } else {
+        judged.add(fault.withTraffic(start < coveredUntil));
+      }
     }
     return judged;
   }
 
-  private boolean meets(long start, List<Fault> earlier) {
-    long lastEnd = 0;
-    for (Fault other : earlier) {
-      if (other.stopMillis() <= start) {
-        lastEnd = Math.max(lastEnd, other.stopMillis());
-      } else if (other.counts() && isAny(0, start)) {
-        return true; // It was meant to overlap a fault that may stop all grants.
-      }
-    }
+  private boolean isFlowing(long start, List<Fault> earlier) {
+    long lastEnd =
+        earlier.stream().mapToLong(Fault::stopMillis).filter(end -> end <= start).max().orElse(0);
     return isAny(Math.max(start - RECENT_MILLIS, Math.min(lastEnd, start - FRESH_MILLIS)), start);
   }
 
   /** Why the faults of a run allow no verdict: fewer than half of them met traffic. */
   static Optional<String> tooFewFaults(RunRecord record) {
+    if (record.supportsNoFault()) {
+      return Optional.of("this host can make none of the faults");
+    }
     if (!record.recordsFaults() || record.settings().faults().isEmpty()) {
       return Optional.empty();
     }
@@ -118,11 +119,13 @@ final class Traffic {
   }
 
   /**
-   * Why a workload does not count: too few of its operations succeeded between warm-up and healing.
-   * Time beyond the run's limit, in which faults waited or overran, does not raise the demand.
+   * Why a workload does not count: too few of its operations succeeded from the first fault to the
+   * healing. Time beyond the run's limit, in which faults waited or overran, does not raise the
+   * demand.
    */
   Optional<String> tooLittle(Workload workload, RunRecord record) {
-    long from = record.outcome().warmUpMillis();
+    long firstFault = record.faults().stream().mapToLong(Fault::startMillis).min().orElse(0);
+    long from = Math.max(firstFault, record.outcome().warmUpMillis());
     long to = record.outcome().healMillis();
     String prefix = workload.prefix();
     long ok =
@@ -135,7 +138,7 @@ final class Traffic {
     return ok >= least
         ? Optional.empty()
         : Optional.of(
-            "too few operations for a verdict: %d succeeded before the healing, at least %d are required"
+            "too few operations for a verdict: %d succeeded in the fault phase, at least %d are required"
                 .formatted(ok, least));
   }
 }

@@ -1,6 +1,8 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.history.Recorder;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -21,6 +23,7 @@ final class TrafficGate {
   private final long waitMillisMax;
   private final AtomicLong postponedMillis = new AtomicLong();
   private final AtomicLong lastEndMillis = new AtomicLong();
+  private final Set<Object> begunInTraffic = ConcurrentHashMap.newKeySet();
 
   /** The last grant when a wait timed out, or -1. No fault waits again before the next one. */
   private volatile long stalledAtMillis = -1;
@@ -40,7 +43,19 @@ final class TrafficGate {
     return nowMillis.getAsLong() - postponedMillis.get();
   }
 
-  void faultEnded(long atMillis) {
+  void faultBegan(Object fault) {
+    if (isFlowing()) {
+      begunInTraffic.add(fault);
+    }
+  }
+
+  /** Whether a fault that began during traffic is active, so that another would count now. */
+  boolean isCovered() {
+    return !begunInTraffic.isEmpty();
+  }
+
+  void faultEnded(Object fault, long atMillis) {
+    begunInTraffic.remove(fault);
     lastEndMillis.accumulateAndGet(atMillis, Math::max);
   }
 

@@ -1,9 +1,11 @@
 package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.checker.history.History;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Clients that each use their own lock, so that only the cluster can make them wait. */
@@ -38,6 +40,11 @@ record AvailabilityWorkload() implements Workload {
         new Judgement.ByModel("", "leased-lock"),
         Judgement.ByCheck.of("availability", Availability::findings),
         Judgement.ByCheck.of("undisturbed", Undisturbed::findings));
+  }
+
+  @Override
+  public Optional<String> missingEvidence(History history) {
+    return Undisturbed.missingEvidence(history);
   }
 
   @Override

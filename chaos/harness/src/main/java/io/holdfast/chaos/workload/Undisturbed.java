@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A greedy client must not be felt by the others: while it is there, none of them loses its
@@ -40,6 +41,23 @@ final class Undisturbed {
 
   static List<Finding> findings(History history) {
     return new Undisturbed(history).judge();
+  }
+
+  /** Why the latencies with and without a greedy client cannot be compared, if there was one. */
+  static Optional<String> missingEvidence(History history) {
+    Undisturbed it = new Undisturbed(history);
+    it.judge();
+    return it.isComparable()
+            || history.marks().stream()
+                .noneMatch(mark -> mark.function().equals(NEIGHBOUR + BEGINS))
+        ? Optional.empty()
+        : Optional.of(
+            "too few operations for a verdict: %d acquires with the greedy client and %d without it, at least %d of each are required"
+                .formatted(it.disturbed.size(), it.alone.size(), REQUESTS_MIN));
+  }
+
+  private boolean isComparable() {
+    return alone.size() >= REQUESTS_MIN && disturbed.size() >= REQUESTS_MIN;
   }
 
   private List<Finding> judge() {
@@ -85,7 +103,7 @@ final class Undisturbed {
   }
 
   private void compare() {
-    if (alone.size() < REQUESTS_MIN || disturbed.size() < REQUESTS_MIN) {
+    if (!isComparable()) {
       return;
     }
     double without = slowMillis(alone);

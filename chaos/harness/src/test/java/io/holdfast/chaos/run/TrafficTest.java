@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
+import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
@@ -32,6 +33,7 @@ class TrafficTest {
   private final AtomicLong millis = new AtomicLong();
   private final Recorder recorder = new Recorder(text, () -> millis.get() * 1_000_000);
   private long token;
+  private List<Fact> unsupported = List.of();
 
   @Test
   void faultsBeforeTheFirstGrantMakeTheRunUnknownAndAreNotTested() throws IOException {
@@ -48,13 +50,13 @@ class TrafficTest {
   @Test
   void faultThatStopsAllGrantsCountsAndSoDoesOneThatOverlapsIt() throws IOException {
     grants(0, 5_000);
-    grants(31_000, 33_000);
+    grants(26_000, 33_000);
 
     RunRecord run = judged(fault("kill-all", 5, 20), fault("pause", 15, 25));
 
     assertThat(run.conclusion()).isEqualTo("valid");
     assertThat(run.notTested()).isEmpty();
-    assertThat(run.outcome().longestGapMillis()).as("to the next grant").isEqualTo(26_100);
+    assertThat(run.outcome().longestGapMillis()).as("to the next grant").isEqualTo(21_100);
   }
 
   @Test
@@ -73,6 +75,66 @@ class TrafficTest {
     grants(2_000, 33_000);
 
     assertThat(judged(fault("large-state", 0, 1)).conclusion()).isEqualTo("valid");
+  }
+
+  @Test
+  void overlapCountsOnlyWithAFaultThatItselfBeganDuringTraffic() throws IOException {
+    grants(0, 5_000);
+    List<Fault> chain =
+        List.of(
+            fault("loss", 0, 30),
+            fault("kill", 5, 12),
+            fault("pause", 11, 20),
+            fault("cut", 19, 25));
+
+    assertThat(new Traffic(history()).judge(chain, 30_000))
+        .map(Fault::counts)
+        .containsExactly(true, true, true, false);
+  }
+
+  @Test
+  void onlyAFaultThatBeganDuringTrafficOpensTheGateForOthers() {
+    grants(0, 5_000);
+    TrafficGate gate = new TrafficGate(recorder, millis::get, 60_000);
+    gate.faultBegan("kill");
+    millis.set(11_000);
+    gate.faultBegan("pause");
+
+    assertThat(gate.isCovered()).isTrue();
+    gate.faultEnded("kill", 12_000);
+    assertThat(gate.isCovered()).isFalse();
+  }
+
+  @Test
+  void operationsBeforeTheFirstFaultDoNotCountForAWorkload() throws IOException {
+    grants(0, 5_000);
+    grants(31_000, 33_000);
+
+    RunRecord run = judged(fault("kill", 5, 9));
+
+    assertThat(run.conclusion()).isEqualTo("unknown");
+    assertThat(run.notTested()).map(Fact::name).containsExactly("workload fenced-lock");
+  }
+
+  @Test
+  void runWhoseFaultsAreAllUnsupportedIsUnknown() throws IOException {
+    grants(0, 33_000);
+    unsupported = List.of(new Fact("delay", "no netem"));
+
+    RunRecord run = judged();
+
+    assertThat(run.conclusion()).isEqualTo("unknown");
+    assertThat(run.reasons()).containsExactly("this host can make none of the faults");
+  }
+
+  @Test
+  void pageTakesTheGapOfAFaultFromTheHistory() throws IOException {
+    grants(0, 5_000);
+    grants(12_300, 33_000);
+
+    judged(fault("kill", 5, 9));
+
+    assertThat(root.resolve("report.html")).content().contains(">7.3 s<");
   }
 
   @Test
@@ -98,6 +160,7 @@ class TrafficTest {
     recorder.invoke(1, "acquire", LOCK, Map.of("mode", "shared", "owner", 1)).ok(Value.token(1));
 
     assertThat(recorder.lastTrafficMillis()).isEqualTo(-1);
+    assertThat(new Figures(history()).gapMillis(0, 6_000)).isEqualTo(6_000);
     assertThat(new Traffic(history()).judge(List.of(fault("kill", 5, 7)), 30_000))
         .noneMatch(Fault::counts);
   }
@@ -117,7 +180,7 @@ class TrafficTest {
     grants(0, 1_000);
     millis.set(5_000);
     TrafficGate gate = new TrafficGate(recorder, millis::get, 60_000);
-    gate.faultEnded(5_000);
+    gate.faultEnded("kill", 5_000);
 
     gate.await(
         () -> {
@@ -148,21 +211,25 @@ class TrafficTest {
   void partOfAHistoryEqualsWhatTheCheckerReadsFromItsFile() throws IOException {
     var open = recorder.invoke(7, "acquire", "w/a", null).answeredBy(() -> Optional.of(2));
     grants(0, 200);
+    text.write("\n");
     recorder.mark("nemesis", "kill-start", "peer 1");
+    text.write(" \n");
     recorder.mark("store", "late-write", null);
     recorder.invoke(8, "tryAcquire", "w/a", null).fail();
     recorder.invoke(8, "acquire", "w/a", null).fail("NotInTime");
     recorder.invoke(8, "read", "w/set", null).ok(List.of(1, 2, 3));
     recorder.invoke(8, "release", "w/a", Value.token(1)).info("gone");
     open.ok(Value.lease(1, 500));
+    text.write("\n");
     recorder.invoke(9, "acquire", "w/a", null);
+    recorder.mark("nemesis", "kill-stop", null);
 
     HistoryPart part = new HistoryPart(history(), "w/", mark -> !mark.process().equals("store"));
     part.write(root.resolve("history.jsonl"), root.resolve("part.jsonl"));
     History read = HistoryReader.read(root.resolve("part.jsonl"), Optional.empty()).history();
 
     assertThat(part.history().operations()).hasSize(6).isEqualTo(read.operations());
-    assertThat(part.history().marks()).hasSize(2).isEqualTo(read.marks());
+    assertThat(part.history().marks()).hasSize(3).isEqualTo(read.marks());
     assertThat(annotations(part.history())).isEqualTo(annotations(read));
   }
 
@@ -209,7 +276,7 @@ class TrafficTest {
                 3,
                 List.of("fenced-lock"),
                 names,
-                List.of(),
+                unsupported,
                 1,
                 30_000,
                 20,

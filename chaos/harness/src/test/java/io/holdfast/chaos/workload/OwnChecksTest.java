@@ -131,7 +131,25 @@ class OwnChecksTest {
               recorder.mark("nemesis", "neighbour-start", null);
             });
 
+    assertThat(Undisturbed.missingEvidence(history)).isEmpty();
     assertThat(Undisturbed.findings(history)).map(Finding::text).isEmpty();
+  }
+
+  @Test
+  void greedyClientNeedsEnoughAcquiresForAComparison() throws Exception {
+    Workload workload = new AvailabilityWorkload();
+    History few =
+        history(
+            recorder -> {
+              acquires(recorder, 5);
+              recorder.mark("nemesis", "neighbour-start", null);
+              grant(recorder, 1);
+              recorder.mark("nemesis", "neighbour-stop", null);
+            });
+
+    assertThat(workload.missingEvidence(few).orElseThrow())
+        .contains("1 acquires with", "500 without");
+    assertThat(workload.missingEvidence(history(recorder -> grant(recorder, 1)))).isEmpty();
   }
 
   private void acquires(Recorder recorder, long millis) {
