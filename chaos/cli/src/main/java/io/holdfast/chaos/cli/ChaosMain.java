@@ -46,7 +46,13 @@ public final class ChaosMain {
     CommandLine command = mistake.getCommandLine();
     command.getErr().println(mistake.getMessage());
     CommandLine.UnmatchedArgumentException.printSuggestions(mistake, command.getErr());
-    command.getErr().println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
+    String help = "'" + command.getCommandSpec().qualifiedName() + " --help'";
+    command
+        .getErr()
+        .println(
+            "See "
+                + (mistake instanceof Testbeds.BadDescriptor ? "docs/other-systems.md" : help)
+                + ".");
     return RunExit.USAGE;
   }
 }

@@ -230,7 +230,8 @@ final class RunCommand implements Callable<Integer> {
     } catch (InterruptedException | IOException broken) {
       err.println(
           brokenOff.get()
-              ? "interrupted; all processes of the run have stopped"
+              ? "interrupted; all processes of the run have stopped. No report was written; the history so far is in "
+                  + settings.folder()
               : "holdfast chaos: " + broken.getMessage());
       return RunExit.UNKNOWN;
     } finally {

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.cli;
 
+import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunStatus;
 import java.nio.file.Path;
@@ -14,12 +15,14 @@ final class Summary {
 
   static String of(RunRecord record, Path folder) {
     List<String> lines = new ArrayList<>();
+    int width =
+        record.judged().stream().mapToInt(it -> record.shown(it).length()).reduce(8, Math::max);
     for (RunRecord.Judged judged : record.judged()) {
       lines.add(
           String.format(
               Locale.ROOT,
-              "%-8s %-22s %-18s %d %s",
-              judged.conclusion(),
+              "%-" + width + "s %-22s %-18s %d %s",
+              record.shown(judged),
               judged.workload(),
               judged.rule(),
               judged.operations(),
@@ -41,11 +44,12 @@ final class Summary {
     RunRecord.Outcome outcome = record.outcome();
     long failed = record.faults().stream().filter(fault -> fault.error() != null).count();
     String faults =
-        record.faults().size()
-            + " faults, "
+        Captions.count(record.faults().size(), "fault")
+            + ", "
             + record.faults().stream().filter(RunRecord.Fault::counts).count()
             + " met traffic"
             + (failed == 0 ? "" : ", " + failed + " failed");
+    int leaders = outcome.leaderChanges().size();
     return "%s operations: %s ok, %s refused, %s unknown; %s"
         .formatted(
             outcome.operations(),
@@ -53,7 +57,8 @@ final class Summary {
             outcome.fail(),
             outcome.unknown(),
             record.recordsFaults()
-                ? faults + "; " + outcome.leaderChanges().size() + " leaders observed"
+                ? faults
+                    + (leaders == 0 ? "" : "; " + Captions.count(leaders, "leader") + " observed")
                 : "faults not recorded");
   }
 

@@ -53,7 +53,16 @@ final class Testbeds {
       throw new CommandLine.ParameterException(
           command, "--system " + file + " cannot be read: " + e);
     } catch (IllegalArgumentException e) {
-      throw new CommandLine.ParameterException(command, "--system " + file + ": " + e.getMessage());
+      throw new BadDescriptor(command, "--system " + file + ": " + e.getMessage());
+    }
+  }
+
+  /** A mistake in a descriptor, which {@code --help} does not explain. */
+  static final class BadDescriptor extends CommandLine.ParameterException {
+    private static final long serialVersionUID = 1L;
+
+    BadDescriptor(CommandLine command, String message) {
+      super(command, message);
     }
   }
 

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class ChaosMainTest {
@@ -19,5 +22,15 @@ class ChaosMainTest {
         .containsExactly(
             "'a\\u202e\\u001b' is unknown; expected runs, workloads or faults",
             "See 'holdfast chaos list --help'.");
+  }
+
+  @Test
+  void mistakeInADescriptorPointsToItsPage(@TempDir Path folder) throws Exception {
+    StringWriter err = new StringWriter();
+    CommandLine command = new CommandLine(new ChaosMain()).setErr(new PrintWriter(err));
+    Path file = Files.writeString(folder.resolve("toy.json"), "{}");
+
+    assertThat(ChaosMain.run(command, "chaos", "run", "--system", file.toString())).isEqualTo(2);
+    assertThat(err.toString().lines()).last().isEqualTo("See docs/other-systems.md.");
   }
 }

@@ -22,7 +22,7 @@ final class ClientHost implements AutoCloseable {
   private volatile @Nullable DriverProcess process;
 
   /**
-   * @param broken learns why the process ended, unless the harness ended it
+   * @param broken learns how the driver broke the protocol, which includes ending by itself
    */
   ClientHost(int number, List<String> command, Path log, Consumer<String> broken) {
     this.number = number;
@@ -35,8 +35,12 @@ final class ClientHost implements AutoCloseable {
   void start() throws IOException, InterruptedException {
     DriverProcess started = DriverProcess.start(command, log, this::dispatch);
     process = started;
-    var unused =
-        started.ended().thenAccept(end -> end.ifPresent(why -> broken.accept(this + ": " + why)));
+    var unused = started.ended().thenAccept(end -> end.ifPresent(this::breached));
+  }
+
+  /** Reports that the driver broke the protocol. */
+  void breached(String how) {
+    broken.accept(this + ": " + how);
   }
 
   private void dispatch(JsonNode event) {

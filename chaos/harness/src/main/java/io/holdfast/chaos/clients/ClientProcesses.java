@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +59,7 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   private final Set<Capability> capabilities = EnumSet.noneOf(Capability.class);
   private final AtomicInteger opened = new AtomicInteger();
   private final CompletableFuture<String> broken = new CompletableFuture<>();
-
-  /** The processes may serve several runs in turn. */
-  private volatile Executor latestLoop = Runnable::run;
+  private final GrantFields grants = new GrantFields(capabilities);
 
   private ClientProcesses(Access access, Path logs) {
     this.access = access;
@@ -155,22 +154,19 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   @Override
   public LockDriver open(List<String> endpoints, ClientOptions options, Executor loop) {
     int number = opened.getAndIncrement();
-    latestLoop = loop;
-    if (number == 0) {
-      // A task that throws makes the run invalid, with this message.
-      var unused = broken.thenAccept(why -> latestLoop.execute(() -> fail(why)));
-    }
     ProcessLocks.Setup setup =
         new ProcessLocks.Setup(
             options.name() + "-" + number,
             options,
             access,
-            capabilities.contains(Capability.LEASES));
+            capabilities.contains(Capability.LEASES),
+            grants);
     return ProcessLocks.open(hosts.get(number % hosts.size()), endpoints, setup, loop);
   }
 
-  private static void fail(String why) {
-    throw new IllegalStateException(why);
+  /** Completes with the first breach of the protocol, after which a run proves nothing. */
+  public CompletionStage<String> breach() {
+    return broken.minimalCompletionStage();
   }
 
   /** The same testbed with the faults that hit these processes. */

@@ -155,7 +155,8 @@ public final class DriverProcess implements AutoCloseable {
           String quote = line.substring(0, Math.min(line.length(), QUOTE_CHARS_MAX));
           end(
               "the driver wrote a line that is neither an event nor an expected response: "
-                  + quote);
+                  + quote
+                  + (line.stripLeading().startsWith("{") ? "" : "; write logs to standard error"));
           return;
         }
       }
@@ -211,11 +212,12 @@ public final class DriverProcess implements AutoCloseable {
     }
     tree().forEach(ProcessHandle::destroyForcibly);
     requests.close();
+    // First the cause, so that nobody blames the service for the failures that follow.
+    ended.complete(Optional.ofNullable(cause));
     String message = cause == null ? "the driver's process was killed" : cause;
     for (CompletableFuture<JsonNode> answer : unanswered) {
       answer.completeExceptionally(new OutcomeException(false, "client-killed", message));
     }
-    ended.complete(Optional.ofNullable(cause));
   }
 
   /** A shell or a launcher may stand between the harness and the driver. */

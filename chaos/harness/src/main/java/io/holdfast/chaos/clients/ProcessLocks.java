@@ -45,7 +45,12 @@ final class ProcessLocks implements LockDriver {
    * @param name unique in the run
    * @param leases whether holds expire
    */
-  record Setup(String name, ClientOptions options, ClientProcesses.Access access, boolean leases) {}
+  record Setup(
+      String name,
+      ClientOptions options,
+      ClientProcesses.Access access,
+      boolean leases,
+      GrantFields grants) {}
 
   private final ClientHost host;
   private final Setup setup;
@@ -144,8 +149,15 @@ final class ProcessLocks implements LockDriver {
                 (answer, failure) -> {
                   acquires.remove(call.id(), result);
                   String outcome = failure == null ? answer.path("result").asText() : "";
+                  Optional<String> breach =
+                      outcome.equals("granted")
+                          ? setup.grants().breach(wanted.mode(), answer)
+                          : Optional.empty();
                   if (failure != null) {
                     result.completeExceptionally(failure);
+                  } else if (breach.isPresent()) {
+                    host.breached(breach.get());
+                    result.completeExceptionally(unknown("protocol-breach", breach.get()));
                   } else if (outcome.equals("granted")) {
                     note(Answers.Call.ACQUIRE, wanted.lock(), answer);
                     long token = answer.path("token").asLong();
@@ -171,7 +183,7 @@ final class ProcessLocks implements LockDriver {
           // The history has no way to say "granted, but never certain".
           if (hold.remainingNanos() == 0 || result.isDone()) {
             hold.abandon();
-            result.completeExceptionally(unknown("lease-lost", "the grant arrived too late"));
+            result.completeExceptionally(unknown("lease-lost", "the grant had no time remaining"));
           } else {
             if (hold.process == openedIn) {
               holds.put(hold.id, hold);

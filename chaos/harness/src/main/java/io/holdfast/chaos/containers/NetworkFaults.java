@@ -122,7 +122,9 @@ final class NetworkFaults {
             DockerEngine.rest();
             killed = peer.inNetwork("wc -l </run/killed");
           }
-          return killed + " connections were broken";
+          return killed
+              + (killed.equals("1") ? " connection was" : " connections were")
+              + " broken";
         },
         () -> peer.inNetwork("rm -f /run/reset"));
   }

@@ -53,7 +53,7 @@ public final class OpenOperation {
 
   /** It took effect, and this is the answer. */
   public void ok(@Nullable Object value) {
-    end(Ending.OK, value, null);
+    end(Ending.OK, value, null, "");
   }
 
   /**
@@ -61,17 +61,27 @@ public final class OpenOperation {
    * lock.
    */
   public void fail() {
-    end(Ending.FAIL, null, null);
+    end(Ending.FAIL, null, null, "");
   }
 
   /** It had no effect, and nothing was observed. */
   public void fail(String error) {
-    end(Ending.FAIL, null, error);
+    end(Ending.FAIL, null, error, "");
+  }
+
+  /** The same, whatever the failure says of its outcome. */
+  public void fail(Outcomes.Failure failure) {
+    end(Ending.FAIL, null, failure.error(), failure.message());
   }
 
   /** Its outcome is unknown: it may take effect at any time, or never. */
   public void info(String error) {
-    end(Ending.INFO, null, error);
+    end(Ending.INFO, null, error, "");
+  }
+
+  /** The same, whatever the failure says of its outcome. */
+  public void info(Outcomes.Failure failure) {
+    end(Ending.INFO, null, failure.error(), failure.message());
   }
 
   /**
@@ -80,15 +90,15 @@ public final class OpenOperation {
   public void failed(Throwable thrown, Predicate<Throwable> isDefinite) {
     Outcomes.Failure failure = Outcomes.failure(thrown, isDefinite);
     if (failure.definite()) {
-      fail(failure.error());
+      fail(failure);
     } else {
-      info(failure.error());
+      info(failure);
     }
   }
 
-  private void end(Ending ending, @Nullable Object value, @Nullable String error) {
+  private void end(Ending ending, @Nullable Object value, @Nullable String error, String message) {
     if (ended.compareAndSet(false, true)) {
-      recorder.complete(this, ending, value, error);
+      recorder.complete(this, ending, value, error, message);
     }
   }
 }

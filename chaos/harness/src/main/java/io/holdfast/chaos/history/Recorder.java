@@ -6,7 +6,10 @@ import java.io.Flushable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class Recorder implements Flushable {
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+  private static final int MESSAGE_CHARS_MAX = 300;
 
   private final Writer out;
   private final LongSupplier nowNanos;
+  private final Map<String, Failed> failures = new TreeMap<>();
   private long nextProcess;
   private long index;
   private long invoked;
@@ -66,7 +71,15 @@ public final class Recorder implements Flushable {
   }
 
   synchronized void complete(
-      OpenOperation open, Ending ending, @Nullable Object value, @Nullable String error) {
+      OpenOperation open,
+      Ending ending,
+      @Nullable Object value,
+      @Nullable String error,
+      String message) {
+    if (error != null) {
+      String sample = message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX));
+      failures.merge(error, new Failed(error, 1, sample), Failed::plus);
+    }
     switch (ending) {
       case OK -> {
         succeeded++;
@@ -82,6 +95,20 @@ public final class Recorder implements Flushable {
     }
     Object peer = ending == Ending.INFO ? null : open.peer();
     write(open.process(), ending.word, open.function(), open.key(), value, error, peer);
+  }
+
+  /** The operations that ended with one error, and the first message among them, if any. */
+  public record Failed(String error, long count, String message) {
+    private Failed plus(Failed later) {
+      return new Failed(error, count + later.count, message.isEmpty() ? later.message : message);
+    }
+  }
+
+  /** The errors so far, the most frequent first. */
+  public synchronized List<Failed> failures() {
+    return failures.values().stream()
+        .sorted(Comparator.comparingLong(Failed::count).reversed())
+        .toList();
   }
 
   /** How an operation ended. */

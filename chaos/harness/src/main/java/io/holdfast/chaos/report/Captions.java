@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Short descriptions of a run, shared by its page, the index and the nightly summary. */
-final class Captions {
+public final class Captions {
   private static final int NAMED_MAX = 4;
   private static final int COMMIT_CHARACTERS = 8;
   private static final int REASON_CHARACTERS_MAX = 200;
@@ -46,7 +46,8 @@ final class Captions {
     return names.size() <= NAMED_MAX ? String.join(", ", names) : count(names.size(), noun);
   }
 
-  static String count(long number, String noun) {
+  /** For example "1 peer" or "3 peers". */
+  public static String count(long number, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
   }
 

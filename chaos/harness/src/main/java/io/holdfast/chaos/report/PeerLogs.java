@@ -37,7 +37,9 @@ final class PeerLogs {
                 .skip(Math.max(0, lines.size() - LOG_LINES_MAX))
                 .map(line -> zero.map(it -> onRunClock(line, it)).orElse(line))
                 .collect(Collectors.joining("\n"));
-        String counts = lines.size() + " lines, " + loud + " warnings or errors";
+        String counts =
+            Captions.count(lines.size(), "line")
+                + (loud == 0 ? "" : ", " + loud + " with WARN or ERROR");
         fold(html, "peer " + peer + ": log of " + counts, tail);
       }
       Path metrics = files.resolve("metrics.txt");

@@ -78,10 +78,10 @@ public final class ResultsPage {
             words.add(String.format(Locale.ROOT, "%d %s (%s)", some.size(), word, minutes(some))));
     return String.format(
         Locale.ROOT,
-        "Total: %d runs, %s, %d faults, %d operations: %s.",
-        records.size(),
+        "Total: %s, %s, %s, %d operations: %s.",
+        Captions.count(records.size(), "run"),
         minutes(records),
-        records.stream().mapToInt(it -> it.faults().size()).sum(),
+        Captions.count(records.stream().mapToInt(it -> it.faults().size()).sum(), "fault"),
         records.stream().mapToLong(it -> it.outcome().operations()).sum(),
         words.isEmpty() ? "none" : String.join(", ", words));
   }

@@ -61,6 +61,7 @@ public final class RunPage {
     violations();
     verdicts();
     faults(new Figures(history));
+    failures();
     settings();
     body.append(PeerLogs.section(folder, record)).append("</main>\n");
     return framed("Chaos run " + record.id(), body.toString());
@@ -143,8 +144,8 @@ public final class RunPage {
     body.append(Html.tile(Html.count(outcome.unknown()), "unknown outcomes"));
     body.append(
         Html.tile(ifRecorded(counted + " of " + record.faults().size()), "faults met traffic"));
-    body.append(
-        Html.tile(ifRecorded(Html.count(outcome.leaderChanges().size())), "leaders observed"));
+    int leaders = outcome.leaderChanges().size();
+    body.append(Html.tile(leaders == 0 ? NOT_RECORDED : Html.count(leaders), "leaders observed"));
     body.append(
         Html.tile(Html.seconds(outcome.longestGapMillis()), "longest time without a grant"));
     body.append(
@@ -230,6 +231,10 @@ public final class RunPage {
       }
       body.append("</details>\n");
     }
+    record.judged().stream()
+        .flatMap(judged -> judged.sentences().stream())
+        .filter(sentence -> sentence.startsWith(Judged.NOT_CHECKED))
+        .forEach(sentence -> body.append(Html.format("<p>%s</p>\n", sentence)));
     body.append("<p class=\"quiet\">Line numbers refer to the workload&#39;s history, linked");
     body.append(" under Checks.</p></section>\n");
   }
@@ -272,7 +277,7 @@ public final class RunPage {
                 Column.of("Verdict"),
                 Column.number("Operations"),
                 Column.of("Evidence")),
-            record.judged().stream().map(RunPage::row).toList()));
+            record.judged().stream().map(this::verdictRow).toList()));
     for (Judged judged : record.judged()) {
       if (!judged.sentences().isEmpty()) {
         body.append("<details").append(markers.isEmpty() ? " open" : "").append("><summary>");
@@ -286,13 +291,14 @@ public final class RunPage {
     body.append(".</p></section>\n");
   }
 
-  private static List<String> row(Judged judged) {
+  private List<String> verdictRow(Judged judged) {
+    String shown = record.shown(judged);
     String page = judged.page();
     return List.of(
         Html.text(judged.workload())
             + (judged.mustHold() ? "" : " <span class=\"quiet\">expected to fail</span>"),
         Html.text(judged.rule()),
-        Html.word(judged.conclusion(), judged.conclusion()),
+        Html.word(shown.equals(judged.conclusion()) ? shown : "unknown", shown),
         judged.workload().equals("cluster")
             ? Captions.count(judged.operations(), "term")
             : Html.count(judged.operations()),
@@ -344,6 +350,24 @@ public final class RunPage {
         Html.seconds(fault.recoveryMillis()));
   }
 
+  private void failures() {
+    if (record.failures().isEmpty()) {
+      return;
+    }
+    body.append("<section class=\"card\"><h2>Failed operations</h2>");
+    body.append(
+        Html.table(
+            List.of(
+                Column.nowrap("Error"), Column.number("Operations"), Column.of("Sample message")),
+            record.failures().stream()
+                .map(
+                    it ->
+                        List.of(
+                            Html.text(it.error()), Html.count(it.count()), Html.text(it.message())))
+                .toList()));
+    body.append("</section>\n");
+  }
+
   private void settings() {
     RunRecord.Settings settings = record.settings();
     body.append(
@@ -371,7 +395,8 @@ public final class RunPage {
     }
     body.append("</table>\n<p>Files: ");
     for (String file :
-        List.of("history.jsonl", "schedule.json", "samples.jsonl", "run.json", "peers/")) {
+        List.of(
+            "history.jsonl", "schedule.json", "samples.jsonl", "run.json", "peers/", "clients/")) {
       if (Files.exists(folder.path().resolve(file))) {
         body.append(Html.link(file, file)).append(' ');
       }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems sentences about errors that are not in the history
  * @param findings the same errors as values
  * @param notTested each fault type and workload that did not count, with the reason
+ * @param failures the operations that ended with an error; empty if the run did not count them
  */
 public record RunRecord(
     String id,
@@ -30,7 +31,8 @@ public record RunRecord(
     List<Fault> faults,
     List<Judged> judged,
     List<Finding> findings,
-    List<Fact> notTested) {
+    List<Fact> notTested,
+    List<Failures> failures) {
 
   /** Name of the fact that holds the name of the system under test. */
   public static final String SYSTEM = "System";
@@ -41,10 +43,44 @@ public record RunRecord(
   /** Name of the fact that holds the wall-clock time at which the run's clock read zero. */
   public static final String TIME_ZERO = "Time zero";
 
+  /** Name of the fact that says why a run stopped early. */
+  public static final String STOPPED = "Stopped early";
+
   /** Completes the records of earlier versions. */
   public RunRecord {
     findings = findings == null ? Finding.ofProblems(problems) : findings;
     notTested = notTested == null ? unsupported(settings) : notTested;
+    failures = failures == null ? List.of() : failures;
+  }
+
+  /** A record without counts of failed operations. */
+  public RunRecord(
+      String id,
+      String startedAt,
+      String command,
+      String conclusion,
+      List<String> reasons,
+      List<String> problems,
+      Settings settings,
+      Outcome outcome,
+      List<Fault> faults,
+      List<Judged> judged,
+      List<Finding> findings,
+      List<Fact> notTested) {
+    this(
+        id,
+        startedAt,
+        command,
+        conclusion,
+        reasons,
+        problems,
+        settings,
+        outcome,
+        faults,
+        judged,
+        findings,
+        notTested,
+        List.of());
   }
 
   /** A record whose problems are only sentences. */
@@ -112,7 +148,7 @@ public record RunRecord(
   public RunRecord concluded(String word, List<String> why, List<Judged> verdicts) {
     return new RunRecord(
         id, startedAt, command, word, why, problems, settings, outcome, faults, verdicts, findings,
-        notTested);
+        notTested, failures);
   }
 
   /** The same with other results. */
@@ -129,8 +165,25 @@ public record RunRecord(
         made,
         judged,
         findings,
-        untested);
+        untested,
+        failures);
   }
+
+  /** A verdict as tables show it: a workload that did not count is not called valid. */
+  public String shown(Judged verdict) {
+    String name = "workload " + verdict.workload();
+    boolean untested = notTested.stream().anyMatch(it -> it.name().equals(name));
+    return untested && !verdict.conclusion().equals("invalid")
+        ? "not tested"
+        : verdict.conclusion();
+  }
+
+  /**
+   * The operations that ended with one error.
+   *
+   * @param message of one of them; empty if none had one
+   */
+  public record Failures(String error, long count, String message) {}
 
   /**
    * Something that a check found wrong.
@@ -337,6 +390,9 @@ public record RunRecord(
       List<String> sentences,
       List<Violation> violations,
       List<Finding> findings) {
+    /** Begins the sentence about the keys that the checker left out after a violation. */
+    public static final String NOT_CHECKED = "Not checked: ";
+
     /** Records of earlier versions have no violations or findings. */
     public Judged {
       violations = violations == null ? List.of() : List.copyOf(violations);

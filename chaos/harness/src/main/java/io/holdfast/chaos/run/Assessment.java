@@ -55,7 +55,8 @@ public final class Assessment {
             faults,
             List.of(),
             findings,
-            List.of());
+            List.of(),
+            course.failures());
     return conclude(folder, draft, history, traffic, Subject.save(settings));
   }
 
@@ -107,7 +108,11 @@ public final class Assessment {
       promises.put(name, workload.description());
       judged.addAll(judge.judge(workload));
       Optional<String> lack =
-          traffic.tooLittle(workload, draft).or(() -> judge.missingEvidence(workload));
+          draft
+              .fact(RunRecord.STOPPED)
+              .map(why -> "the run stopped early")
+              .or(() -> traffic.tooLittle(workload, draft))
+              .or(() -> judge.missingEvidence(workload));
       if (lack.isPresent()) {
         lacks.add(name + ": " + lack.get());
         untested.add(new Fact("workload " + name, lack.get()));

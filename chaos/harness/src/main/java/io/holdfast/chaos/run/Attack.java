@@ -124,9 +124,7 @@ public final class Attack {
     ClientProcesses.Access access = new ClientProcesses.Access(system.dialect(), Map.of(), "");
     try (ClientProcesses clients =
         ClientProcesses.start(system, ClientProcesses.COUNT_DEFAULT, access)) {
-      RunRecord record = run(folder, clients.withFaults(testbed), clients);
-      clients.collect(folder.resolve("clients"));
-      return record;
+      return run(folder, clients.withFaults(testbed), clients);
     }
   }
 

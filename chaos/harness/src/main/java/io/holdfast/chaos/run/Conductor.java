@@ -1,5 +1,6 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.clients.ExistingCluster;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
@@ -7,6 +8,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.workload.Problems;
@@ -24,7 +26,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Runs one attack: warm-up, faults, healing, drain, final reads, comparison of the replicas,
@@ -50,6 +54,15 @@ public final class Conductor {
   private final Progress progress;
   private final RunFolder folder;
   private final Problems problems = new Problems();
+  private final CompletableFuture<Breach> breach = new CompletableFuture<>();
+
+  /** How a driver broke the protocol. Later problems may follow from that, so they do not count. */
+  private record Breach(String how, List<Problem> earlier) {}
+
+  /** Ends the phases of a run after a {@link Breach}. */
+  private static final class Stopped extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
 
   /** A run that has not begun. */
   public Conductor(Testbed testbed, RunSettings settings, Progress progress) {
@@ -82,7 +95,20 @@ public final class Conductor {
       List<RunRecord.LeaderChange> leaderChanges,
       String digest,
       List<Fact> unsupported,
-      List<Fact> facts) {}
+      List<Fact> facts,
+      List<RunRecord.Failures> failures) {
+    /** A course whose failed operations were not counted. */
+    public Course(
+        long healMillis,
+        long endMillis,
+        List<FaultDriver.Made> faults,
+        List<RunRecord.LeaderChange> leaderChanges,
+        String digest,
+        List<Fact> unsupported,
+        List<Fact> facts) {
+      this(healMillis, endMillis, faults, leaderChanges, digest, unsupported, facts, List.of());
+    }
+  }
 
   /**
    * Runs the attack.
@@ -97,7 +123,13 @@ public final class Conductor {
     Path work = Files.createTempDirectory("holdfast-chaos");
     progress.say("run directory " + settings.folder());
     String verb = settings.on().equals(ExistingCluster.ON) ? "using" : "starting";
-    progress.say("seed %s; %s %s peers".formatted(settings.seed(), verb, settings.peers()));
+    progress.say(
+        "seed %s; %s %s"
+            .formatted(settings.seed(), verb, Captions.count(settings.peers(), "peer")));
+    if (settings.driver() instanceof ClientProcesses clients) {
+      var unused =
+          clients.breach().thenAccept(how -> breach.complete(new Breach(how, problems.all())));
+    }
     Course course;
     try (ClusterUnderTest cluster =
         testbed.create(settings.peers(), work, settings.peerSettings())) {
@@ -106,7 +138,8 @@ public final class Conductor {
       Files.deleteIfExists(work);
     }
     progress.say("checking the history");
-    return new Assessment(settings, folder, problems.all()).assess(startedAt, course);
+    List<Problem> counted = breach.isDone() ? breach.join().earlier() : problems.all();
+    return new Assessment(settings, folder, counted).assess(startedAt, course);
   }
 
   private Course attack(ClusterUnderTest cluster) throws IOException, InterruptedException {
@@ -122,31 +155,51 @@ public final class Conductor {
                 cluster.clientAddresses(), settings.driver(), settings.seed(), this::broken)) {
       facts.add(Provenance.timeZero(environment.nowNanos()));
       Recorder recorder = new Recorder(history, environment::nowNanos);
-      Clock clock = new Clock(environment, recorder, progress);
+      Clock clock = new Clock(environment, recorder, progress, breach);
       FaultDriver driver = new FaultDriver(cluster, recorder, environment::nowNanos, progress);
       try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos)) {
         List<Workload.Running> running = startWorkloads(environment, recorder);
         long limit = settings.timeLimit().toMillis();
         FaultPlan plan = plan(usable, Math.min(LEAD_MILLIS_MAX, limit / 6), limit);
-        warmUp(recorder, clock);
-        makeFaults(plan, usable, driver, clock);
-        // However slow the last fault and its recovery, the workloads get their time after it.
-        driver.awaitTraffic();
-        clock.waitUntil(clock.nowMillis() + limit - plan.endMillis());
-        recorder.mark("harness", "phase", "heal");
-        long healed = heal(cluster, clock, facts);
-        clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
-        finish(environment, recorder, running);
-        String digest = new Digests(cluster, problems, clock::nowMillis).compare();
-        progress.say(digest);
+        long healed = Long.MAX_VALUE;
+        String digest = "not compared";
+        try {
+          warmUp(recorder, clock);
+          makeFaults(plan, usable, driver, clock);
+          // However slow the last fault and its recovery, the workloads get their time after it.
+          driver.awaitTraffic();
+          clock.waitUntil(clock.nowMillis() + limit - plan.endMillis());
+          recorder.mark("harness", "phase", "heal");
+          healed = heal(cluster, clock, facts);
+          clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
+          finish(environment, recorder, running, clock);
+          digest = new Digests(cluster, problems, clock::nowMillis).compare();
+          progress.say(digest);
+          clock.stopIfBreached();
+        } catch (Stopped stopped) {
+          facts.add(new Fact(RunRecord.STOPPED, breach.join().how()));
+          progress.say(FaultDriver.at(clock.nowMillis()) + "stopped: a driver broke the protocol");
+        }
         long end = clock.nowMillis();
         saveMetrics(cluster);
         facts.addAll(cluster.facts());
         driver.overlap().ifPresent(facts::add);
         return new Course(
-            healed, end, driver.made(), sampler.changes(), digest, unsupported, facts);
+            Math.min(healed, end),
+            end,
+            driver.made(),
+            sampler.changes(),
+            digest,
+            unsupported,
+            facts,
+            recorder.failures().stream()
+                .map(it -> new RunRecord.Failures(it.error(), it.count(), it.message()))
+                .toList());
       } finally {
         cluster.collect(folder.peers());
+        if (settings.driver() instanceof ClientProcesses clients) {
+          clients.collect(folder.path().resolve("clients"));
+        }
       }
     }
   }
@@ -269,19 +322,19 @@ public final class Conductor {
   }
 
   private void finish(
-      RealEnvironment environment, Recorder recorder, List<Workload.Running> running)
+      RealEnvironment environment, Recorder recorder, List<Workload.Running> running, Clock clock)
       throws InterruptedException, IOException {
     recorder.mark("harness", "phase", "drain");
     long began = environment.nowNanos();
     for (Workload.Running each : running) {
-      if (!environment.await(each::drain, DRAIN_MILLIS_MAX)) {
+      if (!clock.await(each::drain, DRAIN_MILLIS_MAX)) {
         problem(
             environment.nowNanos(), "clients did not finish within 60 s after the faults ended");
       }
     }
     recorder.mark("harness", "phase", "final reads");
     for (Workload.Running each : running) {
-      if (!environment.await(each::finish, FINISH_MILLIS_MAX)) {
+      if (!clock.await(each::finish, FINISH_MILLIS_MAX)) {
         problem(environment.nowNanos(), "final reads did not end within 3 minutes");
       }
     }
@@ -312,18 +365,37 @@ public final class Conductor {
     problem(0, "a workload threw an exception: " + thrown);
   }
 
-  /** Waits, and reports the progress of the run meanwhile. */
-  private record Clock(RealEnvironment environment, Recorder recorder, Progress progress) {
+  /** Waits, and reports the progress of the run meanwhile. A breach ends every wait. */
+  private record Clock(
+      RealEnvironment environment,
+      Recorder recorder,
+      Progress progress,
+      CompletableFuture<Breach> breach) {
     private static final long TICK_MILLIS = 500;
 
     long nowMillis() {
       return TimeUnit.NANOSECONDS.toMillis(environment.nowNanos());
     }
 
+    boolean await(Supplier<CompletableFuture<Void>> task, long millis) throws InterruptedException {
+      boolean ended =
+          environment.await(
+              () -> CompletableFuture.anyOf(task.get(), breach).thenRun(() -> {}), millis);
+      stopIfBreached();
+      return ended;
+    }
+
+    void stopIfBreached() {
+      if (breach.isDone()) {
+        throw new Stopped();
+      }
+    }
+
     void waitUntil(long millis) throws InterruptedException {
       long left = millis - nowMillis();
       while (left > 0) {
         TimeUnit.MILLISECONDS.sleep(Math.min(left, TICK_MILLIS));
+        stopIfBreached();
         Recorder.Counts counts = recorder.counts();
         progress.tick(
             "%s%s operations, %s ok, %s refused, %s unknown"

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
@@ -130,7 +131,20 @@ final class Judge {
           model,
           new ReportContext(name, command, facts));
       Counterexamples found = new Counterexamples(history, verdict, folder.path().resolve(file));
-      List<String> sentences = sentences(verdict, found);
+      List<String> sentences = new ArrayList<>(sentences(verdict, found));
+      long skipped =
+          verdict.partitions().stream()
+              .filter(
+                  it ->
+                      it.evidence() instanceof Evidence.Undecided why
+                          && why.cause() == Evidence.Cause.STOPPED)
+              .count();
+      if (skipped > 0) {
+        sentences.add(
+            Judged.NOT_CHECKED
+                + "%s of %s, because the check stops at a violation. To check all, run in the run's directory: %s check --all-keys --model %s %s"
+                    .formatted(Captions.count(skipped, "more lock"), name, launcher, rule, file));
+      }
       return new Judged(
           workload.name(),
           rule,

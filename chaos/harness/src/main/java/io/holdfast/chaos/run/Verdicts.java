@@ -21,13 +21,18 @@ final class Verdicts {
   static RunRecord concluded(RunRecord draft, List<Judged> judged, List<String> lacks) {
     Conclusion conclusion = draft.problems().isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
     List<String> reasons = new ArrayList<>();
+    // What a run lacks after an early stop follows from that stop.
+    Optional<String> stopped = draft.fact(RunRecord.STOPPED);
     for (Judged verdict : judged) {
       conclusion = conclusion.and(conclusion(verdict));
-      reason(verdict).ifPresent(reasons::add);
+      if (stopped.isEmpty() || conclusion(verdict) == Conclusion.INVALID) {
+        reason(verdict).ifPresent(reasons::add);
+      }
     }
     reasons.addAll(draft.problems());
-    reasons.addAll(lacks);
-    conclusion = lacks.isEmpty() ? conclusion : conclusion.and(Conclusion.UNKNOWN);
+    reasons.addAll(stopped.map(List::of).orElse(lacks));
+    conclusion =
+        lacks.isEmpty() && stopped.isEmpty() ? conclusion : conclusion.and(Conclusion.UNKNOWN);
     return draft.concluded(conclusion.word(), reasons, judged);
   }
 

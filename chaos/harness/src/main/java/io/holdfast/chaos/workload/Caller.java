@@ -221,7 +221,7 @@ public final class Caller {
                 // A refused release proves that the hold is over, and so does the lease. A release
                 // that goes on in the background may still take effect.
                 unknown++;
-                open.info(Outcomes.failure(failure).error());
+                open.info(Outcomes.failure(failure));
                 becomeAnother();
               }
               return null;
@@ -251,7 +251,7 @@ public final class Caller {
             (reading, failure) -> {
               if (failure != null) {
                 // A read changes nothing, whatever its outcome.
-                open.fail(Outcomes.failure(failure).error());
+                open.fail(Outcomes.failure(failure));
               } else if (reading.token() == 0) {
                 open.ok(Value.token(0));
               } else {
