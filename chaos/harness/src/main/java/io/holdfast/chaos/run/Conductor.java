@@ -167,7 +167,8 @@ public final class Conductor {
           warmUp(recorder, clock);
           makeFaults(plan, usable, driver, clock);
           // However slow the last fault and its recovery, the workloads get their time after it.
-          driver.awaitTraffic();
+          driver.awaitTraffic(breach::isDone);
+          clock.stopIfBreached();
           clock.waitUntil(clock.nowMillis() + limit - plan.endMillis());
           recorder.mark("harness", "phase", "heal");
           healed = heal(cluster, clock, facts);

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +148,12 @@ public final class FaultDriver implements AutoCloseable {
 
   /** Waits, for a limited time, until a fault that began now would count. */
   void awaitTraffic() throws InterruptedException {
-    gate.await(gate::isCovered);
+    awaitTraffic(() -> false);
+  }
+
+  /** The same, unless or until the run has stopped. */
+  void awaitTraffic(BooleanSupplier stopped) throws InterruptedException {
+    gate.await(() -> stopped.getAsBoolean() || gate.isCovered());
   }
 
   /** Whether every lane has healed its last fault. */
