@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Relay implements AutoCloseable {
   private static final String LOOPBACK = "127.0.0.1";
   private static final int CONNECT_MILLIS_MAX = 2_000;
+  private static final int RESPONSE_MILLIS_MAX = 30_000;
 
   /** Where data is going. */
   public enum Direction {
@@ -135,7 +136,7 @@ public final class Relay implements AutoCloseable {
           if (copy(Dialect.chunks(client.getInputStream()), server, peer, Direction.TO_PEER)) {
             // A client that has stopped sending may still wait for a response.
             server.shutdownOutput();
-            toClient.join();
+            toClient.join(RESPONSE_MILLIS_MAX);
           }
         });
   }

@@ -265,7 +265,6 @@ public final class FaultDriver implements AutoCloseable {
       String description = nemesis.name();
       String verified = null;
       String error = null;
-      long stopMillis;
       try {
         injection = nemesis.inject(cluster, reservation);
         begin();
@@ -288,11 +287,11 @@ public final class FaultDriver implements AutoCloseable {
         if (error != null) {
           error += haltUnlessRecovered(reservation.targets());
         }
-        stopMillis = nowMillis();
+        long stopMillis = nowMillis();
         gate.faultEnded(this, stopMillis);
         active.remove(entry);
+        made.add(new Made(planned, startMillis, stopMillis, description, verified, error));
       }
-      made.add(new Made(planned, startMillis, stopMillis, description, verified, error));
       progress.say(
           at(nowMillis())
               + nemesis.name()

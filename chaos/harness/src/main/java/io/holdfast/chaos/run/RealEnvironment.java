@@ -139,5 +139,11 @@ final class RealEnvironment implements Environment, AutoCloseable {
   @Override
   public void close() {
     loop.shutdownNow();
+    try {
+      // The loop may be in the middle of a line of the history.
+      boolean unused = loop.awaitTermination(10, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
