@@ -5,6 +5,7 @@ import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.ReplyKind;
 import io.holdfast.api.Request;
+import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandCodec;
@@ -225,7 +226,7 @@ final class LeaderRequests {
         finish(call, foreign(session));
         return;
       }
-      if (view.isEmpty() && !(call.request() instanceof Request.CloseSession)) {
+      if (view.isEmpty()) {
         writeForUnknownSession(call, session);
         return;
       }
@@ -263,11 +264,24 @@ final class LeaderRequests {
         () -> {
           if (context.machine().session(session).isPresent()) {
             write(call);
+          } else if (call.request() instanceof Request.CloseSession) {
+            finish(call, replies.of(call.request(), session, closeOfAbsent(session)));
           } else {
             finish(
                 call, Replies.sessionEnded(session, "is not open: it has ended or never existed"));
           }
         });
+  }
+
+  /** Not through the log, where another principal's opening with this id may come first. */
+  private CommandResult closeOfAbsent(long session) {
+    SessionEnd end = context.machine().sessionEnd(session).orElse(null);
+    if (end == null) {
+      return new CommandResult.UnknownSession(session);
+    }
+    return end == SessionEnd.CLOSED
+        ? new CommandResult.SessionClosed(session)
+        : new CommandResult.SessionExpired(session, end);
   }
 
   private void acquireWithNewSession(Call call) {

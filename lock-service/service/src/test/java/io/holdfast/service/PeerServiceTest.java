@@ -410,6 +410,20 @@ class PeerServiceTest {
   }
 
   @Test
+  void anotherPrincipalCannotCloseASessionWhoseOpeningIsInFlight() {
+    ServiceCluster cluster = new ServiceCluster(16);
+    ServiceCluster.Client client = cluster.client(cluster.settledLeader());
+    long next = client.openSession("a", 10_000) + 1;
+
+    long opening = client.sendAs("owner", new Request.OpenSession("b", 10_000, "test"));
+    long closing = client.sendAs("another", new Request.CloseSession(next));
+
+    assertThat(client.await(opening)).isEqualTo(new Reply.SessionOpened(next, 10_000, false));
+    assertThat(client.await(closing)).isInstanceOf(Reply.Failed.class);
+    assertThat(cluster.leader().machine().session(next)).isPresent();
+  }
+
+  @Test
   void aSessionBelongsToThePrincipalThatOpenedIt() {
     ServiceCluster cluster = new ServiceCluster(16);
     ServiceCluster.Client client = cluster.client(cluster.follower());
