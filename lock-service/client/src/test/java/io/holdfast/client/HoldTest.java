@@ -121,6 +121,17 @@ class HoldTest {
     assertThat(releasing).isCompleted();
   }
 
+  /** A leader of the former version takes an acquire under the name of a hold for its retry. */
+  @Test
+  void secondAcquireOfAnOwnerAvoidsTheNamesThatAPresentLeaderGives() {
+    Lease unused = script.held(client.lock("x").owner("import"), 4);
+    Request.Acquire first = last(Request.Acquire.class);
+    CompletableFuture<Lease> unusedSecond = client.lock("x").owner("import").acquireAsync();
+    assertThat(last(Request.Acquire.class).owner())
+        .isNotEqualTo(first.owner())
+        .doesNotMatch("import #[0-9]+");
+  }
+
   @Test
   void refusedReleaseOfALockThatAnotherHoldsIsReported() {
     Lease lease = script.held(client.lock("x").owner("import"), 4);

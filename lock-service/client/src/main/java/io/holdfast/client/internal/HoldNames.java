@@ -28,7 +28,8 @@ final class HoldNames {
     }
     String owner = label;
     while (isInUse(locks, owner)) {
-      owner = label + " #" + ++last;
+      // Not a bare number: at feature level 0, a leader adds " #" and the request id to an owner.
+      owner = label + " #n" + ++last;
     }
     for (String lock : locks) {
       inUse.add(new Name(lock, owner));
