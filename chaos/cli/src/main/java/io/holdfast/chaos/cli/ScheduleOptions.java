@@ -110,6 +110,10 @@ final class ScheduleOptions {
     if (tries == null || !record.conclusion().equals("invalid")) {
       return;
     }
+    if (record.fact(RunRecord.STOPPED).isPresent()) {
+      progress.say("not shrinking: a driver broke the protocol");
+      return;
+    }
     FaultPlan failing = FaultPlan.read(new RunFolder(settings.folder()).schedule());
     AtomicInteger runs = new AtomicInteger();
     FaultPlan smallest =
@@ -129,6 +133,9 @@ final class ScheduleOptions {
                   new Conductor(
                           testbed, again, new Schedule.Replayed(plan), Progress.to(line -> {}))
                       .run();
+              if (run.fact(RunRecord.STOPPED).isPresent()) {
+                throw new IOException("a driver broke the protocol while shrinking; see " + folder);
+              }
               progress.say(
                   "shrinking: run %d with %d faults is %s"
                       .formatted(runs.get(), plan.faults().size(), run.conclusion()));
