@@ -33,7 +33,6 @@
   </scm>
 
   <modules>
-    <module>fixtures</module>
     <module>checker</module>
     <module>lock-service</module>
     <module>chaos</module>

@@ -15,6 +15,7 @@
   <!-- Dependencies point one way: raft <- locks <- service <- server <- cli; api <- locks; api <- client <- cli. raft <- raft-sim, for simulations alone. Nothing depends on bench. -->
   <modules>
     <module>bom</module>
+    <module>fixtures</module>
     <module>raft</module>
     <module>raft-sim</module>
     <module>api</module>
