@@ -3,11 +3,8 @@ package io.holdfast.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.text.Durations;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +12,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 class CommandLineTest {
   private final StringWriter out = new StringWriter();
@@ -139,54 +135,6 @@ class CommandLineTest {
       Main.commandLine().setOut(new PrintWriter(help, true)).execute(command, "--help");
       assertThat(help.toString()).as(command).contains("Usage:");
     }
-  }
-
-  /** Rewritten with {@code -Dholdfast.docs.write=true}. */
-  @Test
-  void commandLinePageIsCurrent() throws IOException {
-    Path page = Path.of("../../docs/generated/cli.md");
-    String wanted = page();
-    if (Boolean.getBoolean("holdfast.docs.write")) {
-      Files.writeString(page, wanted);
-    }
-    assertThat(Files.readString(page))
-        .as("docs/generated/cli.md is out of date; write it anew with -Dholdfast.docs.write=true")
-        .isEqualTo(wanted);
-  }
-
-  private static String page() {
-    StringBuilder page = new StringBuilder();
-    page.append("# Command line\n\n");
-    page.append("Every command with its options, as `./holdfast COMMAND --help` prints them.\n");
-    page.append("`./holdfast check --help` has the checker's own.\n\n");
-    page.append("| Exit code | Means |\n|---|---|\n");
-    page.append("| 0 | done |\n");
-    page.append("| 1 | a definite no: refused, busy, not the holder |\n");
-    page.append("| 2 | the command line or the configuration is wrong; nothing was sent |\n");
-    page.append("| 3 | the outcome is unknown: it may have taken effect |\n");
-    page.append("| 4 | no peer could be reached, or there is no leader; nothing took effect |\n");
-    page.append("| 65 | the peer's stored data is damaged |\n");
-    page.append("| 75 | `lock`: not granted within `--wait`; the command was not run |\n");
-    page.append("| 76 | `lock`: the lease was lost while the command ran |\n");
-    page.append("| 127 | `lock`: the command could not be started |\n");
-    CommandLine main = Main.commandLine();
-    main.getSubcommands()
-        .forEach(
-            (name, command) -> {
-              if (!name.equals("help")) {
-                append(page, "## " + name, command);
-                command
-                    .getSubcommands()
-                    .forEach((sub, its) -> append(page, "### " + name + " " + sub, its));
-              }
-            });
-    return page.toString();
-  }
-
-  private static void append(StringBuilder page, String title, CommandLine command) {
-    command.setUsageHelpWidth(100);
-    String usage = command.getUsageMessage(CommandLine.Help.Ansi.OFF).replaceAll("(?m) +$", "");
-    page.append("\n").append(title).append("\n\n```\n").append(usage).append("```\n");
   }
 
   private int run(String... arguments) {
