@@ -143,6 +143,15 @@ public class ContainerCluster implements ClusterUnderTest {
     return node;
   }
 
+  /**
+   * A container of the system's image, not yet started, with an address of its own in the peers'
+   * network. The peers see all programs outside that network at one address. It gets the processor
+   * time that the others leave.
+   */
+  protected final GenericContainer<?> newClientMachine() {
+    return PeerContainers.apart(containers(1).plan(), image);
+  }
+
   /** What the system is told about a peer. */
   protected final SystemUnderTest.Peer describe(int peer) {
     return new SystemUnderTest.Peer(peer, List.copyOf(hosts), settings);

@@ -5,7 +5,6 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HealthCheck;
-import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.PortBinding;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import java.io.IOException;
@@ -29,6 +28,9 @@ import org.testcontainers.utility.MountableFile;
  * process. Where possible, each container competes for itself.
  */
 public final class PeerContainers {
+  /** The weight of a process with the nice value 19; a container's default is 1,024. */
+  private static final int LOW_CPU_SHARES = 15;
+
   private final DockerEngine engine;
   private final PeerPlan plan;
   private final GenericContainer<?> holder;
@@ -158,16 +160,29 @@ public final class PeerContainers {
 
   /** Connects a peer's container to the network and the volumes of its place. */
   private static void place(GenericContainer<?> node, PeerPlan plan, GenericContainer<?> holder) {
-    node.withNetworkMode("container:" + holder.getContainerId())
+    ofRun(node, plan)
+        .withNetworkMode("container:" + holder.getContainerId())
+        .withCreateContainerCmdModifier(
+            command -> command.getHostConfig().withMounts(List.of(plan.data(), plan.skew(true))));
+  }
+
+  /** A container in the peer's network, at another address and with a low priority. */
+  static GenericContainer<?> apart(PeerPlan plan, String image) {
+    return ofRun(idle(image), plan)
+        .withNetworkMode(plan.run())
+        .withCreateContainerCmdModifier(
+            command -> command.getHostConfig().withCpuShares(LOW_CPU_SHARES));
+  }
+
+  private static GenericContainer<?> ofRun(GenericContainer<?> container, PeerPlan plan) {
+    return container
         .withLabels(plan.labels())
         .withCreateContainerCmdModifier(
             command -> {
               // The run asks for readiness itself; health checks would only load a busy machine.
               command.withHealthcheck(new HealthCheck().withTest(List.of("NONE")));
-              HostConfig host = command.getHostConfig();
-              host.withMounts(List.of(plan.data(), plan.skew(true)));
               if (plan.rootCgroup()) {
-                host.withCgroupParent("/");
+                command.getHostConfig().withCgroupParent("/");
               }
             });
   }

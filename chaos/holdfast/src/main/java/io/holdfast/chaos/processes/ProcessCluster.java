@@ -6,6 +6,7 @@ import io.holdfast.chaos.cluster.Links;
 import io.holdfast.chaos.cluster.Links.Link;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
+import io.holdfast.chaos.holdfast.cluster.ClientProgram;
 import io.holdfast.chaos.holdfast.cluster.DataDirectories;
 import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
 import io.holdfast.chaos.holdfast.cluster.PeerProbe;
@@ -347,6 +348,11 @@ public final class ProcessCluster implements HoldfastCluster {
   @Override
   public Optional<StateDigest> digest(int peer) {
     return PeerProbe.digest(clientAddress(peer));
+  }
+
+  @Override
+  public ClientProgram startClient(Class<?> main, long seed) throws IOException {
+    return ProcessClient.start(main, seed, clientAddresses());
   }
 
   @Override

@@ -64,6 +64,14 @@ public interface HoldfastCluster extends ClusterUnderTest {
    */
   void restore(Path backup) throws IOException, InterruptedException;
 
+  /**
+   * Starts a client that can reach the peers from another address than the workloads' clients.
+   * Without authentication, a peer treats all connections from one address as one client.
+   *
+   * @param main uses only the JDK; its arguments are the seed and the peers' client addresses
+   */
+  ClientProgram startClient(Class<?> main, long seed) throws IOException;
+
   /** The value that the run gave this configuration key of the peers. */
   Optional<String> configured(String key);
 

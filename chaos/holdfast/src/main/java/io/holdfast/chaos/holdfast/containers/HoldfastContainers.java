@@ -2,6 +2,7 @@ package io.holdfast.chaos.holdfast.containers;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.containers.ContainerCluster;
+import io.holdfast.chaos.holdfast.cluster.ClientProgram;
 import io.holdfast.chaos.holdfast.cluster.DataDirectories;
 import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
 import io.holdfast.chaos.system.SystemUnderTest;
@@ -191,6 +192,15 @@ final class HoldfastContainers extends ContainerCluster implements HoldfastClust
     } finally {
       Folders.delete(work);
     }
+  }
+
+  @Override
+  public ClientProgram startClient(Class<?> main, long seed) throws IOException {
+    List<String> addresses =
+        peers().stream()
+            .map(peer -> describe(peer).host() + ":" + ContainerSettings.CLIENT_PORT)
+            .toList();
+    return ContainerClient.start(newClientMachine(), main, seed, addresses);
   }
 
   @Override

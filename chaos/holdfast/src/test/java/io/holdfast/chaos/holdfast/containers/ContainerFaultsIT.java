@@ -10,12 +10,15 @@ import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.fixtures.Waits;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -85,6 +88,29 @@ class ContainerFaultsIT {
     }
     cluster.startAll(PATIENCE);
     assertThat(cluster.leader()).isPresent();
+  }
+
+  /** At the workloads' address, it would use up their share of a peer. */
+  @Test
+  void neighbourHasAnAddressOfItsOwn(@TempDir Path logs) throws Exception {
+    Nemesis neighbour =
+        TESTBED.nemeses().stream().filter(it -> it.name().equals("neighbour")).findAny().get();
+    Pattern complaint = Pattern.compile("client ([0-9.]+)\\S* violated the protocol");
+    Nemesis.Injection injection = neighbour.inject(cluster, new Random(1));
+    try {
+      Matcher named =
+          Waits.await("a peer's complaint about the neighbour")
+              .until(
+                  () -> {
+                    cluster.collect(logs);
+                    return complaint.matcher(Files.readString(logs.resolve("peer-1/peer.log")));
+                  },
+                  Matcher::find);
+      // Programs on the engine's machine come from the network's gateway.
+      assertThat(named.group(1)).startsWith("10.213.").doesNotEndWith(".1");
+    } finally {
+      injection.heal();
+    }
   }
 
   @Test
