@@ -24,7 +24,7 @@ class PublishedTest {
 
   private static List<String> published() throws IOException {
     try (Stream<Path> files =
-        Stream.of("fixtures", "checker", "lock-service", "chaos", "docs")
+        Stream.of("checker", "lock-service", "chaos", "docs")
             .flatMap(folder -> poms(Page.ROOT.resolve(folder)))) {
       return files
           .map(file -> Page.read(file).text())
