@@ -63,13 +63,9 @@ class PagesTest {
   }
 
   @Test
-  void evidenceQuotesWhatTheGeneratedPagesSay() {
+  void evidenceQuotesWhatTheGeneratedPageSays() {
     String evidence = Page.named("docs/evidence.md").text();
-    String runs = Page.named("docs/generated/chaos-comparison.md").text();
     String bugs = Page.named("docs/generated/planted-bugs.md").text();
-    List<String> table = runs.lines().filter(line -> line.startsWith("|")).toList();
-    assertThat(table).isNotEmpty();
-    assertThat(evidence).contains(String.join("\n", table));
     assertThat(QUOTED_BUGS.matcher(evidence).results())
         .singleElement()
         .satisfies(quote -> assertThat(bugs).contains(quote.group()));

@@ -96,6 +96,13 @@ public final class DistributedLock implements PlainLockSource {
    * Lease#release(Duration) keep the lock taken}. While a peer of the cluster is too old for
    * caching, each release goes to the service.
    *
+   * <p>In deadlock detection, a cached lock counts only while it is in use, and only the 16 oldest
+   * holds of a thread do. A cycle inside one client, such as a nested {@link #run}, is reported
+   * after 1 s; a shorter wait times out instead.
+   *
+   * <p>Futures are already complete if no message is needed. Holder lists show the owner of the
+   * acquire that obtained the hold. A lease that is dropped without a release is not logged.
+   *
    * @throws IllegalStateException if it is a semaphore or has a {@link #maxHold}; these throw it
    *     too if they come later
    * @see ClientBuilder#cacheIdleTime

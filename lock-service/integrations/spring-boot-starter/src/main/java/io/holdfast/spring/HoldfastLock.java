@@ -21,6 +21,28 @@ import java.lang.annotation.Target;
  *
  * <p>Works through Spring's proxies: not for private, static and final methods, which are refused
  * at the start, and not for calls within one object or Spring's own calls of lifecycle methods.
+ *
+ * <h2>Rare cases</h2>
+ *
+ * <ul>
+ *   <li>Reentrant calls do not exclude each other, so two that return futures can overlap. Chain
+ *       them.
+ *   <li>A blocking method has no Reactor context. If it is called from a guarded publisher ({@code
+ *       Mono.fromCallable}) or from the work of a guarded future, it waits for its caller's lock
+ *       until {@link #waitFor} expires. Call an unannotated method instead.
+ *   <li>Work that ignores a publisher's cancellation continues without the lock, such as a blocking
+ *       call on another scheduler or a {@code flatMap} sibling after an error ({@code
+ *       flatMapDelayError} waits for it).
+ *   <li>For return types such as {@code Object} or {@code List<?>}, futures in the runtime value
+ *       keep the lock, also inside futures, arrays, JDK collections and {@code Optional}. The call
+ *       waits for them unless it returns a {@code CompletionStage}.
+ *   <li>The caller's transaction is not detected if its manager has synchronization disabled, or
+ *       across a {@code Flow.Publisher}, which carries no Reactor context.
+ *   <li>After a cancellation, the lock does not wait for the commit of a reactive transaction that
+ *       began in a nested call.
+ *   <li>With {@link WhenBusy#SKIP}, if a request is granted after its session was lost, all
+ *       instances skip the job for up to one session TTL, as after a crash of the holder.
+ * </ul>
  */
 @Documented
 @Target(ElementType.METHOD)
@@ -32,6 +54,9 @@ public @interface HoldfastLock {
    * null. Placeholders as <code>${app.region}</code> are replaced as well. {@code
    * "accounts/{*ids}"} takes one lock for each element of a collection or array, all or nothing.
    * Names are made by {@link io.holdfast.client.LockNames}.
+   *
+   * <p>A value is rendered with {@code toString()}, a {@code byte[]} as hex, and other arrays as
+   * {@code [a, b]}. Identity strings such as {@code Order@1b6d3586} are rejected.
    */
   String value();
 
