@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -116,11 +117,15 @@ final class ScheduleOptions {
     }
     FaultPlan failing = FaultPlan.read(new RunFolder(settings.folder()).schedule());
     AtomicInteger runs = new AtomicInteger();
+    AtomicBoolean broken = new AtomicBoolean();
     FaultPlan smallest =
         Shrinker.shrink(
             failing,
             tries,
             plan -> {
+              if (broken.get()) {
+                return false;
+              }
               Path folder =
                   settings.folder().resolve("shrink").resolve("run-" + runs.incrementAndGet());
               RunSettings again =
@@ -134,7 +139,9 @@ final class ScheduleOptions {
                           testbed, again, new Schedule.Replayed(plan), Progress.to(line -> {}))
                       .run();
               if (run.fact(RunRecord.STOPPED).isPresent()) {
-                throw new IOException("a driver broke the protocol while shrinking; see " + folder);
+                progress.say("shrinking stops: a driver broke the protocol; see " + folder);
+                broken.set(true);
+                return false;
               }
               progress.say(
                   "shrinking: run %d with %d faults is %s"

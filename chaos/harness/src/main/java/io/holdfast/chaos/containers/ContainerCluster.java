@@ -145,8 +145,8 @@ public class ContainerCluster implements ClusterUnderTest {
 
   /**
    * A container of the system's image, not yet started, with an address of its own in the peers'
-   * network. The peers see all programs outside that network at one address. It gets the processor
-   * time that the others leave.
+   * network. The peers see all programs outside that network at one address. It has the lowest CPU
+   * weight, which counts only among sibling control groups.
    */
   protected final GenericContainer<?> newClientMachine() {
     return PeerContainers.apart(containers(1).plan(), image);

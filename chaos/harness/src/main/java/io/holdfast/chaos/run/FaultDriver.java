@@ -164,6 +164,7 @@ public final class FaultDriver implements AutoCloseable {
   /** Stops the lanes, and waits until they have healed their faults. */
   @Override
   public void close() {
+    halted = true; // Testcontainers swallows interrupts.
     threads.forEach(Thread::interrupt);
     try {
       for (Thread thread : threads) {

@@ -49,8 +49,14 @@ final class ContainerClient implements ClientProgram {
     return machine.getLogs(OutputType.STDOUT).lines().findFirst().orElse("");
   }
 
+  /** Not {@code stop()}, which hides a refusal. */
   @Override
   public void kill() {
-    machine.stop();
+    machine
+        .getDockerClient()
+        .removeContainerCmd(machine.getContainerId())
+        .withForce(true)
+        .withRemoveVolumes(true)
+        .exec();
   }
 }

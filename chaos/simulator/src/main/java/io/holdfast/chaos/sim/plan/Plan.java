@@ -138,10 +138,6 @@ public record Plan(
     }
     addAimed(draws.of("aimed", 0), faults);
     addRare(draws.of("rare", 0), faults);
-    Long fixedMillis = options.faultMillis();
-    if (fixedMillis != null && fixedMillis < LONG_LIFE_MILLIS_MIN) {
-      faults.remove(Fault.LONG_LIFE); // Its faults are too far apart for a short run.
-    }
     if (faults.contains(Fault.LONG_LIFE)) {
       faults.removeAll(Fault.NOT_IN_LONG_LIVES);
     }
