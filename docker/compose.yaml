@@ -2,6 +2,9 @@
 # Clients of this machine reach the peers at localhost:7071, 7072 and 7073. Read by compose v2 and by v1 (docker-compose).
 x-peer: &peer
   image: holdfast/peer
+  # That name on Docker Hub is not ours. Compose v1 ignores the policy, but does not pull what it can build.
+  pull_policy: never
+  build: {context: .., dockerfile: docker/Dockerfile}
   restart: unless-stopped
   stop_grace_period: 15s
   # A peer writes to /data alone, and needs no more than this.

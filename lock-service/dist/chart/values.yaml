@@ -3,10 +3,12 @@
 replicas: 3
 
 image:
+  # The name that docker/build-images.sh gives. Push that image to your registry, and name it here.
   repository: holdfast/peer
   # Default: the version of the application.
   tag: ""
-  pullPolicy: IfNotPresent
+  # Default: IfNotPresent, but Never for holdfast/peer, which on Docker Hub is not ours.
+  pullPolicy: ""
   pullSecrets: []
 
 # Further keys of docs/generated/configuration.md, such as 'session.ttl-min-millis: 2000'. The chart sets cluster.*,

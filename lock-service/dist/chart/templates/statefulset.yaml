@@ -103,7 +103,7 @@ spec:
       containers:
         - name: peer
           image: "{{ .Values.image.repository }}:{{ include "holdfast.text" (.Values.image.tag | default .Chart.AppVersion) }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          imagePullPolicy: {{ .Values.image.pullPolicy | default (eq .Values.image.repository "holdfast/peer" | ternary "Never" "IfNotPresent") }}
           args:
             - pod
             - --name=$(POD_NAME)

@@ -237,6 +237,19 @@ class ChartTest {
             "--set=log.level=debug");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "image.tag, 1, Never",
+    "image.repository, registry.example/holdfast, IfNotPresent",
+    "image.pullPolicy, Always, Always"
+  })
+  void theDefaultImageIsPulledOnlyOnRequest(String key, String value, String policy)
+      throws IOException {
+    Container peer = peer(objects(template(CHART, "shop", "locks").set(key, value)));
+
+    assertThat(peer.getImagePullPolicy()).isEqualTo(policy);
+  }
+
   @Test
   void eachReleaseIsAPrometheusJobOfItsOwn() throws IOException {
     assertThat(

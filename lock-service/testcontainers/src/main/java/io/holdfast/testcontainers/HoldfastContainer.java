@@ -2,6 +2,7 @@ package io.holdfast.testcontainers;
 
 import java.util.Locale;
 import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.images.PullPolicy;
 import org.testcontainers.utility.DockerImageName;
 
 /**
@@ -15,6 +16,9 @@ import org.testcontainers.utility.DockerImageName;
  *   }
  * }
  * }</pre>
+ *
+ * <p>The image {@code holdfast/peer} is never pulled; {@code docker/build-images.sh peer} builds
+ * it. Other names follow Testcontainers' pull policy.
  *
  * <p>With Spring Boot's {@code @ServiceConnection}, the starter's client connects to it.
  */
@@ -31,11 +35,18 @@ public class HoldfastContainer extends GenericContainer<HoldfastContainer> {
   @SuppressWarnings("this-escape")
   public HoldfastContainer(DockerImageName image) {
     super(image);
+    withImagePullPolicy(HoldfastContainer::shouldPull);
     addExposedPort(CLIENT_PORT);
     // The image would start a node without these two, but not once a test adds a setting.
     addEnv("HOLDFAST_PEER_ID", "1");
     addEnv("HOLDFAST_CLUSTER_PEERS", "1=localhost:7800:" + CLIENT_PORT);
     setWaitStrategy(new UntilReady());
+  }
+
+  /** On Docker Hub, the name of the locally built image is not ours. */
+  static boolean shouldPull(DockerImageName image) {
+    return !image.getUnversionedPart().equals("holdfast/peer")
+        && PullPolicy.defaultPolicy().shouldPull(image);
   }
 
   /**

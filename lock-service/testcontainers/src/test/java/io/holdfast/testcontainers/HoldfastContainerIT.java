@@ -21,6 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.utility.DockerImageName;
 
 @Tag("slow")
 class HoldfastContainerIT {
@@ -79,6 +80,13 @@ class HoldfastContainerIT {
       assertThatThrownBy(container::start)
           .hasStackTraceContaining("did you mean HOLDFAST_LIMIT_LOCKS?");
     }
+  }
+
+  @Test
+  void aMissingImageIsPulledUnlessItHasTheLocalName() {
+    assertThat(HoldfastContainer.shouldPull(DockerImageName.parse(IMAGE + ":missing"))).isFalse();
+    assertThat(HoldfastContainer.shouldPull(DockerImageName.parse("registry.example/" + IMAGE)))
+        .isTrue();
   }
 
   private static GenericContainer<?> plainImage() {
