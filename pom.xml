@@ -41,7 +41,7 @@
   </modules>
 
   <properties>
-    <!-- Where the code lives; the release workflow writes its own repository here. -->
+    <!-- Where the code lives; .ci/set-version changes it everywhere. -->
     <project.home>https://github.com/holdfast/holdfast</project.home>
     <!-- True in modules that nobody outside builds on. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -793,6 +793,8 @@
             <configuration>
               <publishingServerId>central</publishingServerId>
               <skipPublishing>${maven.deploy.skip}</skipPublishing>
+              <!-- Central limits the number of files that a publisher uploads. -->
+              <checksums>required</checksums>
               <autoPublish>true</autoPublish>
               <waitUntil>published</waitUntil>
             </configuration>

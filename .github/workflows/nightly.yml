@@ -232,12 +232,15 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: "17"
           cache: maven
       - run: .ci/reproducible
+      - run: .ci/check-release
   install:
     name: the installation page, on three bare machines
     runs-on: ubuntu-24.04

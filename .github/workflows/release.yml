@@ -1,4 +1,4 @@
-# Publishes to Maven Central when a tag is pushed and its tests pass. docs/releasing.md says what it needs.
+# Publishes to Maven Central and as a GitHub release when a tag is pushed and its tests pass. docs/releasing.md says what it needs.
 name: release
 on:
   push:
@@ -14,8 +14,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: release
+    permissions:
+      contents: write # For the release's files and the Go module's tag.
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
@@ -23,17 +28,28 @@ jobs:
           server-id: central
           server-username: CENTRAL_USERNAME
           server-password: CENTRAL_PASSWORD
-      - name: The tag names the version of the code
-        run: grep -qx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
+      - name: The code names this tag and this repository
+        run: |
+          source .ci/project
+          diff <(echo "v$version $home") <(echo "$GITHUB_REF_NAME $GITHUB_SERVER_URL/$GITHUB_REPOSITORY")
       - name: Build twice and compare
         run: .ci/reproducible
-      - name: Publish
+      - name: Use what was built
+        run: .ci/check-release
+      - name: Sign and publish the jars
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
           MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
         run: mvn -B -ntp -Prelease,central deploy -DskipTests
+      - name: Publish the files and tag the Go module
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          source .ci/project
+          gh release create "v$version" --verify-tag --notes "See $home/blob/v$version/CHANGELOG.md" target/release/files/*
+          gh api "repos/$GITHUB_REPOSITORY/git/refs" -f "ref=refs/tags/$go_tag" -f "sha=$(git rev-parse HEAD)"
       - name: Keep the lists of parts
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

@@ -17,6 +17,7 @@ import io.holdfast.raft.driver.RaftNode;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.driver.SnapshotPolicy;
 import io.holdfast.raft.spi.StateMachine;
+import io.holdfast.server.Version;
 import io.holdfast.server.storage.MapDbLogStorage;
 import io.holdfast.server.storage.StorageSettings;
 import io.holdfast.server.transport.JGroupsTransport;
@@ -88,7 +89,7 @@ public final class HoldfastRaft implements RaftMember {
 
     @Override
     public String version() {
-      return "Holdfast 0.1.0";
+      return "Holdfast " + Version.current();
     }
   }
 
