@@ -724,6 +724,8 @@
             <configuration>
               <skip>${maven.deploy.skip}</skip>
               <doclint>all,-missing</doclint>
+              <!-- Such links would lead to pages under project.home that do not exist. -->
+              <detectOfflineLinks>false</detectOfflineLinks>
               <failOnWarnings>true</failOnWarnings>
               <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             </configuration>

@@ -171,6 +171,8 @@
               <sourceFileIncludes>
                 <sourceFileInclude>**/embedded/*.java</sourceFileInclude>
               </sourceFileIncludes>
+              <!-- Javadoc treats the jar as a module, and does not resolve this one by itself. -->
+              <additionalOptions>--add-modules jdk.management</additionalOptions>
             </configuration>
           </plugin>
         </plugins>
