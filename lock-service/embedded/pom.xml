@@ -123,8 +123,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.2</version>
         <executions>
+          <execution>
+            <id>own-pages</id>
+            <phase>none</phase>
+          </execution>
           <execution>
             <goals>
               <goal>shade</goal>
