@@ -34,7 +34,9 @@ final class DeadlockCheck implements Ledger.Listener {
         }
       }
     }
-    if (entry.result() instanceof CommandResult.Deadlock refusal) {
+    // A cancellation repeats the response to its acquire.
+    if (entry.result() instanceof CommandResult.Deadlock refusal
+        && !(entry.command() instanceof Command.CancelWait)) {
       Asked asked = Asked.by(entry.command()).orElseThrow();
       if (ledger.follows(asked.items().get(0).lock())) {
         world.coverage().mark("deadlock: refused by the log");

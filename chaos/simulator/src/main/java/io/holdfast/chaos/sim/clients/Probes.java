@@ -14,7 +14,6 @@ public final class Probes {
   private final Cluster cluster;
   private final Plan plan;
   private final Checks checks;
-  private final RetryProbe retries;
   private final ResizeProbe resizes;
 
   public Probes(SimWorld world, Cluster cluster, Plan plan, Checks checks) {
@@ -22,11 +21,8 @@ public final class Probes {
     this.cluster = cluster;
     this.plan = plan;
     this.checks = checks;
-    retries = new RetryProbe(world, cluster, cluster.tenancy());
     resizes = new ResizeProbe(world, cluster, cluster.tenancy(), checks.history());
     cluster.ledger().follow(HandOverProbe.LOCK);
-    RetryProbe.LOCKS.forEach(cluster.ledger()::follow);
-    cluster.ledger().listen(retries);
     cluster.ledger().listen(resizes);
   }
 
@@ -37,13 +33,13 @@ public final class Probes {
 
   /** Starts those that share locks and limits with the simulator's own clients. */
   public void startRivals() {
-    retries.start();
     resizes.start();
   }
 
   /** Starts those that run beside any workload. */
   public void start() {
-    new ProtocolProbe(world, cluster).start();
+    new RequestGenerator(world, cluster, checks.clocks(), world.random().of("generator", 0))
+        .start(false);
     new StaleReadProbe(world, cluster).start();
     new WatchProbe(world, cluster, checks.observers()).start();
     for (int i = 0; plan.hasExactClocks() && i < LATE_KEEP_ALIVE_PROBES; i++) {

@@ -169,6 +169,9 @@ public final class Ledger implements ServicePeer.Listener {
     default void changed(LockView view, List<Holder> granted) {}
 
     default void applied(Entry entry) {}
+
+    /** The state after the entry; valid during this call only. */
+    default void reached(Entry entry, LockStateMachine state) {}
   }
 
   private record HoldId(String lock, long token) {}
@@ -274,6 +277,7 @@ public final class Ledger implements ServicePeer.Listener {
           .ifPresent(it -> compare(it, entry));
     }
     tell(it -> it.applied(entry));
+    tell(it -> it.reached(entry, machine));
   }
 
   public static boolean endsSession(Entry entry, long session) {

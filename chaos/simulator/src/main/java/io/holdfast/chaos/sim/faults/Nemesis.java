@@ -5,7 +5,7 @@ import io.holdfast.chaos.sim.checks.ClockBounds;
 import io.holdfast.chaos.sim.clients.BackupDownload;
 import io.holdfast.chaos.sim.clients.Ballast;
 import io.holdfast.chaos.sim.clients.Clients;
-import io.holdfast.chaos.sim.clients.CornerCases;
+import io.holdfast.chaos.sim.clients.RequestGenerator;
 import io.holdfast.chaos.sim.cluster.Backup;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
@@ -163,7 +163,7 @@ public final class Nemesis {
           leadAfterRestart(choices, lastsNanos);
         }
       }
-      case CORNER_CASES -> new CornerCases(world, cluster, choices).start();
+      case CORNER_CASES -> new RequestGenerator(world, cluster, clocks, choices).start(true);
       case LOSS, DUPLICATE, REORDER, CLOCK_RATE, SLOW_DISK, TIGHT_DISK, LONG_TURNS, FULL_SEGMENT ->
           throw new IllegalStateException(action + " is not an event");
     }

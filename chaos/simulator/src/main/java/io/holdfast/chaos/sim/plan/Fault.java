@@ -98,7 +98,7 @@ public enum Fault {
   CLIENT_SUSPEND,
   /** Turns of the event loops end before their work is done, as on an overloaded machine. */
   LONG_TURNS,
-  /** One more client sends unusual requests whose answers it knows. */
+  /** A second request generator runs at a high rate, with crowds of holders. */
   CORNER_CASES,
   /** One disk gets so many large records that a segment of production size fills up. */
   FULL_SEGMENT,

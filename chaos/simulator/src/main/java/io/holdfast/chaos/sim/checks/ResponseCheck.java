@@ -1,0 +1,323 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Event;
+import io.holdfast.api.Grant;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
+import io.holdfast.api.WaitEnd;
+import io.holdfast.chaos.sim.checks.LogReplay.Outcome;
+import io.holdfast.chaos.sim.checks.SessionModel.Stored;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.DirectClient;
+import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.locks.Limit;
+import io.holdfast.locks.LockStateMachine;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests, each over a connection of its own, and judges their responses and events. While
+ * an attempt is in flight, it collects every response that the model allows: those of the request's
+ * entries, and those that each state gives without an entry. The real one must be among them.
+ */
+public final class ResponseCheck implements Ledger.Listener {
+  private static final long TIMEOUT_MILLIS = 5_000;
+
+  /** A request of one principal, over all of its attempts. */
+  private static final class Sent {
+    private final String principal;
+    private final Request request;
+    private final long firstIndex;
+
+    /** The attempts that no response has declared to be without effect. */
+    private int effective;
+
+    private boolean logged;
+    private long answeredIndex = Long.MAX_VALUE;
+
+    private Sent(String principal, Request request, long firstIndex) {
+      this.principal = principal;
+      this.request = request;
+      this.firstIndex = firstIndex;
+    }
+
+    @Override
+    public String toString() {
+      return request + " of '" + principal + "'";
+    }
+  }
+
+  private static final class InFlight {
+    private final Sent sent;
+    private final long sentNanos;
+    private final Set<Reply> allowed = new LinkedHashSet<>();
+
+    private InFlight(Sent sent, long sentNanos) {
+      this.sent = sent;
+      this.sentNanos = sentNanos;
+    }
+  }
+
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final ClockBounds clocks;
+  private final LogReplay log;
+  private final LockModel locks;
+  private final Map<Object, List<Sent>> sentByKey = new HashMap<>();
+  private final List<InFlight> inFlight = new ArrayList<>();
+
+  /**
+   * @param names of locks that no other client uses
+   */
+  public ResponseCheck(SimWorld world, Cluster cluster, ClockBounds clocks, List<String> names) {
+    this.world = world;
+    this.cluster = cluster;
+    this.clocks = clocks;
+    this.log = new LogReplay(world, cluster, clocks, names);
+    this.locks = log.model.locks;
+    names.forEach(cluster.ledger()::follow);
+    cluster.ledger().listen(this);
+  }
+
+  /** The sessions that these requests have opened, oldest first. */
+  public List<Long> sessions(boolean living) {
+    return log.model.sessions.values().stream()
+        .filter(it -> it.living == living)
+        .map(it -> it.id)
+        .toList();
+  }
+
+  public String principalOf(long session) {
+    SessionModel known = log.model.sessions.get(session);
+    return known == null ? "" : known.principal;
+  }
+
+  public int inFlight() {
+    return inFlight.size();
+  }
+
+  /** Sends one attempt. Each acquire and each opening needs an owner of its own. */
+  public void send(ServicePeer peer, String principal, Request request) {
+    Sent sent = sent(principal, request);
+    InFlight attempt = new InFlight(sent, clocks.fastestNanos());
+    DirectClient client = new DirectClient(principal, this::judge);
+    if (!client.send(peer, request, reply -> world.after(0, () -> judge(attempt, reply)))) {
+      return;
+    }
+    world.note("generator", () -> "-> " + peer.id() + " " + sent);
+    sent.effective++;
+    inFlight.add(attempt);
+    attempt.allowed.addAll(withoutEntry(sent));
+    if (Responses.isMalformed(request)) {
+      attempt.allowed.add(Responses.INVALID);
+    }
+    world.afterMillis(
+        TIMEOUT_MILLIS,
+        () -> {
+          if (inFlight.remove(attempt)) {
+            world.coverage().mark("exempt: protocol, no response");
+          }
+        });
+  }
+
+  private Sent sent(String principal, Request request) {
+    List<Sent> alike =
+        sentByKey.computeIfAbsent(Responses.keyOf(request), key -> new ArrayList<>());
+    for (Sent sent : alike) {
+      if (request.requestId() != null
+          && sent.principal.equals(principal)
+          && sent.request.equals(request)) {
+        return sent;
+      }
+    }
+    Sent sent = new Sent(principal, request, cluster.ledger().appliedIndex());
+    alike.add(sent);
+    log.sent(request);
+    return sent;
+  }
+
+  /** The responses that the current state allows although the request has no entry. */
+  private List<Reply> withoutEntry(Sent sent) {
+    Request request = sent.request;
+    if (request.session() == 0 && !(request instanceof Request.GetSession)) {
+      return Stream.ofNullable(Responses.read(locks, request)).toList();
+    }
+    SessionModel session = Objects.requireNonNull(log.sessionOf(sent.principal, request));
+    if (!session.living) {
+      return Responses.afterEnd(session, request);
+    } else if (!mayUse(sent, session)) {
+      return List.of(Responses.failed(ErrorCode.FORBIDDEN));
+    }
+    return Stream.ofNullable(Responses.read(locks, session, request)).toList();
+  }
+
+  private boolean mayUse(Sent sent, @Nullable SessionModel session) {
+    return session == null
+        || session.principal.equals(sent.principal)
+        || sent.request instanceof Request.GetSession
+        || (sent.request instanceof Request.CloseSession && isAdministrator(sent));
+  }
+
+  private boolean isAdministrator(Sent sent) {
+    return cluster.tenancy().principals()
+        && sent.principal.equals(cluster.tenancy().administrator());
+  }
+
+  @Override
+  public void reached(Ledger.Entry entry, LockStateMachine state) {
+    Outcome outcome = log.apply(entry, state);
+    List<Sent> causes = outcome == null ? List.of() : causesOf(outcome);
+    for (InFlight attempt : inFlight) {
+      attempt.allowed.addAll(withoutEntry(attempt.sent));
+      if (outcome != null && causes.contains(attempt.sent)) {
+        attempt.allowed.addAll(outcome.replies());
+      }
+    }
+  }
+
+  /** The requests that an entry may stand for. */
+  private List<Sent> causesOf(Outcome outcome) {
+    Request request = outcome.request();
+    SessionModel session = outcome.session();
+    long first = outcome.firstIndex();
+    List<Sent> causes =
+        sentByKey.getOrDefault(Responses.keyOf(request), List.of()).stream()
+            .filter(
+                it -> it.effective > 0 && mayUse(it, session) && !Responses.isMalformed(it.request))
+            .filter(it -> first == 0 || (it.firstIndex < first && first <= it.answeredIndex))
+            .toList();
+    // A leader closes the session of a failed acquire, and a late close has no effect.
+    if (request instanceof Request.CloseSession
+        && session != null
+        && (session.opening instanceof Request.Acquire || session.endIndex < log.model.index)) {
+      return causes;
+    }
+    if (causes.isEmpty()) {
+      world.violate("protocol", "the log has " + request + ", which was refused or never sent");
+    } else if (causes.size() == 1) {
+      causes.get(0).logged = true;
+    }
+    return causes;
+  }
+
+  private void judge(InFlight attempt, Reply reply) {
+    Sent sent = attempt.sent;
+    world.note("generator", () -> "<- " + reply + " for " + sent);
+    if (!inFlight.remove(attempt)) {
+      return;
+    }
+    if (reply instanceof Reply.Failed failed && failed.error().retryable()) {
+      if (!failed.error().definite()) {
+        world.coverage().mark("exempt: protocol, outcome unknown");
+      } else if (--sent.effective == 0 && sent.logged && !opensSession(sent.request)) {
+        world.violate("protocol", sent + " is in the log, and every attempt was refused: " + reply);
+      }
+    } else if (isAllowed(attempt, reply)) {
+      String kind = reply instanceof Reply.Failed it ? it.error().wireName() : reply.kind().name();
+      world.coverage().mark("protocol: " + kind.toLowerCase(Locale.ROOT).replace('_', '-'));
+      sent.answeredIndex = Math.min(sent.answeredIndex, cluster.ledger().appliedIndex());
+      if (reply instanceof Reply.KeptAlive kept) {
+        SessionModel session = log.model.session(kept.session());
+        session.renewedNanos = Math.max(session.renewedNanos, attempt.sentNanos);
+      }
+    } else {
+      String exemption = reply instanceof Reply.Failed failed ? exemption(sent, failed) : null;
+      if (exemption == null) {
+        world.violate("protocol", sent + " gets " + reply + "; expected one of " + attempt.allowed);
+      } else {
+        world.coverage().mark("exempt: protocol, " + exemption);
+      }
+    }
+  }
+
+  private static boolean opensSession(Request request) {
+    return request instanceof Request.Acquire && request.session() == 0;
+  }
+
+  private boolean isAllowed(InFlight attempt, Reply reply) {
+    if (attempt.sent.request.stale()) {
+      return log.hasBeen(reply);
+    }
+    Object gist = Responses.gist(reply);
+    return attempt.allowed.stream()
+        .anyMatch(
+            it ->
+                Responses.gist(it).equals(gist)
+                    || (!Responses.grants(it).stream().allMatch(locks::isCurrent)
+                        && Responses.noLongerHeld(it).equals(reply)));
+  }
+
+  /** Why a leader may refuse a request for a reason that is not in the log; null if it may not. */
+  private @Nullable String exemption(Sent sent, Reply.Failed refusal) {
+    Request request = sent.request;
+    SessionModel session = log.sessionOf(sent.principal, request);
+    boolean renews = request instanceof Request.KeepAlive || request.session() == 0;
+    if (refusal.error() == ErrorCode.SESSION_EXPIRED
+        && renews
+        && !(request instanceof Request.GetSession)) {
+      return session != null && log.mayExpire(session) ? "expiry may be in flight" : null;
+    }
+    boolean hasShare =
+        cluster.tenancy().sharePercent() < 100
+            && !sent.principal.isEmpty()
+            && !isAdministrator(sent);
+    if (refusal.error() == ErrorCode.LIMIT_EXCEEDED && hasShare && request.op().isGrowing()) {
+      return Stream.of(Limit.SESSIONS, Limit.LOCKS, Limit.WAITERS_PER_LOCK, Limit.HOLDERS_PER_LOCK)
+              .anyMatch(it -> it.field().equals(refusal.field()))
+          ? "share of a principal"
+          : null;
+    }
+    return request instanceof Request.Resize && refusal.equals(request.op().notInForce())
+        ? "deposed leader at an older level"
+        : null;
+  }
+
+  private void judge(Event event) {
+    boolean right = true;
+    if (event instanceof Event.Granted it) {
+      right =
+          wasGranted(
+              it.session(), it.requestId(), List.of(new Grant(it.lock(), it.token())), it.ended());
+    } else if (event instanceof Event.GrantedAll it) {
+      right = wasGranted(it.session(), it.requestId(), it.grants(), it.ended());
+    } else if (event instanceof Event.WaitEnded it) {
+      right = hasEnded(log.model.session(it.session()), it.requestId(), it.reason());
+    } else if (event instanceof Event.Revoked it) {
+      right = !locks.isCurrent(new Grant(it.lock(), it.token()));
+    } else if (event instanceof Event.SessionEnded it) {
+      right = !log.model.session(it.session()).living;
+    }
+    if (!right) {
+      world.violate("protocol", event + " reports what has not happened");
+    }
+  }
+
+  private boolean wasGranted(long session, RequestId id, List<Grant> grants, boolean ended) {
+    Stored stored = log.model.session(session).stored.get(id);
+    return stored != null
+        && Responses.grants(stored.reply()).equals(grants)
+        && !(ended && grants.stream().allMatch(locks::isCurrent));
+  }
+
+  private static boolean hasEnded(SessionModel session, RequestId id, WaitEnd reason) {
+    Stored stored = session.stored.get(id);
+    return switch (reason) {
+      case SESSION_ENDED -> !session.living;
+      case CANCELLED -> stored != null && (stored.withdrawn() || session.isOld(id));
+      case TIMEOUT -> stored != null && stored.reply() instanceof Reply.Busy && !stored.withdrawn();
+      case REPLACED -> false;
+    };
+  }
+}

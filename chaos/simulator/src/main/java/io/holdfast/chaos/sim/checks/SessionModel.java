@@ -1,0 +1,94 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.api.LostHold;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
+import io.holdfast.chaos.sim.plan.Tenancy;
+import io.holdfast.locks.Limit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/** A session of {@link ProtocolModel}, living or ended, with every response that it ever got. */
+final class SessionModel {
+  /**
+   * @param withdrawn whether it was a wait, and was cancelled
+   */
+  record Stored(Request request, Reply reply, boolean withdrawn) {}
+
+  final long id;
+  final String principal;
+  final long ttlMillis;
+
+  /** The request that opened it. */
+  final Request opening;
+
+  final List<LostHold> lost = new ArrayList<>();
+  final Map<RequestId, Stored> stored = new HashMap<>();
+  boolean living = true;
+  boolean closed;
+  long endIndex;
+
+  /** How many sessions of the cluster had ended before the entry that ended this one. */
+  long endedAfter;
+
+  /** When the last acknowledged renewal was sent, by the fastest clock. */
+  long renewedNanos;
+
+  private final List<RequestId> texts = new ArrayList<>();
+  private final List<RequestId> generated = new ArrayList<>();
+  private final TreeSet<Long> numbers = new TreeSet<>();
+  private long acknowledgedBelow;
+  private long evictedBelow;
+
+  SessionModel(long id, String principal, long ttlMillis, Request opening) {
+    this.id = id;
+    this.principal = principal;
+    this.ttlMillis = ttlMillis;
+    this.opening = opening;
+  }
+
+  /** Whether a peer gave this id to a request that had none. */
+  static boolean isGenerated(RequestId id) {
+    return id instanceof RequestId.Key text && text.key().startsWith("peer-");
+  }
+
+  void acknowledge(long below) {
+    acknowledgedBelow = Math.max(acknowledgedBelow, below);
+    numbers.headSet(below).clear();
+  }
+
+  boolean isAcknowledged(RequestId id) {
+    return id instanceof RequestId.Sequence it && it.number() < acknowledgedBelow;
+  }
+
+  /** Whether the id has left its window. A number may do so without ever being used. */
+  boolean isOld(RequestId id) {
+    return id instanceof RequestId.Sequence it
+        ? it.number() < Math.max(acknowledgedBelow, evictedBelow)
+        : stored.containsKey(id) && !texts.contains(id) && !generated.contains(id);
+  }
+
+  void remember(Stored response, Tenancy limits) {
+    RequestId id = Objects.requireNonNull(response.request().requestId());
+    stored.put(id, response);
+    if (id instanceof RequestId.Sequence it) {
+      if (!isOld(id) && numbers.add(it.number())) {
+        while (numbers.size() > limits.limit(Limit.CACHED_ANSWERS)) {
+          evictedBelow = numbers.first() + 1;
+          numbers.remove(numbers.first());
+        }
+      }
+      return;
+    }
+    List<RequestId> window = isGenerated(id) ? generated : texts;
+    window.add(id);
+    if (window.size() > limits.limit(Limit.CACHED_KEYS)) {
+      window.remove(0);
+    }
+  }
+}
