@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -147,9 +146,9 @@ final class Calls {
   }
 
   /** Waits for a future that the core completes. */
-  static <T> T get(CompletableFuture<T> future) throws InterruptedException {
+  <T> T get(CompletableFuture<T> future) throws InterruptedException {
     try {
-      return future.get();
+      return runtime.await(future);
     } catch (ExecutionException failed) {
       throw Failures.here(failed.getCause());
     }
@@ -189,15 +188,17 @@ final class Calls {
    *
    * @return whether it was completed in time
    */
-  static boolean isDoneWithin(long nanos, CompletableFuture<?> future) {
+  boolean isDoneWithin(long nanos, CompletableFuture<?> future) {
     long deadline = System.nanoTime() + nanos;
+    long leftNanos = nanos;
     boolean interrupted = false;
     boolean inTime = true;
     while (inTime && !future.isDone()) {
       try {
-        future.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        runtime.await(future, leftNanos);
       } catch (InterruptedException later) {
         interrupted = true;
+        leftNanos = deadline - System.nanoTime();
       } catch (ExecutionException failed) {
         break;
       } catch (TimeoutException over) {

@@ -76,7 +76,7 @@ final class Competition<L> {
     Attempt attempt = new Attempt(begun);
     attempt.begin();
     try {
-      return joined(Calls.get(attempt.found));
+      return joined(context.calls().get(attempt.found));
     } catch (InterruptedException interrupted) {
       context.calls().inside(attempt::abandon);
       throw interrupted;

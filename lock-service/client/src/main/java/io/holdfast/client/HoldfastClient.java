@@ -152,7 +152,7 @@ public final class HoldfastClient implements AutoCloseable {
           session.whenOpen(completion);
         });
     try {
-      return session(Calls.get(opened));
+      return session(calls.get(opened));
     } catch (InterruptedException interrupted) {
       calls.inside(
           () -> {
@@ -290,7 +290,7 @@ public final class HoldfastClient implements AutoCloseable {
   @Override
   public void close() {
     beginToClose();
-    if (!Calls.isDoneWithin(closeNanosMax, closed)) {
+    if (!calls.isDoneWithin(closeNanosMax, closed)) {
       end();
     }
     awaitThreads();

@@ -1,5 +1,9 @@
 package io.holdfast.client.spi;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,17 @@ public interface ClientRuntime {
 
   /** Runs a task as {@link #execute} does, but not before the delay is over. Inside a task only. */
   Cancellable schedule(long delayNanos, Runnable task);
+
+  /** Blocks an application thread until a task completes the future. Outside tasks only. */
+  default <T> T await(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
+    return future.get();
+  }
+
+  /** The same, for a limited time. */
+  default <T> T await(CompletableFuture<T> future, long timeoutNanos)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return future.get(timeoutNanos, TimeUnit.NANOSECONDS);
+  }
 
   /** The source of jitter and nonces. Inside a task only. */
   RandomGenerator random();
