@@ -410,12 +410,13 @@ public final class SimulateCommand
       end.put("events", events).put("operations", operations);
       ObjectNode marks = end.putObject("coverage");
       coverage.marks().forEach(marks::put);
+      ObjectNode exemptions = end.putObject("exemptions");
+      coverage.exemptions().forEach(exemptions::put);
       out().println(end);
     } else {
       out().println();
-      coverage
-          .marks()
-          .forEach((path, times) -> out().printf(Locale.ROOT, "%10d  %s%n", times, path));
+      print("rare paths:", coverage.marks());
+      print("exemptions from checks:", coverage.exemptions());
       out()
           .printf(
               Locale.ROOT,
@@ -431,5 +432,10 @@ public final class SimulateCommand
               undecided);
     }
     out().flush();
+  }
+
+  private void print(String heading, Map<String, Long> counts) {
+    out().println(heading);
+    counts.forEach((name, times) -> out().printf(Locale.ROOT, "%10d  %s%n", times, name));
   }
 }

@@ -29,7 +29,8 @@ class SimulateCommandTest {
   void aCleanRangeOfSeedsEndsWithZeroAndItsFigures() {
     assertThat(simulate("--seeds", "1..2", "--twice")).isZero();
     assertThat(out.toString())
-        .contains("2 seeds in", "simulated seconds per second", "0 violations");
+        .containsSubsequence("rare paths:", "exemptions from checks:", "2 seeds in")
+        .contains("simulated seconds per second", "0 violations");
   }
 
   @Test
@@ -46,7 +47,7 @@ class SimulateCommandTest {
   @Test
   void programsGetOneObject() {
     assertThat(simulate("--seeds", "3", "--json")).isZero();
-    assertThat(out.toString()).contains("\"violations\":0").startsWith("{");
+    assertThat(out.toString()).contains("\"violations\":0", "\"exemptions\":{").startsWith("{");
   }
 
   @Test

@@ -169,6 +169,11 @@ final class Generation {
     time.pass(1); // The clients act on what has reached them.
   }
 
+  /** Ends the threads of its clients, after the run. */
+  void exit() {
+    clients.exit();
+  }
+
   Stage stage() {
     return stage;
   }

@@ -69,7 +69,7 @@ final class Liveness {
 
   /** A leader becomes ready, and the clients work under it for a while. */
   boolean recovers(Set<ServicePeer> core) {
-    return getsReadyLeader(core) && time.pass(CALM_MILLIS);
+    return getsReadyLeader(core) && time.pass(clients.enduranceMillis());
   }
 
   /** For clients that begin nothing new. */

@@ -92,6 +92,8 @@ public final class SimRun {
       }
     } catch (RuntimeException uncaught) {
       world.violate("I17", "uncaught " + uncaught);
+    } finally {
+      generations.forEach(Generation::exit);
     }
     return outcome();
   }

@@ -101,11 +101,13 @@ class SeedsTest {
             "client: acquire of unknown outcome",
             "client: attempt arrives after its retry was refused",
             "client: closed",
+            "client: credentials refused",
             "client: cut off at its grant",
             "client: grant reported late",
             "client: hold ended before its client heard of it",
             "client: keep-alive of a holder answered late",
             "client: lock set granted",
+            "client: revoked without the permission to read",
             "client: session lost",
             "client: session recovered",
             "client: waits at a follower whose disk hangs",
@@ -139,6 +141,7 @@ class SeedsTest {
             "move: restart first",
             "pause: peer noticed that it stood still",
             "probe: session with an unheard grant not renewed",
+            "progress: call of a steady client",
             "protocol: deadlock",
             "protocol: forbidden",
             "protocol: granted-all",
@@ -179,7 +182,11 @@ class SeedsTest {
             "transfer: handed over",
             "watch: complete at the end",
             "watch: events lost and told so",
-            "watch: from an index of the past");
+            "watch: from an index of the past",
+            "work: cancelled while it runs",
+            "work: covered",
+            "work: deadlock reported",
+            "work: loss reported");
   }
 
   @Test

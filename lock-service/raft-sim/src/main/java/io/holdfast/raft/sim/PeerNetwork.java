@@ -140,6 +140,15 @@ public final class PeerNetwork {
     return conditions;
   }
 
+  /** Whether the link neither loses nor holds back messages. */
+  public boolean isClear(PeerId from, PeerId to) {
+    Link link = link(from, to);
+    return !link.cut
+        && link.cloggedUntilNanos <= world.now()
+        && conditions.loss() == 0
+        && conditions.lateRate() == 0;
+  }
+
   public void cut(PeerId from, PeerId to) {
     link(from, to).cut = true;
   }

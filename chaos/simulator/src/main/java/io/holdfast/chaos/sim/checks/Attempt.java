@@ -50,6 +50,9 @@ public final class Attempt {
   /** Whether its last request was answered with {@code request-too-old}. */
   boolean answerForgotten;
 
+  /** Whether its caller has failed or has begun the release. */
+  boolean unwanted;
+
   /** The token that the log granted. */
   long token;
 
@@ -74,6 +77,7 @@ public final class Attempt {
   /** Its client no longer relies on the lock. */
   void giveBack(long nowNanos) {
     givenBackNanos = nowNanos;
+    unwanted = true;
   }
 
   /** The owner name, which is unique, so that the holds in the log can be distinguished. */

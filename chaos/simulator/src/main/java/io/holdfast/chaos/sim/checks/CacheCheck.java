@@ -36,6 +36,11 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   private final SimWorld world;
   private final Ledger ledger;
   private final ClockBounds clocks;
+  private final SessionCheck sessions;
+  private final Calm calm;
+
+  /** The last use of each lock by each client, by the name of both. */
+  private final Map<List<String>, Use> lastUses = new HashMap<>();
 
   /** Acquires and leases that have not ended, oldest first. */
   private final List<Use> open = new ArrayList<>();
@@ -60,11 +65,19 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
         DistributedLock inMode = shared ? named.shared() : named;
         return cached ? inMode.cached() : inMode;
       }
+
+      boolean excludes(Terms other) {
+        return lock.equals(other.lock) && !(shared && other.shared);
+      }
     }
 
     final ClientHost host;
     public final Terms terms;
     private @Nullable Lease lease;
+    private long endedNanos;
+
+    /** Whether its lock was in use, held or awaited when it asked, or since. */
+    private boolean contended;
 
     private Use(ClientHost host, Terms terms) {
       this.host = host;
@@ -96,7 +109,9 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  CacheCheck(SimWorld world, Ledger ledger, ClockBounds clocks) {
+  CacheCheck(SimWorld world, Ledger ledger, ClockBounds clocks, SessionCheck sessions, Calm calm) {
+    this.sessions = sessions;
+    this.calm = calm;
     this.world = world;
     this.ledger = ledger;
     this.clocks = clocks;
@@ -105,6 +120,13 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   public Use asks(ClientHost host, Use.Terms terms) {
     Use use = new Use(host, terms);
     open.removeIf(it -> it.host.isDead());
+    use.contended = ledger.open().stream().anyMatch(it -> it.lock.value().equals(terms.lock()));
+    for (Use other : open) {
+      if (other.host == host && other.terms.lock().equals(terms.lock())) {
+        other.contended = true;
+        use.contended = true;
+      }
+    }
     open.add(use);
     world.note(host.name(), () -> "asks for " + terms);
     return use;
@@ -113,7 +135,36 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** The acquire has failed, or its lease is about to be released. */
   public void ended(Use use) {
     open.remove(use);
+    use.endedNanos = world.now();
+    lastUses.put(List.of(use.host.name(), use.terms.lock()), use);
     world.note(use.host.name(), () -> "is done as " + use);
+  }
+
+  /** The lock was not granted within the time to wait. */
+  public void checkWasBusy(Use use) {
+    if (!use.contended) {
+      world.violate("history", use + " is refused, but its lock was free throughout");
+    }
+  }
+
+  /** An unused hold may stay in the cache until a request waits for it or its idle time is over. */
+  boolean isUnwanted(Stake stake) {
+    Use last = lastUses.get(List.of(stake.asked.name(), stake.lock.value()));
+    if (last == null) {
+      return false;
+    }
+    for (Use use : open) {
+      if (use.host.number() == last.host.number()
+          && use.terms.lock().equals(stake.lock.value())
+          && (use.lease == null
+              ? !leased.contains(grantOf(stake))
+              : use.lease.token() == stake.token)) {
+        return false;
+      }
+    }
+    return !stake.cached
+        || isWanted(stake)
+        || clocks.atLeastNanosSince(last.endedNanos) > last.host.cacheIdleTime().toNanos();
   }
 
   public void leased(Use use, Lease lease) {
@@ -127,8 +178,9 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
       world.violate("cached-token", use + " has a lease that the log did not grant to it");
       return;
     }
+    sessions.leased(lease, hold);
     if (!leased.add(grantOf(hold))) {
-      checkReuse(use, lease, hold);
+      checkReuse(use, hold);
     }
     if (hold.end == null) {
       checkToken(use, hold);
@@ -156,7 +208,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   /** A lease may begin just before an event and reach its thread after it, at the same instant. */
-  private void checkReuse(Use use, Lease lease, Stake hold) {
+  private void checkReuse(Use use, Stake hold) {
     world.coverage().mark(use.terms.shared() ? "cached: shared reuse" : "cached: exclusive reuse");
     if (!use.terms.cached() || !hold.cached) {
       world.violate("cached-token", use + " reuses a hold that is not cached");
@@ -167,19 +219,11 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     if (revokedNanos.getOrDefault(grantOf(hold), Long.MAX_VALUE) < world.now()) {
       world.violate("cached-lease", use + " begins after its client learned that the hold ended");
     }
-    // The alarm is due at 40/60 of the TTL, and the lease ends at 57/60.
-    long alarmMillis = hold.session.ttlMillis() * 17 / 60;
-    if (lease.isValid() && lease.remaining().toMillis() < alarmMillis) {
-      world.violate(
-          "cached-alarm",
-          "%s begins with %d ms left; its session is at risk from %d ms on"
-              .formatted(use, lease.remaining().toMillis(), alarmMillis));
+    if (sessions.isAtRisk(hold.session.id())) {
+      world.violate("cached-alarm", use + " begins while its session is at risk");
     }
     for (Use earlier : open.subList(0, open.indexOf(use))) {
-      if (earlier.host == use.host
-          && earlier.terms.cached()
-          && !(earlier.terms.shared() && use.terms.shared())
-          && earlier.terms.lock().equals(use.terms.lock())) {
+      if (earlier.host == use.host && earlier.terms.cached() && earlier.terms.excludes(use.terms)) {
         // Its callback may be in the queue already.
         use.host.execute(() -> checkServed(earlier, use));
       }
@@ -200,8 +244,11 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     if (cause instanceof Command.ForceRelease || cause instanceof Command.CloseSession) {
       world.coverage().mark("cached: revoked while in use");
+      world.coverage().exempt("lease: valid until the revocation arrives");
     } else if (clocks.areExact() || cause instanceof Command.Release) {
       world.violate("cached-lease", use + " is valid, though " + cause + " has ended its hold");
+    } else {
+      world.coverage().exempt("lease: valid beyond its hold, with wrong clocks");
     }
   }
 
@@ -214,6 +261,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
       return;
     }
     world.note("log", () -> entry.index() + " begins " + stake);
+    open.forEach(use -> use.contended |= use.terms.lock().equals(stake.lock.value()));
     if (!stake.isHold()) {
       for (Stake hold : ledger.open()) {
         if (hold.cached
@@ -264,16 +312,20 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
     if (!(exchange.request() instanceof Request.KeepAlive keepAlive)
-        || !(reply instanceof Reply.KeptAlive)
-        || exchange.attaching()) {
+        || !(reply instanceof Reply.KeptAlive)) {
       return;
     }
     unheard.forEach(
         (hold, recall) -> {
-          if (hold.session.id() == keepAlive.session()
-              && exchange.sentNanos() > recall.sinceNanos
-              && exchange.peerIndex() >= recall.index
-              && ++recall.keepAlives >= KEEP_ALIVES_MAX) {
+          if (hold.session.id() != keepAlive.session()
+              || exchange.sentNanos() <= recall.sinceNanos) {
+            return;
+          }
+          if (exchange.peerIndex() < recall.index) {
+            world.coverage().exempt("cached-recall: keep-alive at a peer behind the wait");
+          } else if (exchange.attaching() && !calm.isSteady(exchange.client(), recall.sinceNanos)) {
+            world.coverage().exempt("cached-recall: keep-alive during an attach, in a fault");
+          } else if (++recall.keepAlives >= KEEP_ALIVES_MAX) {
             world.violate(
                 "cached-recall",
                 "%s is not recalled after %d keep-alives at a peer that had applied the wait at %d"

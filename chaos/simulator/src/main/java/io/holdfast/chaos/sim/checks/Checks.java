@@ -1,10 +1,12 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.client.Lease;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,12 @@ public final class Checks {
   private final LeaseCheck leases;
   private final ShareCheck shares;
   private final CacheCheck cache;
+  private final Calm calm;
+  private final SessionCheck sessions;
+  private final ProgressCheck progress;
+  private final ReleaseCheck releases;
+  private final WorkCheck work;
+  private final List<ClientHost> hosts = new ArrayList<>();
 
   /** Connects the checks to a cluster that has not started. */
   public Checks(SimWorld world, Cluster cluster, Plan plan) {
@@ -37,13 +45,25 @@ public final class Checks {
 
     replicas = new ReplicaCheck(world, plan.hasLargeState());
     bootstrap = new BootstrapCheck(world, cluster.peers());
-    history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
-    observers = new Observers(world);
     clocks = new ClockBounds(world, plan);
+    calm = new Calm(world, cluster, plan, clocks);
+    sessions = new SessionCheck(world, ledger, calm);
+    progress = new ProgressCheck(world, plan, calm);
+    history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
+    observers = new Observers(world, ledger, calm);
+
     ends = new TimedEnds(world, clocks);
-    leases = new LeaseCheck(world, ledger, clocks);
+    leases = new LeaseCheck(world, ledger, clocks, sessions);
     shares = new ShareCheck(world, cluster, cluster.tenancy(), ledger);
-    cache = new CacheCheck(world, ledger, clocks);
+    cache = new CacheCheck(world, ledger, clocks, sessions, calm);
+    work = new WorkCheck(world, ledger, plan, calm, cache);
+    releases =
+        new ReleaseCheck(
+            world,
+            ledger,
+            calm,
+            sessions,
+            it -> history.isUnwanted(it) || leases.isUnwanted(it) || cache.isUnwanted(it));
     QuorumCheck quorum = new QuorumCheck(world, cluster);
 
     cluster.listen(replicas);
@@ -64,10 +84,13 @@ public final class Checks {
             leases,
             cache,
             shares,
+            sessions,
+            releases,
             new DeadlockCheck(world, ledger))
         .forEach(ledger::listen);
     cluster.clientNetwork().onAcquire(history::sent);
-    List.<ClientNetwork.Tap>of(history, leases, cache, shares, quorum)
+    List.<ClientNetwork.Tap>of(
+            calm, sessions, progress, releases, observers, history, leases, cache, shares, quorum)
         .forEach(cluster.clientNetwork()::tap);
   }
 
@@ -75,7 +98,38 @@ public final class Checks {
   public void tick() {
     ends.tick(cluster.peers());
     shares.tick();
+    hosts.removeIf(ClientHost::isDead);
+    calm.tick(hosts);
+    sessions.tick();
+    releases.tick();
+    work.tick();
     world.afterMillis(TimedEnds.TICK_MILLIS, this::tick);
+  }
+
+  /** Follows a client process from its start. */
+  public void follow(ClientHost host) {
+    hosts.add(host);
+    observers.begin(host);
+  }
+
+  /** An application has got a lease. */
+  public void leased(Lease lease) {
+    cluster
+        .ledger()
+        .hold(lease.lock(), lease.token())
+        .ifPresent(hold -> sessions.leased(lease, hold));
+  }
+
+  public SessionCheck sessions() {
+    return sessions;
+  }
+
+  public ProgressCheck progress() {
+    return progress;
+  }
+
+  public WorkCheck work() {
+    return work;
   }
 
   public ReplicaCheck replicas() {

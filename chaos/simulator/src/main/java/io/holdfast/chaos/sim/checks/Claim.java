@@ -29,6 +29,15 @@ public final class Claim {
   /** The longest hold is not over before this, by the client's clock. */
   long holdEndNanos = Long.MAX_VALUE;
 
+  /** The longest hold is over by this time, by the client's clock. */
+  long holdOverNanos = Long.MAX_VALUE;
+
+  /** From this true time on, the application needs none of its locks. */
+  long wantedUntilNanos = Long.MAX_VALUE;
+
+  /** Whether one of its locks was held or awaited when it asked, or since. */
+  boolean contended;
+
   /** The end that was last set for the first lease, by the client's clock. */
   long setEndNanos = Long.MAX_VALUE;
 

@@ -31,6 +31,10 @@ public final class ClockBounds {
     jumpedNanos += nanos;
   }
 
+  long jumpedNanos() {
+    return jumpedNanos;
+  }
+
   /** No clock advances by more than this one. */
   long fastestNanos() {
     return world.now() + (long) (world.now() * drift) + jumpedNanos;

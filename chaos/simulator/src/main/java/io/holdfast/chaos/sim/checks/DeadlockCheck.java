@@ -9,16 +9,23 @@ import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockName;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The log refuses a request as a deadlock only if its wait would close a cycle, and admits no wait
- * that certainly closes one. The first half counts every doubtful dependency, the second none.
+ * The log refuses a request as a deadlock only if its wait would close a cycle, and never contains
+ * a cycle that is certain. The first half counts every doubtful dependency, the second none.
  */
 final class DeadlockCheck implements Ledger.Listener {
   private final SimWorld world;
   private final Ledger ledger;
+
+  /** Waits that were queued at a feature level whose search misses some cycles. */
+  private final Set<Stake> unsearched = new HashSet<>();
+
+  private boolean changed;
 
   DeadlockCheck(SimWorld world, Ledger ledger) {
     this.world = world;
@@ -26,13 +33,18 @@ final class DeadlockCheck implements Ledger.Listener {
   }
 
   @Override
+  public void began(Stake stake, Entry entry) {
+    changed = true;
+    if (blocks(stake) && ledger.level() < Command.TRIES_LEVEL) {
+      unsearched.add(stake);
+    }
+  }
+
+  @Override
   public void applied(Entry entry) {
-    if (entry.result() instanceof CommandResult.Queued && ledger.level() >= Command.TRIES_LEVEL) {
-      for (Stake wait : ledger.open()) {
-        if (wait.index == entry.index() && blocks(wait) && waitsForItself(wait)) {
-          world.violate("deadlock", wait + " closes a cycle, and is queued");
-        }
-      }
+    if (changed) {
+      changed = false;
+      checkNoCycle(entry);
     }
     // A cancellation repeats the response to its acquire.
     if (entry.result() instanceof CommandResult.Deadlock refusal
@@ -52,20 +64,40 @@ final class DeadlockCheck implements Ledger.Listener {
     return !stake.isHold() && stake.asked.waitMillis() != Command.NO_WAIT;
   }
 
-  private boolean waitsForItself(Stake start) {
-    List<Stake> open = ledger.open();
-    List<Stake> reached = new ArrayList<>(List.of(start));
-    for (int at = 0; at < reached.size(); at++) {
-      Stake wait = reached.get(at);
-      for (Stake hold : open.stream().filter(it -> excludes(it, wait)).toList()) {
-        for (Stake next : open.stream().filter(it -> outlasts(hold, it)).toList()) {
-          if (next == start) {
-            return true;
-          }
-          if (!reached.contains(next)) {
-            reached.add(next);
-          }
-        }
+  private void checkNoCycle(Entry entry) {
+    List<Stake> stuck = new ArrayList<>(ledger.open());
+    stuck.removeIf(it -> !blocks(it));
+    keepStuck(stuck);
+    if (stuck.isEmpty()) {
+      return;
+    }
+    stuck.removeAll(unsearched);
+    keepStuck(stuck);
+    if (stuck.isEmpty()) {
+      world.coverage().exempt("deadlock: cycle queued at a former level");
+    } else {
+      world.violate("deadlock", "after " + entry.command() + ", a cycle is queued: " + stuck);
+    }
+  }
+
+  /** Removes the waits that depend on none of the others, until all that remain do. */
+  private void keepStuck(List<Stake> waits) {
+    boolean freed = true;
+    while (freed) {
+      List<Stake> before = List.copyOf(waits);
+      freed = waits.removeIf(wait -> before.stream().noneMatch(other -> dependsOn(wait, other)));
+    }
+  }
+
+  /** Whether the wait is not granted before the other one has ended. */
+  private boolean dependsOn(Stake wait, Stake other) {
+    for (Stake between : ledger.open()) {
+      boolean ahead =
+          blocks(between) && between.lock.equals(wait.lock) && between.index < wait.index;
+      if (ahead
+          ? between.index == other.index
+          : excludes(between, wait) && outlasts(between, other)) {
+        return true;
       }
     }
     return false;

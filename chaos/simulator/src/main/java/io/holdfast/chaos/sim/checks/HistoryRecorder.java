@@ -101,6 +101,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   public void close() {
     for (Attempt attempt : byOwner.values()) {
       if (attempt.state == Attempt.State.ASKING && !attempt.granted) {
+        world.coverage().exempt("linearizability: unanswered acquire taken as not done");
         note(attempt.lock, it -> it.notDone(attempt.process, world.now()));
       }
     }
@@ -125,6 +126,11 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
 
   public boolean areLeasesExact() {
     return leasesAreExact;
+  }
+
+  boolean isUnwanted(Ledger.Stake stake) {
+    Attempt attempt = byOwner.get(stake.asked.name());
+    return attempt != null && attempt.unwanted;
   }
 
   public long operations() {
@@ -171,6 +177,9 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
     attempt.answerForgotten = false;
     if (attempt.session == session && !gaveBack) {
       return;
+    }
+    if (attempt.session == session) {
+      world.coverage().exempt("history: second grant after request-too-old");
     }
     long former = attempt.session;
     attempt.session = session;
@@ -245,6 +254,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   /** Its client was told that it does not have the lock. */
   public void refused(Attempt attempt) {
     mix(attempt.process, 3);
+    attempt.unwanted = true;
     world.note(attempt.host.name(), () -> attempt.owner() + " is refused");
     if (attempt.state != Attempt.State.ASKING) {
       return;
@@ -260,6 +270,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   /** The client does not know the outcome. The operation stays open until the log shows it. */
   public void unknown(Attempt attempt) {
     mix(attempt.process, 4);
+    attempt.unwanted = true;
     world.note(attempt.host.name(), () -> attempt.owner() + " has an unknown outcome");
     world.coverage().mark("client: acquire of unknown outcome");
   }
@@ -401,6 +412,7 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   }
 
   private void grantedToLostSession(Attempt attempt, Holder holder) {
+    world.coverage().exempt("history: grant to a session that its client has left");
     long process = newProcess();
     abandoned.put(new Abandoned(holder.owner(), holder.session()), process);
     long token = holder.token().value();
@@ -452,7 +464,9 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
     attempt.freed = true;
     long since = byRelease ? Math.min(attempt.givenBackNanos, world.now()) : world.now();
     state(attempt.lock).wrote(0, since, world.now());
-    if (leasesAreExact && attempt.isBelieved()) {
+    if (!leasesAreExact && attempt.isBelieved()) {
+      world.coverage().exempt("lease: valid beyond its hold, with wrong clocks");
+    } else if (attempt.isBelieved()) {
       world.violate(
           "lease",
           "the log ends the hold of %s by %s, whose lease is still valid for %s"

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
@@ -29,15 +28,13 @@ import java.util.Set;
 public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   private static final long MILLI = 1_000_000;
 
-  /** A client knows of an administrator's act by this many keep-alives at a peer that knows it. */
-  private static final int KEEP_ALIVES_MAX = 2;
-
   /** The client counts the rest of a wait, and reads the wall clock, in whole milliseconds. */
   private static final long ROUNDING_MILLIS = 2;
 
   private final SimWorld world;
   private final Ledger ledger;
   private final ClockBounds clocks;
+  private final SessionCheck sessions;
   private final Map<String, Claim> claims = new HashMap<>();
 
   /** When the request left whose answer first brought a grant; 0 if an event brought it. */
@@ -46,7 +43,8 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** When each client last asked for a session. */
   private final Map<ClientHost, Long> openingNanos = new HashMap<>();
 
-  private final List<Revoked> unheard = new ArrayList<>();
+  /** Claims that nothing has stood in the way of. */
+  private final List<Claim> uncontended = new ArrayList<>();
 
   private final Set<Report> reported = new HashSet<>();
 
@@ -56,23 +54,8 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** A client was told that a hold has ended. */
   private record Report(ClientHost host, String lock, long token) {}
 
-  /** A lease whose hold an administrator ended, while its client does not know. */
-  private static final class Revoked {
-    private final Claim claim;
-    private final Lease lease;
-    private final Entry end;
-    private final long sinceNanos;
-    private int keepAlives;
-
-    private Revoked(Claim claim, Lease lease, Entry end, long sinceNanos) {
-      this.claim = claim;
-      this.lease = lease;
-      this.end = end;
-      this.sinceNanos = sinceNanos;
-    }
-  }
-
-  LeaseCheck(SimWorld world, Ledger ledger, ClockBounds clocks) {
+  LeaseCheck(SimWorld world, Ledger ledger, ClockBounds clocks, SessionCheck sessions) {
+    this.sessions = sessions;
     this.world = world;
     this.ledger = ledger;
     this.clocks = clocks;
@@ -84,8 +67,26 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       claim.holdEndNanos = host.wallNanos() + terms.holdMillis() * MILLI;
     }
     claims.put(claim.owner, claim);
+    uncontended.add(claim);
+    ledger.open().forEach(this::noteContention);
     world.note(host.name(), () -> "requests " + claim);
     return claim;
+  }
+
+  private void noteContention(Stake stake) {
+    uncontended.forEach(it -> it.contended = it.terms.locks().contains(stake.lock.value()));
+    uncontended.removeIf(it -> it.contended || it.wantedUntilNanos <= world.now());
+  }
+
+  /** The fiber needs none of the claim's locks after that time. */
+  public void over(Claim claim, long keepMillis) {
+    // If the service refuses to keep the lock, the client keeps it from the refusal on.
+    claim.wantedUntilNanos = world.now() + 2 * keepMillis * MILLI;
+  }
+
+  boolean isUnwanted(Stake stake) {
+    Claim claim = claims.get(stake.asked.name());
+    return claim != null && claim.wantedUntilNanos <= world.now();
   }
 
   public Optional<Claim> claimOf(Stake stake) {
@@ -94,6 +95,7 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   @Override
   public void began(Stake stake, Entry entry) {
+    noteContention(stake);
     Claim claim = claimOf(stake).orElse(null);
     if (claim != null && claim.refusedIn == stake.session.id()) {
       world.violate("retry", claim + " was refused, but gets " + stake + " afterwards");
@@ -109,9 +111,12 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       if (other != stake
           && other.lock.equals(stake.lock)
           && other.session.equals(stake.session)
-          && other.asked.name().equals(claim.owner)
-          && !isReplaced(claim, other)) {
-        world.violate("retry", claim + " has " + stake + " besides " + other);
+          && other.asked.name().equals(claim.owner)) {
+        if (isReplaced(claim, other)) {
+          world.coverage().exempt("retry: second grant while the first is given back");
+        } else {
+          world.violate("retry", claim + " has " + stake + " besides " + other);
+        }
       }
     }
   }
@@ -149,6 +154,8 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     ClientNetwork.Exchange last = claim.lastAttempt;
     if (last != null && last.sentNanos() > openingNanos.getOrDefault(claim.host, 0L)) {
       claim.refusedIn = last.request().session();
+    } else if (last != null) {
+      world.coverage().exempt("retry: refusal of a new session");
     }
   }
 
@@ -180,12 +187,15 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       world.violate("history", claim + " has " + lease + ", which the log did not grant to it");
       return;
     }
+    sessions.leased(lease, hold);
     if (claim.terms.holdMillis() > 0) {
       checkEndsWithin(claim, lease, claim.terms.holdMillis());
       // However late the news is, the client counts from at most half a TTL after the grant.
       long ageMillis = clocks.atLeastNanosSince(hold.beganNanos) / MILLI;
       long endMillis = claim.terms.holdMillis() + hold.session.ttlMillis() / 2 + ROUNDING_MILLIS;
       checkEndsWithin(claim, lease, Math.max(0, endMillis - ageMillis));
+      long leftMillis = Math.min(claim.terms.holdMillis(), endMillis - ageMillis);
+      claim.holdOverNanos = claim.host.wallNanos() + (leftMillis + ROUNDING_MILLIS) * MILLI;
     }
     Entry end = hold.end;
     if (end == null) {
@@ -216,12 +226,14 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     Command cause = end.command();
     if (cause instanceof Command.ForceRelease || cause instanceof Command.CloseSession) {
-      unheard.add(new Revoked(claim, lease, end, world.now()));
+      world.coverage().exempt("lease: valid until the revocation arrives");
     } else if (clocks.areExact() || cause instanceof Command.Release) {
       world.violate(
           "lease",
           "%s trusts %s for %d ms more, though %s has ended its hold"
               .formatted(claim, lease, lease.remaining().toMillis(), cause));
+    } else {
+      world.coverage().exempt("lease: valid beyond its hold, with wrong clocks");
     }
   }
 
@@ -229,7 +241,8 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   public void endsAfter(Claim claim, Lease lease, long millis) {
     world.coverage().mark("lease: end set by its holder");
     claim.setEndNanos = claim.host.wallNanos() + millis * MILLI;
-    checkEndsWithin(claim, lease, millis);
+    long leftMillis = Math.max(0, (claim.holdOverNanos - claim.host.wallNanos()) / MILLI + 1);
+    checkEndsWithin(claim, lease, Math.min(millis, leftMillis));
   }
 
   private void checkEndsWithin(Claim claim, Lease lease, long millis) {
@@ -250,7 +263,15 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     boolean early =
         claim.host.wallNanos() + ROUNDING_MILLIS * MILLI
             < Math.min(claim.holdEndNanos, claim.setEndNanos);
-    if (stands && (reason == LossReason.REVOKED || (reason == LossReason.HOLD_EXPIRED && early))) {
+    boolean groundless =
+        switch (reason) {
+          case REVOKED -> stands;
+          case HOLD_EXPIRED -> stands && early;
+          case CLOSED -> !claim.host.isClosed();
+          case CLIENT_FAILED -> true;
+          case EXPIRED, SESSION_ENDED -> false; // SessionCheck judges the loss of the session.
+        };
+    if (groundless) {
       world.violate("lease", claim + " loses " + lease + " as " + reason + " without cause");
     }
   }
@@ -261,6 +282,8 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     long waitMillis = claim.terms.waitMillis();
     if (waitMillis < 0 || passedMillis + ROUNDING_MILLIS < waitMillis) {
       world.violate("timed-end", claim + " is refused after " + passedMillis + " ms");
+    } else if (!claim.contended) {
+      world.violate("history", claim + " is refused, but its locks were free throughout");
     }
   }
 
@@ -297,27 +320,6 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       if (reply instanceof Reply.Checked checked && !checked.current()) {
         world.coverage().mark("client: a check finds that its hold has ended");
         reported.add(new Report(exchange.client(), check.lock(), check.token()));
-      }
-    } else if (exchange.request() instanceof Request.KeepAlive && !unheard.isEmpty()) {
-      boolean expired =
-          reply instanceof Reply.Failed failed && failed.error() == ErrorCode.SESSION_EXPIRED;
-      if (expired || (reply instanceof Reply.KeptAlive && !exchange.attaching())) {
-        keptAlive(exchange);
-      }
-    }
-  }
-
-  private void keptAlive(ClientNetwork.Exchange keepAlive) {
-    unheard.removeIf(it -> !it.lease.isValid());
-    for (Revoked revoked : unheard) {
-      if (revoked.lease.session() == keepAlive.request().session()
-          && keepAlive.sentNanos() > revoked.sinceNanos
-          && keepAlive.peerIndex() >= revoked.end.index()
-          && ++revoked.keepAlives >= KEEP_ALIVES_MAX) {
-        world.violate(
-            "lease",
-            "%s trusts %s after %d keep-alives at a peer that had applied %s"
-                .formatted(revoked.claim, revoked.lease, KEEP_ALIVES_MAX, revoked.end.command()));
       }
     }
   }

@@ -1,7 +1,11 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.Reply;
 import io.holdfast.chaos.sim.cluster.ClientHost;
+import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.client.ElectionListener;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Leader;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockChange;
@@ -18,23 +22,31 @@ import java.util.Set;
  * Watches and observed elections: each event once, in the order of the log, none missing and none
  * made up; leaders with growing tokens, each with the value it published.
  */
-public final class Observers implements Ledger.Listener {
+public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   public static final String ELECTION = "election";
   public static final String WATCHED = "lock-";
 
   /** Makes a snapshot so large that its transfer takes several chunks. */
   private static final int PADDING_MAX = 4_000;
 
+  /** A reset follows its cause within this time. */
+  private static final long RESET_NANOS_MAX = 1_000_000_000;
+
   private final SimWorld world;
+  private final Ledger ledger;
+  private final Calm calm;
   private final String padding;
   private final Set<Seen> truth = new HashSet<>();
   private final List<Seen> truthInOrder = new ArrayList<>();
   private final List<Watching> watches = new ArrayList<>();
+  private final List<Observing> observations = new ArrayList<>();
 
   /** The beginning or the end of a hold of a watched lock. */
   public record Seen(long index, String lock, long token, boolean granted) {}
 
-  Observers(SimWorld world) {
+  Observers(SimWorld world, Ledger ledger, Calm calm) {
+    this.ledger = ledger;
+    this.calm = calm;
     this.world = world;
     boolean large = SeededRandom.chance(world.random().of("padding", 0), 0.5);
     this.padding = large ? " ".repeat(PADDING_MAX) : "";
@@ -46,14 +58,31 @@ public final class Observers implements Ledger.Listener {
   }
 
   /** Two of the clients watch. */
-  public void begin(ClientHost host) {
+  void begin(ClientHost host) {
     if (host.number() == 0) {
-      Watching watching = new Watching(host);
-      watches.add(watching);
-      var unused = host.client().watch(WATCHED, watching);
+      watch(host);
     } else if (host.number() == 1) {
       Observing observing = new Observing(host);
-      var unused = host.client().election(ELECTION).observe(observing::leader);
+      observations.add(observing);
+      var unused = host.client().election(ELECTION).observe(observing);
+    }
+  }
+
+  private void watch(ClientHost host) {
+    Watching watching = new Watching(host);
+    watches.add(watching);
+    var unused = host.client().watch(WATCHED, watching);
+  }
+
+  /** A watch covers all that is applied after its first confirmation. */
+  @Override
+  public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    for (Watching watching : watches) {
+      if (watching.host == exchange.client()
+          && reply instanceof Reply.Watching
+          && watching.from == Long.MAX_VALUE) {
+        watching.from = ledger.appliedIndex();
+      }
     }
   }
 
@@ -88,8 +117,17 @@ public final class Observers implements Ledger.Listener {
   public Optional<String> missing() {
     return watches.stream()
         .filter(watching -> !watching.host.isDead())
-        .flatMap(watching -> watching.missing().stream())
-        .findFirst();
+        .flatMap(watching -> watching.missing(Long.MAX_VALUE).stream())
+        .findFirst()
+        .or(() -> observations.stream().flatMap(it -> it.outdated().stream()).findFirst());
+  }
+
+  private void checkRefusal(ClientHost host, HoldfastException why) {
+    if (host.access().wasEverRefused()) {
+      world.coverage().exempt("watch: ended by refused credentials");
+    } else if (!host.isClosed()) {
+      world.violate("watch", "a watch of " + host.name() + " ends with " + why);
+    }
   }
 
   private final class Watching implements WatchListener {
@@ -107,6 +145,7 @@ public final class Observers implements Ledger.Listener {
       if (change.index() < last) {
         world.violate("watch", host.name() + " saw " + change + " after index " + last);
       }
+      missing(change.index()).ifPresent(gap -> world.violate("watch", gap + ", but of " + change));
       last = change.index();
       from = Math.min(from, change.index());
       boolean granted = change.type() == LockChange.Type.GRANTED;
@@ -128,33 +167,72 @@ public final class Observers implements Ledger.Listener {
     @Override
     public void reset(long index) {
       world.coverage().mark("watch: events lost and told so");
+      // A restored cluster begins with an index that no peer has applied.
+      boolean invented = ledger.appliedIndex() > 0 && index > ledger.appliedIndex();
+      if (invented || calm.isSteady(host, world.now() - RESET_NANOS_MAX)) {
+        world.violate("watch", host.name() + " is reset to index " + index + " without cause");
+      }
+      world.coverage().exempt("watch: events skipped by a reset, in a fault");
       seen.clear();
       last = index;
       from = index + 1;
     }
 
-    private Optional<String> missing() {
+    @Override
+    public void refused(HoldfastException why) {
+      watches.remove(this);
+      checkRefusal(host, why);
+      if (!host.isClosed()) {
+        world.afterMillis(500, () -> host.execute(() -> watch(host)));
+      }
+    }
+
+    private Optional<String> missing(long belowIndex) {
+      if (from == Long.MAX_VALUE && belowIndex == Long.MAX_VALUE) {
+        return Optional.of("no peer has confirmed the watch of " + host.name());
+      }
       return truthInOrder.stream()
+          .filter(happened -> happened.index() < belowIndex)
           .filter(happened -> happened.index() > from && !seen.contains(happened))
           .findFirst()
           .map(happened -> host.name() + " was never notified of " + happened);
     }
   }
 
-  private final class Observing {
+  private final class Observing implements ElectionListener {
     private final ClientHost host;
     private long last;
+
+    private boolean namesLeader;
 
     private Observing(ClientHost host) {
       this.host = host;
     }
 
-    private void leader(Optional<Leader> told) {
+    /** At rest there is no leader. */
+    private Optional<String> outdated() {
+      return namesLeader && !host.isDead()
+          ? Optional.of(host.name() + " still names the leader with token " + last)
+          : Optional.empty();
+    }
+
+    @Override
+    public void refused(HoldfastException why) {
+      namesLeader = false;
+      checkRefusal(host, why);
+    }
+
+    @Override
+    public void leader(Optional<Leader> told) {
+      namesLeader = told.isPresent();
       if (told.isEmpty()) {
         return;
       }
       Leader leader = told.get();
       world.mix(leader.token());
+      if (ledger.hold(ELECTION, leader.token()).isEmpty()) {
+        world.violate("election", host.name() + " saw " + leader + ", which the log never elected");
+      }
       if (leader.token() < last) {
         world.violate("election", host.name() + " saw leader " + leader + " after token " + last);
       }

@@ -45,6 +45,9 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** For each request, the oldest state by which a leader may have decided it. */
   private final Map<String, Long> askedAtIndex = new HashMap<>();
 
+  /** The same for its latest attempt. */
+  private final Map<String, Long> retriedAtIndex = new HashMap<>();
+
   /**
    * Openings sent to a peer that has not applied the feature level at which it forwards addresses.
    */
@@ -157,11 +160,14 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     accounts.put(entry.index(), account);
     touched.add(account);
     if (entry.index() <= boundAfterIndex) {
+      world.coverage().exempt("shares: admitted before the limits were applied");
       return;
     }
     String told = tenancy.principals() ? opening.principal() : opening.address();
     boolean mayBeUnknown = !tenancy.principals() && withoutAddress.contains(opening.nonce());
-    if (!told.equals(account) && !(told.isEmpty() && mayBeUnknown)) {
+    if (told.isEmpty() && mayBeUnknown) {
+      world.coverage().exempt("shares: opened through a peer that forwards no address");
+    } else if (!told.equals(account)) {
       world.violate("shares", opening + " is not counted for " + account);
     }
     if (told.equals(account) && hasShares()) {
@@ -195,6 +201,13 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     if (hasShares() && !account.isEmpty() && entry.index() > boundAfterIndex) {
       Usage usage = usage(account, 0);
       added.forEach(stake -> checkShares(stake, usage, entry));
+    } else if (hasShares()) {
+      world
+          .coverage()
+          .exempt(
+              account.isEmpty()
+                  ? "shares: session without an account"
+                  : "shares: admitted before the limits were applied");
     }
   }
 
@@ -260,6 +273,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
         }
       }
       askedAtIndex.putIfAbsent(identity(exchange.request()), oldest);
+      retriedAtIndex.put(identity(exchange.request()), oldest);
     }
   }
 
@@ -275,7 +289,12 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     for (Limit limit : SHARED) {
       if (limit.field().equals(failed.field())) {
         world.coverage().mark("share: " + limit.field() + " refused");
-        if (!hadCause(account, request, limit)) {
+        if (hadCause(account, request, limit, retriedAtIndex)) {
+          continue;
+        }
+        if (hadCause(account, request, limit, askedAtIndex)) {
+          world.coverage().exempt("shares: refusal of an earlier attempt");
+        } else {
           world.violate(
               "shares", account + " was within its share, and got " + failed + " for " + request);
         }
@@ -283,8 +302,8 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  private boolean hadCause(String account, Request request, Limit limit) {
-    long fromIndex = askedAtIndex.getOrDefault(identity(request), 0L);
+  private boolean hadCause(String account, Request request, Limit limit, Map<String, Long> since) {
+    long fromIndex = since.getOrDefault(identity(request), 0L);
     List<Usage> past = pasts.getOrDefault(account, List.of());
     for (int at = past.size() - 1; at >= 0; at--) {
       if (wouldHave(past.get(at), request, limit) > share(limit)) {

@@ -106,6 +106,9 @@ final class TimedEnds implements Ledger.Listener {
       world.coverage().mark("timed end: after several elections");
     }
     long passedMillis = (clocks.fastestNanos() - timer.beganNanos + MILLI / 2) / MILLI;
+    if (clocks.areExact() && passedMillis > timer.millis + 2 * LATE_MILLIS) {
+      world.coverage().exempt("timed-end: late while no leader that knew the start could commit");
+    }
     if (passedMillis < timer.millis) {
       world.violate(
           "timed-end",

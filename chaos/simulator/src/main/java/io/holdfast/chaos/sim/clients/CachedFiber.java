@@ -2,6 +2,7 @@ package io.holdfast.chaos.sim.clients;
 
 import io.holdfast.chaos.sim.checks.CacheCheck;
 import io.holdfast.chaos.sim.checks.CacheCheck.Use;
+import io.holdfast.chaos.sim.checks.ProgressCheck;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.client.DeadlockException;
 import io.holdfast.client.DistributedLock;
@@ -24,6 +25,7 @@ final class CachedFiber extends Fiber {
   private final SimWorld world;
   private final ClientHost host;
   private final CacheCheck check;
+  private final ProgressCheck progress;
   private final String thread;
   private final long ttlMillis;
 
@@ -32,6 +34,7 @@ final class CachedFiber extends Fiber {
     this.world = clients.world();
     this.host = host;
     this.check = check;
+    this.progress = clients.checks().progress();
     this.thread = "thread-" + number;
     this.ttlMillis = clients.plan().client().ttlMillis();
   }
@@ -77,6 +80,9 @@ final class CachedFiber extends Fiber {
             return;
           }
           check.ended(use);
+          if (found != null) {
+            check.checkWasBusy(use);
+          }
           if (failure instanceof DeadlockException && !nested) {
             world.violate("deadlock", use + " holds no lease, but gets: " + failure);
           }
@@ -93,6 +99,8 @@ final class CachedFiber extends Fiber {
         };
     DistributedLock lock = terms.at(host).waiter(thread);
     CompletableFuture<Optional<Lease>> asked = lock.tryAcquireAsync(Duration.ofMillis(waitMillis));
+    long beganNanos = world.now();
+    whenDone(asked, (found, failure) -> progress.waited(host, beganNanos, waitMillis));
     if (random.nextInt(20) == 0) {
       later(random.nextInt(30), () -> asked.cancel(false));
     }

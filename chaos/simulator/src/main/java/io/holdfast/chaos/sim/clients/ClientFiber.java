@@ -13,6 +13,7 @@ import io.holdfast.client.Session;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -86,11 +87,13 @@ final class ClientFiber extends Fiber {
 
   private void acquire(RandomGenerator random, AcquireWish wish) {
     doing("a session to be opened");
+    long beganNanos = world.now();
     var unused =
         host.session()
             .get()
             .whenComplete(
                 (session, failure) -> {
+                  served("opening of a session", beganNanos, failure);
                   if (session == null) {
                     next();
                   } else {
@@ -132,6 +135,7 @@ final class ClientFiber extends Fiber {
       next();
     } else {
       history.acquired(attempt, lease);
+      clients.checks().leased(lease);
       hold(attempt, random, lease);
     }
   }
@@ -180,11 +184,13 @@ final class ClientFiber extends Fiber {
 
   private void release(Attempt attempt, Lease lease) {
     history.releases(attempt);
+    long beganNanos = world.now();
     var unused =
         lease
             .releaseAsync()
             .whenComplete(
                 (nothing, failure) -> {
+                  served("release", beganNanos, failure);
                   if (failure == null) {
                     history.released(attempt);
                   } else {
@@ -197,12 +203,14 @@ final class ClientFiber extends Fiber {
   private void read(String lock) {
     long process = history.reads(lock);
     doing("read of " + lock);
+    long beganNanos = world.now();
     var unused =
         host.client()
             .reads()
             .lockAsync(lock)
             .whenComplete(
                 (read, failure) -> {
+                  served("read", beganNanos, failure);
                   if (failure != null) {
                     history.readFailed(process, lock);
                   } else if (read.holders().size() > 1) {
@@ -215,5 +223,10 @@ final class ClientFiber extends Fiber {
                   }
                   next();
                 });
+  }
+
+  private void served(String call, long beganNanos, @Nullable Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    clients.checks().progress().ended(host, call, beganNanos, cause);
   }
 }

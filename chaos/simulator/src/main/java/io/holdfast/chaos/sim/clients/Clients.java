@@ -8,10 +8,12 @@ import io.holdfast.chaos.sim.checks.Observers;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.client.ClientListener;
+import io.holdfast.locks.Command;
 import io.holdfast.raft.sim.PeerClock;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
@@ -38,10 +40,23 @@ public final class Clients {
 
   private static final int CACHED_FIBERS = 2;
 
+  /** In this part of the runs, the first clients also run {@link WorkFiber}s, in turn. */
+  private static final double WORKING_SHARE = 0.5;
+
+  private static final int WORK_FIBERS = 4;
+  private static final int WORKING_CLIENTS = 3;
+
+  /** Long enough for a client to become steady, and then to show that it stays so. */
+  private static final long ENDURANCE_MILLIS = 6_000;
+
+  private static final long BRIEF_ENDURANCE_MILLIS = 500;
+
   private final SimWorld world;
   private final Plan plan;
   private final ScheduleFilter kept;
   private final ClientNetwork network;
+  private final Checks checks;
+  private final Ledger ledger;
   private final HistoryRecorder history;
   private final List<String> endpoints;
   private final List<Place> places = new ArrayList<>();
@@ -50,6 +65,7 @@ public final class Clients {
   private final Map<Integer, Integer> operationsOfFiber = new HashMap<>();
   private @Nullable LeaseCheck leases;
   private @Nullable CacheCheck cache;
+  private boolean working;
   private boolean finishing;
 
   /** A place where one client process runs after the other. */
@@ -74,12 +90,15 @@ public final class Clients {
     this.plan = plan;
     this.kept = kept;
     this.network = cluster.clientNetwork();
+    this.checks = checks;
+    this.ledger = cluster.ledger();
     this.history = checks.history();
     this.observers = checks.observers();
     this.endpoints = cluster.endpoints();
     TimedFiber.EXCLUSIVE.forEach(cluster.ledger()::follow);
     cluster.ledger().follow(TimedFiber.PERMITS);
     CachedFiber.LOCKS.forEach(cluster.ledger()::follow);
+    WorkFiber.LOCKS.forEach(cluster.ledger()::follow);
     boolean wrong = plan.faults().contains(Fault.CLOCK_RATE);
     for (int i = 0; i < plan.clients(); i++) {
       RandomGenerator random = world.random().of("client", i);
@@ -106,6 +125,9 @@ public final class Clients {
   public void start(LeaseCheck check, CacheCheck cacheCheck) {
     leases = check;
     cache = SeededRandom.chance(world.random().of("caching", 0), CACHING_SHARE) ? cacheCheck : null;
+    working =
+        SeededRandom.chance(world.random().of("working", 0), WORKING_SHARE)
+            || plan.faults().contains(Fault.CLIENT_SUSPEND);
     places.forEach(this::begin);
   }
 
@@ -121,8 +143,14 @@ public final class Clients {
       int number = places.size() * FIBERS_MAX + place.number * CACHED_FIBERS + i;
       place.fibers.add(new CachedFiber(this, place.host, number, cache));
     }
+    for (int i = 0; working && i < WORK_FIBERS; i++) {
+      if (i % Math.min(WORKING_CLIENTS, places.size()) == place.number) {
+        int number = places.size() * FIBERS_MAX + TIMED_CLIENTS * CACHED_FIBERS + i;
+        place.fibers.add(new WorkFiber(this, place.host, number));
+      }
+    }
     place.fibers.forEach(Fiber::start);
-    observers.begin(place.host);
+    checks.follow(place.host);
   }
 
   SimWorld world() {
@@ -131,6 +159,15 @@ public final class Clients {
 
   Plan plan() {
     return plan;
+  }
+
+  Checks checks() {
+    return checks;
+  }
+
+  /** Whether the service finds every deadlock, so that a thread may wait without a limit. */
+  boolean detectsDeadlocks() {
+    return ledger.level() >= Command.TRIES_LEVEL && !plan.faults().contains(Fault.FORMER_VERSION);
   }
 
   HistoryRecorder history() {
@@ -173,10 +210,27 @@ public final class Clients {
     return begun;
   }
 
+  /** For how long the clients go on working once a majority is healed. */
+  public long enduranceMillis() {
+    return plan.faults().contains(Fault.BAD_LINK) ? ENDURANCE_MILLIS : BRIEF_ENDURANCE_MILLIS;
+  }
+
+  /** Ends the threads of all clients. The run is over. */
+  public void exit() {
+    places.forEach(place -> place.host.exit());
+  }
+
+  /** The current process of a client. */
+  public ClientHost host(int client) {
+    return places.get(client).host;
+  }
+
   /** Starts nothing new, and lets everything under way end. */
   public void finish() {
     finishing = true;
+    network.restoreLinks();
     for (Place place : places) {
+      place.host.access().restore();
       place.host.resume();
     }
   }
@@ -291,6 +345,7 @@ public final class Clients {
     @Override
     public void sessionLost(long session, String reason) {
       world.coverage().mark("client: session lost");
+      checks.sessions().lost(session, reason);
       world.note(name, () -> "lost session " + session + ": " + reason);
     }
   }

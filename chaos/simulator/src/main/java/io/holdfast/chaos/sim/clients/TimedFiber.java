@@ -2,8 +2,10 @@ package io.holdfast.chaos.sim.clients;
 
 import io.holdfast.chaos.sim.checks.Claim;
 import io.holdfast.chaos.sim.checks.LeaseCheck;
+import io.holdfast.chaos.sim.checks.ProgressCheck;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.plan.Tenancy;
+import io.holdfast.client.AccessDeniedException;
 import io.holdfast.client.DeadlockException;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.InvalidRequestException;
@@ -37,6 +39,7 @@ final class TimedFiber extends Fiber {
   private final SimWorld world;
   private final ClientHost host;
   private final LeaseCheck check;
+  private final ProgressCheck progress;
   private final long ttlMillis;
 
   /** The acquires of the current operation that have leases. */
@@ -47,6 +50,7 @@ final class TimedFiber extends Fiber {
     this.world = clients.world();
     this.host = host;
     this.check = check;
+    this.progress = clients.checks().progress();
     this.ttlMillis = clients.plan().client().ttlMillis();
   }
 
@@ -126,13 +130,18 @@ final class TimedFiber extends Fiber {
     if (claim.terms.waitMillis() < 0) {
       later(aroundTtl(random), () -> asked.cancel(false));
     }
+    long beganNanos = world.now();
     whenDone(
         asked,
         (found, failure) -> {
+          if (claim.terms.waitMillis() >= 0) {
+            progress.waited(host, beganNanos, claim.terms.waitMillis());
+          }
           if (found == null) {
             failed(claim, failure, random);
           } else if (leases.apply(found).isEmpty()) {
             check.notGranted(claim);
+            check.over(claim, 0);
             releaseAll(random);
           } else {
             holding.add(claim);
@@ -152,6 +161,7 @@ final class TimedFiber extends Fiber {
 
   private void failed(Claim claim, @Nullable Throwable failure, RandomGenerator random) {
     world.note(host.name(), () -> claim.owner + " fails: " + failure);
+    check.over(claim, 0);
     if (failure instanceof DeadlockException && holding.isEmpty()) {
       world.violate("deadlock", claim + " holds no lease, but fails with: " + failure.getMessage());
     }
@@ -193,11 +203,15 @@ final class TimedFiber extends Fiber {
   private void releaseAll(RandomGenerator random) {
     List<CompletableFuture<?>> releases = new ArrayList<>();
     for (Claim claim : holding) {
+      long keepMillisMax = 0;
       for (Lease lease : claim.leases) {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
         releases.add(over);
-        release(claim, lease, keepMillis(random), over);
+        long keepMillis = keepMillis(random);
+        keepMillisMax = Math.max(keepMillisMax, keepMillis);
+        release(claim, lease, keepMillis, over);
       }
+      check.over(claim, keepMillisMax);
     }
     whenDone(
         CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new)),
@@ -218,7 +232,8 @@ final class TimedFiber extends Fiber {
         (nothing, failure) -> {
           boolean refused =
               failure instanceof InvalidRequestException
-                  || failure instanceof LimitExceededException;
+                  || failure instanceof LimitExceededException
+                  || (failure instanceof AccessDeniedException && !lease.isReleased());
           if (refused && keepMillis > 0) {
             world.coverage().mark("client: keepFor refused");
             release(claim, lease, 0, over);

@@ -13,10 +13,14 @@ import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,9 @@ public final class ClientHost implements ClientRuntime, Connector {
       Duration requestTimeout,
       PeerClock clock) {}
 
+  /** A moment by the clocks of the client's machine. */
+  public record Time(long monotonicNanos, long wallNanos) {}
+
   private final SimWorld world;
   private final TimerEffects timers;
   private ClientNetwork network;
@@ -44,6 +51,9 @@ public final class ClientHost implements ClientRuntime, Connector {
   private final RandomGenerator random;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final Answers answers = new Answers();
+  private final ClientAccess access = new ClientAccess();
+  private final List<ApplicationThread> blockedThreads = new ArrayList<>();
+  private final Duration cacheIdleTime;
   private final HoldfastClient client;
   private final CurrentSession session;
   private long pausedUntilNanos;
@@ -66,13 +76,15 @@ public final class ClientHost implements ClientRuntime, Connector {
     this.settings = settings;
     this.random = new SplittableRandom(random.nextLong());
     RandomGenerator cache = world.random().of("cache", settings.number());
+    this.cacheIdleTime = Duration.ofMillis(SeededRandom.oneOf(cache, 200L, 10_000L, 10_000L));
     this.client =
         HoldfastClient.builder()
             .endpoints(settings.endpoints().toArray(String[]::new))
             .sessionTtl(settings.sessionTtl())
             .requestTimeout(settings.requestTimeout())
             .ownerName(name())
-            .cacheIdleTime(Duration.ofMillis(SeededRandom.oneOf(cache, 200L, 10_000L, 10_000L)))
+            .bearerToken(access.token())
+            .cacheIdleTime(cacheIdleTime)
             .cachedLocksMax(SeededRandom.oneOf(cache, 1, 2, 1_024, 1_024))
             .listener(listener)
             .transport(this, this)
@@ -83,6 +95,14 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   public HoldfastClient client() {
     return client;
+  }
+
+  public ClientAccess access() {
+    return access;
+  }
+
+  public Duration cacheIdleTime() {
+    return cacheIdleTime;
   }
 
   public Answers answers() {
@@ -137,22 +157,35 @@ public final class ClientHost implements ClientRuntime, Connector {
   /** Resumes a paused or suspended process. */
   public void resume() {
     wakeUp();
-    pausedUntilNanos = world.now();
+    pausedUntilNanos = Math.min(pausedUntilNanos, world.now());
     if (plannedDrain != null) {
       plannedDrain.cancel();
       planDrain();
     }
   }
 
-  boolean isPaused() {
+  /** The end of its latest pause. */
+  public long pausedUntilNanos() {
+    return pausedUntilNanos;
+  }
+
+  public boolean isPaused() {
     return world.now() < pausedUntilNanos;
   }
 
   /** Ends the process; no task runs any more, its connections break. */
   public void crash() {
+    exit();
+    network.died(this);
+  }
+
+  /** Ends the process and its threads, unnoticed by the peers. */
+  public void exit() {
     dead = true;
     tasks.clear();
-    network.died(this);
+    while (!blockedThreads.isEmpty()) {
+      blockedThreads.remove(0).unwind();
+    }
   }
 
   /** Closes the client, as an application does before it exits. */
@@ -183,6 +216,61 @@ public final class ClientHost implements ClientRuntime, Connector {
   /** This machine's time including its sleep, which counts against {@code maxHold}. */
   public long wallNanos() {
     return settings.clock().local(world.now());
+  }
+
+  /** Makes a blocking call on a thread of the application, which runs until the call blocks. */
+  public <T> CompletableFuture<T> onThread(Callable<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    ApplicationThread thread =
+        new ApplicationThread(
+            () -> {
+              try {
+                T value = call.call();
+                execute(() -> result.complete(value));
+              } catch (Throwable thrown) {
+                execute(() -> result.completeExceptionally(thrown));
+              }
+            });
+    thread.start();
+    thread.proceed();
+    return result;
+  }
+
+  /** Blocks a thread of {@link #onThread} in virtual time, until the future is done. */
+  public void block(CompletableFuture<?> future) {
+    if (future.isDone()) {
+      return;
+    }
+    ApplicationThread thread = (ApplicationThread) Thread.currentThread();
+    if (!dead) {
+      blockedThreads.add(thread);
+    }
+    Runnable wake =
+        () -> {
+          blockedThreads.remove(thread);
+          thread.proceed();
+        };
+    var unused = future.whenComplete((value, failure) -> execute(wake));
+    thread.block();
+  }
+
+  @Override
+  public <T> T await(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
+    block(future);
+    return future.get();
+  }
+
+  @Override
+  public <T> T await(CompletableFuture<T> future, long timeoutNanos)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+    Cancellable timer = new Timer(nanoTime() + timeoutNanos, () -> timeout.complete(true));
+    block(CompletableFuture.anyOf(future, timeout));
+    timer.cancel();
+    if (!future.isDone()) {
+      throw new TimeoutException();
+    }
+    return future.get();
   }
 
   /** Makes a call that waits for one task of the client's core, by running that task at once. */

@@ -47,12 +47,19 @@ public final class ClientNetwork {
   private final Set<Line> lines = new LinkedHashSet<>();
   private final Set<Long> cut = new LinkedHashSet<>();
   private final Map<Integer, Hold> held = new TreeMap<>();
+  private final Map<Integer, Long> disturbances = new HashMap<>();
+  private final Map<Integer, Link> links = new TreeMap<>();
   private ObjLongConsumer<String> acquires = (owner, session) -> {};
   private @Nullable Ambush ambush;
 
   /** Sees what clients send, and what they receive once their core has acted on it. */
   public interface Tap {
+    default void connecting(ClientHost client) {}
+
     default void sent(Exchange exchange) {}
+
+    /** The client has sent a request on a connection that was already broken. */
+    default void discarded(Exchange exchange) {}
 
     default void arrived(ServicePeer peer, Request request) {}
 
@@ -73,8 +80,16 @@ public final class ClientNetwork {
       ServicePeer peer,
       Request request,
       long sentNanos,
+      ClientHost.Time sentAt,
       long peerIndex,
       boolean attaching) {}
+
+  /**
+   * The lasting condition of a client's network, which {@link #healAll} leaves as it is.
+   *
+   * @param unreachable a peer that the client cannot reach, or null
+   */
+  public record Link(long delayNanosMin, long delayNanosMax, @Nullable ServicePeer unreachable) {}
 
   ClientNetwork(
       SimWorld world, Tenancy tenancy, long delayNanosMin, long delayNanosMax, boolean encoded) {
@@ -119,6 +134,43 @@ public final class ClientNetwork {
 
   public void heal(int client, ServicePeer peer) {
     cut.remove(pair(client, peer));
+  }
+
+  public boolean isCut(int client, ServicePeer peer) {
+    Link link = links.get(client);
+    return (link != null && link.unreachable() == peer)
+        || (!cut.isEmpty() && cut.contains(pair(client, peer)));
+  }
+
+  public void degrade(int client, Link link) {
+    links.put(client, link);
+    disturb(client);
+  }
+
+  /** Ends the lasting conditions. */
+  public void restoreLinks() {
+    links.keySet().forEach(this::disturb);
+    links.clear();
+  }
+
+  public long delayNanosMax(int client) {
+    Link link = links.get(client);
+    return link == null ? delayNanosMax : link.delayNanosMax();
+  }
+
+  /** Whether messages from or to a client are being held back. */
+  public boolean holdsBack(int client) {
+    Hold hold = held.get(client);
+    return lateNews.isLagging(client) || (hold != null && world.now() < hold.questionsNanos());
+  }
+
+  /** How often a fault has broken or changed the connections of a client. */
+  public long disturbances(int client) {
+    return disturbances.getOrDefault(client, 0L);
+  }
+
+  private void disturb(int client) {
+    disturbances.merge(client, 1L, Long::sum);
   }
 
   public void healAll() {
@@ -184,6 +236,7 @@ public final class ClientNetwork {
     Line line = (Line) exchange.connection();
     List<Runnable> stranded = new ArrayList<>();
     line.stranded = stranded;
+    disturb(line.client.number());
     line.broken("connection reset by a proxy");
     return () -> {
       stranded.forEach(line.up::put);
@@ -193,6 +246,7 @@ public final class ClientNetwork {
 
   /** Breaks the connections of a client, and tells both ends. */
   public void reset(int client) {
+    disturb(client);
     for (Line line : List.copyOf(lines)) {
       if (line.client.number() == client) {
         line.broken("connection reset");
@@ -223,14 +277,22 @@ public final class ClientNetwork {
     return SeededRandom.between(random, delayNanosMin, delayNanosMax);
   }
 
+  private long delayNanos(ClientHost client) {
+    Link link = links.get(client.number());
+    return link == null
+        ? delayNanos()
+        : SeededRandom.between(random, link.delayNanosMin(), link.delayNanosMax());
+  }
+
   Connector.Connection connect(ClientHost client, String address, Connector.Listener listener) {
+    taps.forEach(tap -> tap.connecting(client));
     ServicePeer peer = peers.get(address);
     if (peer == null) {
       return new Nowhere(client, listener);
     }
     Line line = new Line(client, peer, listener);
     lines.add(line);
-    world.after(2 * delayNanos(), line::arrive);
+    world.after(2 * delayNanos(client), line::arrive);
     return line;
   }
 
@@ -285,7 +347,7 @@ public final class ClientNetwork {
     }
 
     private boolean isCut() {
-      return !cut.isEmpty() && cut.contains(pair(client.number(), peer));
+      return ClientNetwork.this.isCut(client.number(), peer);
     }
 
     private boolean isPeerGone() {
@@ -333,10 +395,13 @@ public final class ClientNetwork {
       boolean unknown = isPeerGone() || lateNews.isLagging(client.number());
       long peerIndex = unknown ? 0 : peer.core().appliedIndex();
       boolean attaches = attaching.contains(request.session());
+      ClientHost.Time time = new ClientHost.Time(client.nanoTime(), client.wallNanos());
       Exchange exchange =
-          new Exchange(client, this, peer, request, world.now(), peerIndex, attaches);
+          new Exchange(client, this, peer, request, world.now(), time, peerIndex, attaches);
       unanswered.put(message.id(), exchange);
-      if (!over) {
+      if (over) {
+        taps.forEach(tap -> tap.discarded(exchange));
+      } else {
         taps.forEach(tap -> tap.sent(exchange));
       }
     }
@@ -365,6 +430,12 @@ public final class ClientNetwork {
           peer.id(), () -> "<- " + client.name() + " " + message.id() + " " + message.request());
       if (isPeerGone()) {
         broken("connection reset by the peer");
+        return;
+      }
+      Reply.Failed refusal = client.access().refusal(peer, message.request());
+      if (refusal != null) {
+        reply(message.id(), refusal);
+        flush();
         return;
       }
       if (message.request() instanceof Request.Hello && !greeted) {
@@ -407,7 +478,7 @@ public final class ClientNetwork {
 
     @Override
     public void reply(long id, Reply reply) {
-      tell(new ServerMessage.Answer(id, reply));
+      tell(new ServerMessage.Answer(id, client.access().shown(reply)));
     }
 
     @Override
@@ -480,7 +551,7 @@ public final class ClientNetwork {
 
       private void put(Runnable arrival) {
         waiting.add(arrival);
-        lastArrivalNanos = Math.max(lastArrivalNanos, world.now() + delayNanos());
+        lastArrivalNanos = Math.max(lastArrivalNanos, world.now() + delayNanos(client));
         world.at(lastArrivalNanos, this::pump);
       }
 

@@ -118,6 +118,7 @@ public final class Ledger implements ServicePeer.Listener {
     public long beganNanos;
     public @Nullable Entry end;
     public long endedNanos;
+    public int endedAtLevel;
 
     private Stake(
         LockName lock,
@@ -142,6 +143,13 @@ public final class Ledger implements ServicePeer.Listener {
 
     public boolean isHold() {
       return token != 0;
+    }
+
+    /** Whether an administrator or the closing of its session has ended it. */
+    public boolean isRevoked() {
+      return end != null
+          && (end.command() instanceof Command.ForceRelease
+              || end.command() instanceof Command.CloseSession);
     }
 
     public boolean isKept() {
@@ -239,6 +247,10 @@ public final class Ledger implements ServicePeer.Listener {
     return living;
   }
 
+  public boolean isLiving(long session) {
+    return living.stream().anyMatch(it -> it.id() == session);
+  }
+
   /** A hold, ended or not. */
   public Optional<Stake> hold(String lock, long token) {
     return Optional.ofNullable(holds.get(new HoldId(lock, token)));
@@ -297,6 +309,7 @@ public final class Ledger implements ServicePeer.Listener {
         open.remove(stake);
         stake.end = entry;
         stake.endedNanos = world.now();
+        stake.endedAtLevel = level;
         tell(it -> it.ended(stake, entry));
       }
     }

@@ -3,18 +3,24 @@ package io.holdfast.chaos.sim.faults;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.chaos.sim.checks.Calm;
 import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.checks.LeaseCheck;
 import io.holdfast.chaos.sim.checks.ShareCheck;
+import io.holdfast.chaos.sim.clients.Clients;
 import io.holdfast.chaos.sim.clients.OneShotCalls;
+import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.Limit;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
@@ -29,6 +35,8 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
 
   private final SimWorld world;
   private final Cluster cluster;
+  private final Plan plan;
+  private final Clients clients;
   private final LeaseCheck leases;
   private final ShareCheck shares;
   private final OneShotCalls administrator;
@@ -51,7 +59,9 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  ClientFaults(SimWorld world, Cluster cluster, Plan plan, Checks checks) {
+  ClientFaults(SimWorld world, Cluster cluster, Plan plan, Checks checks, Clients clients) {
+    this.plan = plan;
+    this.clients = clients;
     this.world = world;
     this.cluster = cluster;
     this.leases = checks.leases();
@@ -97,6 +107,80 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
         && one.released() == other.released())) {
       world.violate("retry", "a forced release got " + first + ", and its retry " + again);
     }
+  }
+
+  /**
+   * Gives a client a link that lasts into the liveness phase: slow, jittery, or without one peer. A
+   * quarter of them are too slow to keep a session.
+   */
+  void degradeLink(Random choices) {
+    long tolerableNanos = Math.max(MILLI, Calm.tolerableDelayNanos(plan));
+    long maxNanos =
+        switch (choices.nextInt(4)) {
+          case 0 -> SeededRandom.between(choices, tolerableNanos, ttlNanos / 2);
+          case 1 -> SeededRandom.between(choices, MILLI, tolerableNanos);
+          default -> tolerableNanos;
+        };
+    long minNanos = choices.nextBoolean() ? maxNanos / 20 : maxNanos * 9 / 10;
+    ServicePeer unreachable = choices.nextInt(3) == 0 ? leaderOrAny(choices) : null;
+    cluster
+        .clientNetwork()
+        .degrade(
+            choices.nextInt(plan.clients()),
+            new ClientNetwork.Link(minNanos, maxNanos, unreachable));
+  }
+
+  private ServicePeer leaderOrAny(Random choices) {
+    ServicePeer any = cluster.peers().get(choices.nextInt(cluster.peers().size()));
+    return choices.nextBoolean() ? cluster.leader().orElse(any) : any;
+  }
+
+  /**
+   * One peer or all refuse a client's token, mostly for less than its session lives. Then the token
+   * is accepted again, or the application renews it. A gateway closes the connections of a
+   * principal that has changed.
+   */
+  void refuseCredentials(Random choices, long lastsNanos) {
+    if (choices.nextInt(3) == 0 && restrictHolder(choices)) {
+      return;
+    }
+    ClientHost host = clients.host(choices.nextInt(plan.clients()));
+    ServicePeer only = choices.nextInt(3) == 0 ? leaderOrAny(choices) : null;
+    host.access().withdraw(peer -> only == null || peer == only);
+    cluster.clientNetwork().reset(host.number());
+    Runnable renew = () -> host.client().renewBearerToken(host.access().issue());
+    Runnable end = choices.nextBoolean() ? host.access()::restore : () -> host.execute(renew);
+    world.after(choices.nextInt(4) == 0 ? lastsNanos : choices.nextLong(ttlNanos / 2), end);
+  }
+
+  /**
+   * A holder loses the {@code read} permission, and its hold while it reconnects. Peers of the
+   * former version, or with few retained responses, cannot serve such a client fully.
+   */
+  private boolean restrictHolder(Random choices) {
+    List<Stake> holds =
+        cluster.ledger().open().stream()
+            .filter(
+                it -> it.cached || (it.isHold() && !it.isKept() && leases.claimOf(it).isPresent()))
+            .toList();
+    if (holds.isEmpty()
+        || plan.faults().contains(Fault.FORMER_VERSION)
+        || cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS)) {
+      return false;
+    }
+    Stake hold = holds.get(choices.nextInt(holds.size()));
+    ClientHost host =
+        leases
+            .claimOf(hold)
+            .map(it -> it.host)
+            .orElseGet(() -> clients.host(ClientHost.numberOf(hold.asked.name())));
+    world.coverage().mark("client: revoked without the permission to read");
+    host.access().restrict();
+    cluster.clientNetwork().reset(host.number());
+    cluster.clientNetwork().silence(host.number(), choices.nextLong(ttlNanos / 4));
+    forceRelease(hold.lock.value(), choices);
+    world.after(2 * ttlNanos, host.access()::restore);
+    return true;
   }
 
   /** Lets the retries of the next acquires and releases overtake their first attempts. */

@@ -73,7 +73,7 @@ public final class Nemesis {
     this.longFaults = new LongFaults(world, cluster);
     this.aimed = new AimedFaults(world, cluster, plan, mistakes, checks.bootstrap());
     this.healing = new HealingFaults(world, cluster, mistakes, operator);
-    this.clientFaults = new ClientFaults(world, cluster, plan, checks);
+    this.clientFaults = new ClientFaults(world, cluster, plan, checks, clients);
     this.hiddenGrants = new HiddenGrants(world, cluster, plan, checks.leases(), clientFaults);
     cluster.ledger().listen(clientFaults);
     cluster.ledger().listen(hiddenGrants);
@@ -131,6 +131,8 @@ public final class Nemesis {
       case CLIENT_PAUSE -> clients.pause(choices, lastsNanos);
       case CLIENT_CRASH -> clients.crash(choices, lastsNanos);
       case CLIENT_CUT -> clientCut(choices, lastsNanos);
+      case CREDENTIALS -> clientFaults.refuseCredentials(choices, lastsNanos);
+      case BAD_LINK -> clientFaults.degradeLink(choices);
       case REVOKE -> clientFaults.revoke(choices);
       case HIDDEN_GRANT -> hiddenGrants.hide(choices);
       case LATE_REQUEST -> clientFaults.delayRequests(choices, lastsNanos);

@@ -111,7 +111,9 @@ public final class Schedule {
             Fault.CLIENT_SUSPEND,
             Fault.MOVE,
             Fault.HEALING,
-            Fault.LONG_LIFE)) {
+            Fault.LONG_LIFE,
+            Fault.CREDENTIALS,
+            Fault.BAD_LINK)) {
       if (plan.faults().contains(fault)) {
         addAimed(draws.of(fault.title(), 0), fault, plan, actions);
       }

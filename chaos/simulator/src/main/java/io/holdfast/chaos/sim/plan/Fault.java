@@ -107,7 +107,11 @@ public enum Fault {
   /** Files of one, two or all peers with {@code data.heal} are damaged. */
   HEALING,
   /** The run lasts minutes, with few clients and long times, and restarted peers take the lead. */
-  LONG_LIFE;
+  LONG_LIFE,
+  /** Peers refuse a client's token, or its principal loses the permission to read. */
+  CREDENTIALS,
+  /** A client's link is slow or misses a peer, also in the liveness phase. */
+  BAD_LINK;
 
   /** Faults that are drawn last, each with its own share. They come beside the others. */
   public static final Set<Fault> RARE =
@@ -119,7 +123,9 @@ public enum Fault {
           CORNER_CASES,
           FULL_SEGMENT,
           MOVE,
-          LONG_LIFE);
+          LONG_LIFE,
+          CREDENTIALS,
+          BAD_LINK);
 
   /** Faults that happen once in a run. */
   public static final Set<Fault> ONCE =

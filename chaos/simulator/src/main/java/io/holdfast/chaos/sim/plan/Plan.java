@@ -242,7 +242,13 @@ public record Plan(
 
   private static void addRare(RandomGenerator random, Set<Fault> faults) {
     for (Fault fault : Fault.RARE) {
-      double share = fault == Fault.FULL_SEGMENT ? 0.01 : fault == Fault.LONG_LIFE ? 0.05 : 0.1;
+      double share =
+          switch (fault) {
+            case FULL_SEGMENT -> 0.01;
+            case LONG_LIFE -> 0.05;
+            case CREDENTIALS, BAD_LINK -> 0.2;
+            default -> 0.1;
+          };
       if (SeededRandom.chance(random, share)) {
         faults.add(fault);
       }

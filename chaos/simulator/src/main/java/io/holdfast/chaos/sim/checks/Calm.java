@@ -1,0 +1,184 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.chaos.sim.cluster.ClientHost;
+import io.holdfast.chaos.sim.cluster.ClientNetwork;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.raft.Configuration;
+import io.holdfast.raft.sim.PeerNetwork;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides when a client is owed service. A client is <em>calm</em> while it runs undisturbed and
+ * can reach a healthy majority with one leader; any other fault may last, but not begin or end. It
+ * is <em>steady</em> once a healthy peer has served it, or it has had the time to find one.
+ */
+public final class Calm implements ClientNetwork.Tap {
+  private static final long MILLI = 1_000_000;
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /** A healthy peer has applied what was in the leader's log this many ticks ago. */
+  private static final int LAG_TICKS = 10;
+
+  /** The effects of a fault, such as a retry after a backoff, are over within this time. */
+  private static final long SETTLE_NANOS = 1_200 * MILLI;
+
+  /** The deadlines of the checks allow for round trips of this length. */
+  private static final long ROUND_TRIP_MILLIS_MAX = 500;
+
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final Plan plan;
+  private final ClockBounds clocks;
+  private final Map<ClientHost, Period> periods = new LinkedHashMap<>();
+  private final Deque<Long> lastIndexes = new ArrayDeque<>();
+
+  /** A change in any of these ends a calm period. */
+  private record Conditions(
+      List<ServicePeer> usable, long term, long lives, long jumpedNanos, long disturbances) {}
+
+  private static final class Period {
+    private final Conditions conditions;
+    private final long sinceNanos;
+    private long steadyNanos;
+
+    private Period(Conditions conditions, long sinceNanos, long steadyNanos) {
+      this.conditions = conditions;
+      this.sinceNanos = sinceNanos;
+      this.steadyNanos = steadyNanos;
+    }
+  }
+
+  Calm(SimWorld world, Cluster cluster, Plan plan, ClockBounds clocks) {
+    this.world = world;
+    this.cluster = cluster;
+    this.plan = plan;
+    this.clocks = clocks;
+  }
+
+  /** Since when the client is steady; the largest long if it is not. */
+  long steadySince(ClientHost host) {
+    Period period = periods.get(host);
+    return period == null || period.steadyNanos > world.now() || !isUndisturbed(host)
+        ? NEVER
+        : period.steadyNanos;
+  }
+
+  /** Whether the client has been steady from that time until now. */
+  boolean isSteady(ClientHost host, long sinceNanos) {
+    return steadySince(host) <= sinceNanos;
+  }
+
+  void tick(List<ClientHost> hosts) {
+    ServicePeer leader = cluster.leader().orElse(null);
+    List<ServicePeer> healthy = leader == null ? List.of() : healthy(leader);
+    if (leader == null || !healthy.contains(leader) || !isMajority(healthy)) {
+      periods.clear();
+      return;
+    }
+    periods.keySet().removeIf(host -> !isUndisturbed(host));
+    long lives = cluster.peers().stream().mapToLong(ServicePeer::lives).sum();
+    ClientNetwork network = cluster.clientNetwork();
+    for (ClientHost host : hosts) {
+      List<ServicePeer> usable = new ArrayList<>(healthy);
+      usable.removeIf(peer -> network.isCut(host.number(), peer));
+      Conditions now =
+          new Conditions(
+              usable,
+              leader.core().currentTerm(),
+              lives,
+              clocks.jumpedNanos(),
+              network.disturbances(host.number()));
+      Period period = periods.get(host);
+      if (usable.isEmpty() || !isUndisturbed(host)) {
+        periods.remove(host);
+      } else if (period == null || !period.conditions.equals(now)) {
+        periods.put(host, new Period(now, world.now(), world.now() + searchNanos(usable)));
+      }
+    }
+  }
+
+  /** Each useless peer may cost a request timeout and a backoff. */
+  private long searchNanos(List<ServicePeer> usable) {
+    long useless = cluster.peers().size() - usable.size();
+    return 2 * SETTLE_NANOS
+        + useless * (plan.client().requestTimeoutMillis() * MILLI + SETTLE_NANOS);
+  }
+
+  private boolean isUndisturbed(ClientHost host) {
+    ClientNetwork network = cluster.clientNetwork();
+    return !host.isDead()
+        && !host.isClosed()
+        && !host.isPaused()
+        && !host.access().isLimited()
+        && !network.holdsBack(host.number())
+        && network.delayNanosMax(host.number()) <= tolerableDelayNanos(plan);
+  }
+
+  /**
+   * The longest one-way delay at which a client is owed service: it gives a keep-alive a sixth of
+   * the TTL, and a request a quarter of its timeout, including the round trips between peers.
+   */
+  public static long tolerableDelayNanos(Plan plan) {
+    long millis = Math.min(plan.client().ttlMillis() / 6, plan.client().requestTimeoutMillis() / 8);
+    return (Math.min(millis, ROUND_TRIP_MILLIS_MAX) * MILLI * 9 / 10
+            - 4 * plan.conditions().delayNanosMax())
+        / 2;
+  }
+
+  private List<ServicePeer> healthy(ServicePeer leader) {
+    lastIndexes.add(leader.core().lastEntry().index());
+    long due = lastIndexes.size() > LAG_TICKS ? lastIndexes.remove() : 0;
+    boolean mayBeFull = plan.faults().contains(Fault.FULL_DISK) && !cluster.isHealing();
+    if (mayBeFull || leader.core().transferTarget().isPresent()) {
+      return List.of();
+    }
+    PeerNetwork links = cluster.network();
+    Configuration members = cluster.configuration();
+    List<ServicePeer> healthy = new ArrayList<>();
+    for (ServicePeer peer : cluster.peers()) {
+      if (peer.isUp()
+          && !peer.isPaused()
+          && !peer.isStopping()
+          && !peer.needsRestart()
+          && members.members().containsKey(peer.id())
+          && peer.core().currentTerm() == leader.core().currentTerm()
+          && peer.core().appliedIndex() >= due
+          && (peer == leader
+              || (links.isClear(peer.id(), leader.id())
+                  && links.isClear(leader.id(), peer.id())))) {
+        healthy.add(peer);
+      }
+    }
+    return healthy;
+  }
+
+  private boolean isMajority(List<ServicePeer> peers) {
+    Configuration members = cluster.configuration();
+    long voters = members.members().keySet().stream().filter(members::isVoter).count();
+    return !members.isJoint()
+        && 2 * peers.stream().filter(it -> members.isVoter(it.id())).count() > voters;
+  }
+
+  @Override
+  public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    Period period = periods.get(exchange.client());
+    if (period != null
+        && exchange.request() instanceof Request.KeepAlive
+        && reply instanceof Reply.KeptAlive
+        && exchange.sentNanos() >= period.sinceNanos + SETTLE_NANOS
+        && period.conditions.usable().contains(exchange.peer())) {
+      period.steadyNanos = Math.min(period.steadyNanos, exchange.sentNanos());
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.api.Op;
+import io.holdfast.api.Request;
+import io.holdfast.chaos.sim.cluster.ClientHost;
+import io.holdfast.chaos.sim.cluster.ClientNetwork;
+import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.client.AccessDeniedException;
+import io.holdfast.client.OutcomeUnknownException;
+import io.holdfast.client.UnavailableException;
+import io.holdfast.client.spi.Connector;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of a {@linkplain Calm steady} client get answers in time, over few connections and with
+ * few repetitions. No client floods the peers, whatever the faults.
+ */
+public final class ProgressCheck implements ClientNetwork.Tap {
+  private static final long MILLI = 1_000_000;
+  private static final long SECOND = 1_000 * MILLI;
+
+  /** The first one, a move to the leader, and one in reserve. */
+  private static final int CONNECTIONS_MAX = 3;
+
+  private static final int REPEATS_AT_ONCE_MAX = 8;
+
+  /** Twice the rate of keep-alives. */
+  private static final int REPEATS_PER_TTL_MAX = 6;
+
+  private static final int CONNECTS_PER_SECOND_MAX = 100;
+  private static final int REQUESTS_PER_SECOND_MAX = 1_000;
+
+  /** A recall, a local wait, and the delivery of the result. */
+  private static final long WAIT_SLACK_MILLIS = 300;
+
+  private final SimWorld world;
+  private final Calm calm;
+  private final Plan.Clients settings;
+  private final Map<ClientHost, Traffic> traffic = new HashMap<>();
+
+  private record Repeated(Op op, long session, @Nullable Object id) {}
+
+  /** Allows a burst, and then a steady rate. */
+  private static final class Budget {
+    private long spentUntilNanos;
+
+    private boolean allows(long nowNanos, long costNanos, int burst) {
+      spentUntilNanos = Math.max(spentUntilNanos, nowNanos) + costNanos;
+      return spentUntilNanos - nowNanos <= burst * costNanos;
+    }
+  }
+
+  private static final class Traffic {
+    private final Budget connects = new Budget();
+    private final Budget requests = new Budget();
+    private final Set<Connector.Connection> used = new HashSet<>();
+    private final Map<Repeated, Budget> repeats = new HashMap<>();
+    private long steadySinceNanos;
+  }
+
+  ProgressCheck(SimWorld world, Plan plan, Calm calm) {
+    this.world = world;
+    this.calm = calm;
+    this.settings = plan.client();
+  }
+
+  /** A call that has the whole request timeout has ended. */
+  public void ended(ClientHost host, String call, long beganNanos, @Nullable Throwable failure) {
+    boolean unserved =
+        failure instanceof UnavailableException
+            || failure instanceof OutcomeUnknownException
+            || failure instanceof AccessDeniedException;
+    if (failure instanceof AccessDeniedException) {
+      world.coverage().mark("client: credentials refused");
+    }
+    if (!calm.isSteady(host, beganNanos)) {
+      if (unserved) {
+        world.coverage().exempt("progress: call failed during a fault");
+      }
+    } else if (unserved) {
+      world.violate(
+          "progress",
+          "%s can reach a healthy majority, but its %s fails: %s"
+              .formatted(host.name(), call, failure));
+    } else {
+      world.coverage().mark("progress: call of a steady client");
+    }
+  }
+
+  /** An acquire with a bounded wait has ended, with whatever result. */
+  public void waited(ClientHost host, long beganNanos, long waitMillis) {
+    long tookMillis = (world.now() - beganNanos) / MILLI;
+    // A tenth covers slow clocks.
+    long allowedMillis = (waitMillis + settings.requestTimeoutMillis() * 2 / 3) * 11 / 10;
+    if (tookMillis <= allowedMillis + WAIT_SLACK_MILLIS) {
+      return;
+    }
+    if (host.pausedUntilNanos() >= beganNanos) {
+      world.coverage().exempt("progress: wait of a paused client ends late");
+    } else {
+      world.violate(
+          "progress",
+          "a wait of %d ms by %s ends after %d ms".formatted(waitMillis, host.name(), tookMillis));
+    }
+  }
+
+  private Traffic trafficOf(ClientHost host) {
+    return traffic.computeIfAbsent(host, none -> new Traffic());
+  }
+
+  @Override
+  public void connecting(ClientHost host) {
+    limit(host, trafficOf(host).connects, CONNECTS_PER_SECOND_MAX, "connections");
+  }
+
+  private void limit(ClientHost host, Budget budget, int perSecond, String what) {
+    if (!budget.allows(world.now(), SECOND / perSecond, perSecond)) {
+      world.violate(
+          "progress", "%s exceeds %d %s per second".formatted(host.name(), perSecond, what));
+    }
+  }
+
+  @Override
+  public void sent(ClientNetwork.Exchange exchange) {
+    ClientHost host = exchange.client();
+    Request request = exchange.request();
+    Traffic own = trafficOf(host);
+    limit(host, own.requests, REQUESTS_PER_SECOND_MAX, "requests");
+    // The search for another leader sends only greetings.
+    if (!calm.isSteady(host, world.now()) || request instanceof Request.Hello) {
+      return;
+    }
+    if (own.steadySinceNanos != calm.steadySince(host)) {
+      own.steadySinceNanos = calm.steadySince(host);
+      own.used.clear();
+      own.repeats.clear();
+    }
+    if (own.used.add(exchange.connection()) && own.used.size() > CONNECTIONS_MAX) {
+      world.violate(
+          "progress", host.name() + " keeps changing its connection to a healthy majority");
+    }
+    Repeated key = repeated(request);
+    long costNanos = settings.ttlMillis() * MILLI / REPEATS_PER_TTL_MAX;
+    if (key != null
+        && !own.repeats
+            .computeIfAbsent(key, none -> new Budget())
+            .allows(world.now(), costNanos, REPEATS_AT_ONCE_MAX)) {
+      world.violate(
+          "progress", host.name() + " keeps repeating " + request + " to a healthy majority");
+    }
+  }
+
+  /** Null for requests that an application may send at any rate. */
+  private static @Nullable Repeated repeated(Request request) {
+    Object id = request.requestId();
+    if (request instanceof Request.OpenSession opening) {
+      id = opening.nonce();
+    } else if (request instanceof Request.Release release) {
+      id = release.lock() + " " + release.token();
+    } else if (request instanceof Request.CancelWait) {
+      id = request;
+    }
+    boolean upkeep =
+        request instanceof Request.KeepAlive
+            || request instanceof Request.Attach
+            || request instanceof Request.Watch;
+    return id != null || upkeep ? new Repeated(request.op(), request.session(), id) : null;
+  }
+}

@@ -1,0 +1,73 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.chaos.sim.cluster.ClientHost;
+import io.holdfast.chaos.sim.cluster.ClientNetwork;
+import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.cluster.Ledger.Entry;
+import io.holdfast.chaos.sim.cluster.Ledger.Stake;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * No hold or wait of a {@linkplain Calm steady} client outlives the application's interest in it,
+ * whether it was released, refused, withdrawn, recalled or never reported.
+ */
+final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
+  private static final long MILLI = 1_000_000;
+
+  /** The longest backoff, and the round trips of an acquire, a search and a release. */
+  private static final long LATE_MILLIS = 3_000;
+
+  private final SimWorld world;
+  private final Ledger ledger;
+  private final Calm calm;
+  private final SessionCheck sessions;
+  private final Predicate<Stake> isUnwanted;
+  private final Map<Long, ClientHost> hosts = new HashMap<>();
+  private final Map<Stake, Long> unwantedSinceNanos = new HashMap<>();
+
+  ReleaseCheck(
+      SimWorld world,
+      Ledger ledger,
+      Calm calm,
+      SessionCheck sessions,
+      Predicate<Stake> isUnwanted) {
+    this.sessions = sessions;
+    this.world = world;
+    this.ledger = ledger;
+    this.calm = calm;
+    this.isUnwanted = isUnwanted;
+  }
+
+  @Override
+  public void sent(ClientNetwork.Exchange exchange) {
+    hosts.putIfAbsent(exchange.request().session(), exchange.client());
+  }
+
+  @Override
+  public void ended(Stake stake, Entry entry) {
+    Long sinceNanos = unwantedSinceNanos.remove(stake);
+    if (sinceNanos != null && world.now() - sinceNanos > LATE_MILLIS * MILLI) {
+      world.coverage().exempt("abandoned: ended late, in a fault or with a lost session");
+    }
+  }
+
+  void tick() {
+    long dueNanos = world.now() - LATE_MILLIS * MILLI;
+    for (Stake stake : ledger.open()) {
+      ClientHost host = hosts.get(stake.session.id());
+      if (host == null || stake.isKept() || !isUnwanted.test(stake)) {
+        unwantedSinceNanos.remove(stake);
+      } else if (unwantedSinceNanos.computeIfAbsent(stake, none -> world.now()) <= dueNanos
+          && calm.isSteady(host, dueNanos)
+          && !sessions.hasLapsed(stake.session.id())) {
+        world.violate(
+            "abandoned",
+            "%s gave up %s at least %d ms ago, and can reach a healthy majority"
+                .formatted(host.name(), stake, LATE_MILLIS));
+      }
+    }
+  }
+}
