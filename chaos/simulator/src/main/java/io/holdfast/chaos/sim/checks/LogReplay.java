@@ -149,7 +149,7 @@ final class LogReplay implements ProtocolModel.Choices {
       if (remembered || result instanceof CommandResult.SessionExpired) {
         return new Outcome(opening, session, Responses.afterEnd(session, opening), 0);
       }
-      world.coverage().mark("exempt: protocol, nonce of an ended session forgotten");
+      world.coverage().exempt("protocol: nonce of an ended session forgotten");
       session = null;
     }
     if (owner.length() > cluster.tenancy().limit(Limit.METADATA_BYTES)) {
@@ -213,7 +213,7 @@ final class LogReplay implements ProtocolModel.Choices {
   private void compare(Lock lock, Entry entry) {
     LockView view = real(lock.name);
     if (view == null && lock.exists && cluster.isForgetful() && lock.isIdle() && !lock.resized) {
-      world.coverage().mark("exempt: protocol, idle lock evicted");
+      world.coverage().exempt("protocol: idle lock evicted");
       lock.forget();
     }
     Object state = Responses.gist(lock.state());
@@ -250,7 +250,7 @@ final class LogReplay implements ProtocolModel.Choices {
             && result instanceof CommandResult.LimitExceeded it
             && it.field().equals(Limit.LOCKS.field());
     if (full) {
-      world.coverage().mark("exempt: protocol, no idle lock to evict");
+      world.coverage().exempt("protocol: no idle lock to evict");
     }
     return full;
   }

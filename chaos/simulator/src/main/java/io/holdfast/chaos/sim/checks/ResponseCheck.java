@@ -127,7 +127,7 @@ public final class ResponseCheck implements Ledger.Listener {
         TIMEOUT_MILLIS,
         () -> {
           if (inFlight.remove(attempt)) {
-            world.coverage().mark("exempt: protocol, no response");
+            world.coverage().exempt("protocol: no response");
           }
         });
   }
@@ -220,7 +220,7 @@ public final class ResponseCheck implements Ledger.Listener {
     }
     if (reply instanceof Reply.Failed failed && failed.error().retryable()) {
       if (!failed.error().definite()) {
-        world.coverage().mark("exempt: protocol, outcome unknown");
+        world.coverage().exempt("protocol: outcome unknown");
       } else if (--sent.effective == 0 && sent.logged && !opensSession(sent.request)) {
         world.violate("protocol", sent + " is in the log, and every attempt was refused: " + reply);
       }
@@ -237,7 +237,7 @@ public final class ResponseCheck implements Ledger.Listener {
       if (exemption == null) {
         world.violate("protocol", sent + " gets " + reply + "; expected one of " + attempt.allowed);
       } else {
-        world.coverage().mark("exempt: protocol, " + exemption);
+        world.coverage().exempt("protocol: " + exemption);
       }
     }
   }
