@@ -52,7 +52,7 @@ public final class Checks {
     history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
     observers = new Observers(world, ledger, calm);
 
-    ends = new TimedEnds(world, clocks);
+    ends = new TimedEnds(world, ledger, clocks);
     leases = new LeaseCheck(world, ledger, clocks, sessions);
     shares = new ShareCheck(world, cluster, cluster.tenancy(), ledger);
     cache = new CacheCheck(world, ledger, clocks, sessions, calm);
@@ -73,9 +73,6 @@ public final class Checks {
     }
     cluster.network().watch(quorum);
     TimerPaths.follow(world, cluster, plan);
-    if (plan.isLong()) {
-      new RecordedTimeCheck(world, cluster, clocks).start();
-    }
     List.of(
             new GrantCheck(world),
             history,

@@ -25,6 +25,9 @@ import java.util.Map;
  * over when a leader has applied all that was in its log when the round began, so a leader that
  * cannot commit, or hands leadership over, is not blamed. Rounds add up across terms: elections do
  * not extend the bound.
+ *
+ * <p>Nor does a restart. A stretch of short rounds counts for every later leader, less what may not
+ * have been recorded (docs/http-api.md, "Timer accuracy"). The check reads no record of the log.
  */
 final class TimedEnds implements Ledger.Listener {
   /** How often {@link #tick} is called. */
@@ -33,10 +36,22 @@ final class TimedEnds implements Ledger.Listener {
   private static final long MILLI = 1_000_000;
   private static final long LATE_MILLIS = 250;
   private static final int ROUNDS_MAX = 6;
+  private static final long RECORD_NANOS = 5_000 * MILLI;
+  private static final long SHORT_ROUND_NANOS = 500 * MILLI;
+
+  /** For the commit of a record, and for a leader that is deposed unawares. */
+  private static final long SLACK_NANOS = 3_000 * MILLI;
 
   private final SimWorld world;
+  private final Ledger ledger;
   private final ClockBounds clocks;
   private final Map<Stake, Timer> timers = new LinkedHashMap<>();
+
+  /** By the fastest clock, a time at which each process had not started. */
+  private final Map<Life, Long> notStartedNanos = new HashMap<>();
+
+  private long tickedNanos;
+  private long leaderNotStartedNanos;
   private long roundTerm;
   private long roundIndex;
   private long roundBeganNanos;
@@ -56,6 +71,10 @@ final class TimedEnds implements Ledger.Listener {
     /** When each process had applied the entry, by the slowest clock. */
     private final Map<Life, Long> knownNanos = new HashMap<>();
 
+    /** The least time that earlier stretches have recorded; the first record may be lost too. */
+    private long recordedNanos = -RECORD_NANOS;
+
+    private long stretchNanos;
     private int roundsLate;
 
     private Timer(Entry began, long millis, long beganNanos) {
@@ -63,10 +82,16 @@ final class TimedEnds implements Ledger.Listener {
       this.millis = millis;
       this.beganNanos = beganNanos;
     }
+
+    private void endStretch() {
+      recordedNanos += Math.max(0, stretchNanos - RECORD_NANOS - SLACK_NANOS);
+      stretchNanos = 0;
+    }
   }
 
-  TimedEnds(SimWorld world, ClockBounds clocks) {
+  TimedEnds(SimWorld world, Ledger ledger, ClockBounds clocks) {
     this.world = world;
+    this.ledger = ledger;
     this.clocks = clocks;
   }
 
@@ -104,6 +129,11 @@ final class TimedEnds implements Ledger.Listener {
     world.coverage().mark("timed end: " + kind);
     if (entry.id().term() > timer.began.id().term() + 1) {
       world.coverage().mark("timed end: after several elections");
+    }
+    // A process that is younger than the timer cannot have measured all of it.
+    if (entry.id().term() == roundTerm
+        && clocks.fastestNanos() - leaderNotStartedNanos < timer.millis * MILLI) {
+      world.coverage().mark("timer: recorded time sets a deadline");
     }
     long passedMillis = (clocks.fastestNanos() - timer.beganNanos + MILLI / 2) / MILLI;
     if (clocks.areExact() && passedMillis > timer.millis + 2 * LATE_MILLIS) {
@@ -145,11 +175,12 @@ final class TimedEnds implements Ledger.Listener {
 
   void tick(List<ServicePeer> peers) {
     for (ServicePeer peer : peers) {
+      Life life = Life.of(peer);
+      notStartedNanos.putIfAbsent(life, tickedNanos);
       if (timers.isEmpty() || !peer.isUp() || peer.isPaused()) {
         continue;
       }
       long applied = peer.core().appliedIndex();
-      Life life = Life.of(peer);
       for (Timer timer : timers.values()) {
         if (timer.began.index() <= applied) {
           timer.knownNanos.putIfAbsent(life, clocks.slowestNanos());
@@ -159,6 +190,7 @@ final class TimedEnds implements Ledger.Listener {
         follow(peer);
       }
     }
+    tickedNanos = clocks.fastestNanos();
   }
 
   private void follow(ServicePeer leader) {
@@ -168,6 +200,9 @@ final class TimedEnds implements Ledger.Listener {
         return;
       }
       timers.forEach((stake, timer) -> countRound(stake, timer, leader));
+    } else {
+      timers.values().forEach(Timer::endStretch);
+      leaderNotStartedNanos = notStartedNanos.getOrDefault(Life.of(leader), 0L);
     }
     roundTerm = leader.core().currentTerm();
     roundIndex = leader.core().lastEntry().index();
@@ -176,13 +211,29 @@ final class TimedEnds implements Ledger.Listener {
 
   private void countRound(Stake stake, Timer timer, ServicePeer leader) {
     Long knownNanos = timer.knownNanos.get(Life.of(leader));
-    long passedMillis = knownNanos == null ? 0 : (roundBeganNanos - knownNanos) / MILLI;
+    if (knownNanos == null || knownNanos > roundBeganNanos) {
+      return;
+    }
+    long resumedNanos = Math.max(0, timer.recordedNanos) + timer.stretchNanos;
+    long passedMillis = Math.max(roundBeganNanos - knownNanos, resumedNanos) / MILLI;
     if (passedMillis > timer.millis + LATE_MILLIS && ++timer.roundsLate >= ROUNDS_MAX) {
       world.violate(
           "timed-end",
-          "%s was due after %d ms, and still stands %d ms after %s, leader of term %d, applied %s"
+          "%s was due %d ms after %s, and still stands after at least %d ms under %s in term %d"
               .formatted(
-                  stake, timer.millis, passedMillis, leader.id(), roundTerm, timer.began.id()));
+                  stake, timer.millis, timer.began.id(), passedMillis, leader.id(), roundTerm));
     }
+    long roundNanos = clocks.slowestNanos() - roundBeganNanos;
+    if (roundNanos <= SHORT_ROUND_NANOS && recordsTime(leader)) {
+      timer.stretchNanos += roundNanos;
+    } else {
+      timer.endStretch();
+    }
+  }
+
+  private boolean recordsTime(ServicePeer leader) {
+    return ledger.level() >= Command.TIMERS_LEVEL
+        && !leader.isStopping()
+        && leader.degraded().isEmpty();
   }
 }
