@@ -17,6 +17,7 @@ import io.holdfast.raft.sim.SimWorld;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -77,6 +78,9 @@ final class Liveness {
     long watchMillisMax =
         Math.max(WATCH_MILLIS_MAX, 2 * plan.client().ttlMillis())
             + (plan.identities() - plan.peers()) * WATCH_MILLIS_PER_NEWCOMER;
+    // If the majority needs the last peer, no release commits until that peer has the log.
+    long committed = cluster.invariants().committed();
+    passWhileCatchingUp(core, () -> leastApplied(core) >= committed);
     boolean rests =
         time.await(
                 "I17",
@@ -136,19 +140,20 @@ final class Liveness {
   }
 
   /**
-   * A new member may fetch a long log in small batches over a slow disk, so the time begins anew as
-   * long as the last peer gets on.
+   * A member may fetch a long log in small batches over a slow disk, so the time starts again as
+   * long as the last peer makes progress.
    */
-  private boolean settles(Set<ServicePeer> core) {
+  private void passWhileCatchingUp(Set<ServicePeer> core, BooleanSupplier done) {
     for (int step = 1; step < SETTLE_STEPS_MAX; step++) {
       long before = leastApplied(core);
-      if (time.isMet(SETTLE_MILLIS_MAX, () -> agree(core))) {
-        return world.violation().isEmpty();
-      }
-      if (leastApplied(core) <= before) {
-        break;
+      if (time.isMet(SETTLE_MILLIS_MAX, done) || leastApplied(core) <= before) {
+        return;
       }
     }
+  }
+
+  private boolean settles(Set<ServicePeer> core) {
+    passWhileCatchingUp(core, () -> agree(core));
     return time.await(
         "liveness",
         SETTLE_MILLIS_MAX,
