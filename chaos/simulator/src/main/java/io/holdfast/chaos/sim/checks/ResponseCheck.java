@@ -61,10 +61,12 @@ public final class ResponseCheck implements Ledger.Listener {
 
   private static final class InFlight {
     private final Sent sent;
+    private final ServicePeer peer;
     private final long sentNanos;
     private final Set<Reply> allowed = new LinkedHashSet<>();
 
-    private InFlight(Sent sent, long sentNanos) {
+    private InFlight(Sent sent, ServicePeer peer, long sentNanos) {
+      this.peer = peer;
       this.sent = sent;
       this.sentNanos = sentNanos;
     }
@@ -111,7 +113,7 @@ public final class ResponseCheck implements Ledger.Listener {
   /** Sends one attempt. Each acquire and each opening needs an owner of its own. */
   public void send(ServicePeer peer, String principal, Request request) {
     Sent sent = sent(principal, request);
-    InFlight attempt = new InFlight(sent, clocks.fastestNanos());
+    InFlight attempt = new InFlight(sent, peer, clocks.fastestNanos());
     DirectClient client = new DirectClient(principal, this::judge);
     if (!client.send(peer, request, reply -> world.after(0, () -> judge(attempt, reply)))) {
       return;
@@ -232,6 +234,9 @@ public final class ResponseCheck implements Ledger.Listener {
         SessionModel session = log.model.session(kept.session());
         session.renewedNanos = Math.max(session.renewedNanos, attempt.sentNanos);
       }
+    } else if (sent.request.stale() && cluster.invariants().isForeign(attempt.peer.image())) {
+      // These requests name no cluster, so a peer on a restored backup cannot refuse them.
+      world.coverage().exempt("protocol: stale read at a peer of another cluster");
     } else {
       String exemption = reply instanceof Reply.Failed failed ? exemption(sent, failed) : null;
       if (exemption == null) {
