@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim.checks;
 import io.holdfast.api.Reply;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
+import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.client.ElectionListener;
 import io.holdfast.client.HoldfastException;
@@ -10,6 +11,7 @@ import io.holdfast.client.Leader;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockChange;
 import io.holdfast.client.WatchListener;
+import io.holdfast.raft.sim.RaftInvariants;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
 
   private final SimWorld world;
   private final Ledger ledger;
+  private final RaftInvariants invariants;
   private final Calm calm;
   private final String padding;
   private final Set<Seen> truth = new HashSet<>();
@@ -44,8 +47,9 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   /** The beginning or the end of a hold of a watched lock. */
   public record Seen(long index, String lock, long token, boolean granted) {}
 
-  Observers(SimWorld world, Ledger ledger, Calm calm) {
-    this.ledger = ledger;
+  Observers(SimWorld world, Cluster cluster, Calm calm) {
+    this.ledger = cluster.ledger();
+    this.invariants = cluster.invariants();
     this.calm = calm;
     this.world = world;
     boolean large = SeededRandom.chance(world.random().of("padding", 0), 0.5);
@@ -167,8 +171,7 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
     @Override
     public void reset(long index) {
       world.coverage().mark("watch: events lost and told so");
-      // A restored cluster begins with an index that no peer has applied.
-      boolean invented = ledger.appliedIndex() > 0 && index > ledger.appliedIndex();
+      boolean invented = index > invariants.committed();
       if (invented || calm.isSteady(host, world.now() - RESET_NANOS_MAX)) {
         world.violate("watch", host.name() + " is reset to index " + index + " without cause");
       }
