@@ -110,7 +110,7 @@ public final class Calm implements ClientNetwork.Tap {
 
   /** Each useless peer may cost a request timeout and a backoff. */
   private long searchNanos(List<ServicePeer> usable) {
-    long useless = cluster.peers().size() - usable.size();
+    int useless = cluster.peers().size() - usable.size();
     return 2 * SETTLE_NANOS
         + useless * (plan.client().requestTimeoutMillis() * MILLI + SETTLE_NANOS);
   }
