@@ -170,7 +170,7 @@ function writeEvidence(partition) {
     element("h3", { textContent: partition.minimalProven ? "Minimal counterexample" : "Counterexample" }),
     element("p", { className: "quiet", textContent: partition.minimalLength +
       (partition.minimalLength === 1 ? " operation is not linearizable" : " operations are not linearizable together") +
-      ", whatever the outcomes of all other operations" +
+      ", whether each other operation happened as recorded or not at all" +
       (partition.minimalProven ? "; without any one of them, the rest is linearizable." : ".") }),
     operationTable(partition.minimal, ""));
   const prefix = operationTable(partition.prefix, "");
