@@ -2,11 +2,12 @@ package io.holdfast.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
+import io.holdfast.chaos.run.Conductor;
+import io.holdfast.checker.history.History;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,23 +19,22 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ClassPathIT {
   @Test
-  void checkerStandsAlone() throws IOException {
-    assertThat(missingPackages("checker")).isEmpty();
+  void checkerStandsAlone() throws Exception {
+    assertThat(missingPackages(History.class)).isEmpty();
   }
 
   @Test
-  void harnessNeedsOnlyTheChecker() throws IOException {
-    assertThat(missingPackages("chaos/harness")).anyMatch(it -> it.contains("holdfast.checker"));
-    assertThat(missingPackages("chaos/harness", "checker")).isEmpty();
+  void harnessNeedsOnlyTheChecker() throws Exception {
+    assertThat(missingPackages(Conductor.class)).anyMatch(it -> it.contains("holdfast.checker"));
+    assertThat(missingPackages(Conductor.class, History.class)).isEmpty();
   }
 
-  private static List<String> missingPackages(String... modules) throws IOException {
+  /** The packages of Holdfast that the jars of these types use and lack. */
+  private static List<String> missingPackages(Class<?>... types) throws URISyntaxException {
     List<String> arguments = new ArrayList<>(List.of("-verbose:package"));
-    for (String module : modules) {
-      Path target = Release.CHECKOUT.resolve(module).resolve("target");
-      try (DirectoryStream<Path> jars = Files.newDirectoryStream(target, "holdfast-*.jar")) {
-        jars.forEach(jar -> arguments.add(jar.toString()));
-      }
+    for (Class<?> type : types) {
+      URL jar = type.getProtectionDomain().getCodeSource().getLocation();
+      arguments.add(Path.of(jar.toURI()).toString());
     }
     StringWriter output = new StringWriter();
     PrintWriter out = new PrintWriter(output, true);

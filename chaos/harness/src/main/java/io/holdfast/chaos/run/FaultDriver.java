@@ -178,10 +178,10 @@ public final class FaultDriver implements AutoCloseable {
   private void runLane(List<Planned> lane, Shared shared) {
     try {
       for (Planned planned : lane) {
-        while (scheduleMillis() < planned.atMillis()) {
+        while (!halted && scheduleMillis() < planned.atMillis()) {
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - scheduleMillis());
         }
-        while (active.isAnyOverdue(scheduleMillis())) {
+        while (!halted && active.isAnyOverdue(scheduleMillis())) {
           TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         if (halted) {
@@ -230,7 +230,7 @@ public final class FaultDriver implements AutoCloseable {
             boolean unused = Readiness.await(cluster, peer, recoveryMillisMax);
           }
         }
-        awaitTraffic();
+        awaitTraffic(() -> halted);
         if (!nemesis.scope().reservesTargets()) {
           begin();
         }

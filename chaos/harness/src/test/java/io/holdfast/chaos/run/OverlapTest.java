@@ -16,8 +16,11 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class OverlapTest {
   private final StringWriter history = new StringWriter();
@@ -79,6 +82,45 @@ class OverlapTest {
     }
 
     assertThat(cluster.peers()).noneMatch(cluster::isReady);
+  }
+
+  @Test
+  @Timeout(60)
+  void closingEndsALaneThatLostItsInterrupt() throws InterruptedException {
+    CountDownLatch injecting = new CountDownLatch(1);
+    Nemesis deaf =
+        new Nemesis() {
+          @Override
+          public String name() {
+            return "deaf";
+          }
+
+          @Override
+          public String description() {
+            return "Swallows an interrupt, as Testcontainers does.";
+          }
+
+          @Override
+          public Injection inject(ClusterUnderTest cluster, RandomGenerator choices) {
+            injecting.countDown();
+            while (!Thread.interrupted()) {
+              LockSupport.park();
+            }
+            throw new IllegalStateException("interrupted");
+          }
+        };
+    FaultPlan plan =
+        new FaultPlan(
+            List.of(new Planned("deaf", 0, 100, 7, 0), new Planned("deaf", 3_600_000, 100, 7, 0)));
+    FaultDriver driver =
+        new FaultDriver(new FakeCluster(3), recorder, this::now, Progress.to(line -> {}));
+    driver.start(plan, List.of(deaf), false);
+    injecting.await();
+
+    driver.close();
+
+    assertThat(driver.isDone()).isTrue();
+    assertThat(driver.made()).hasSize(1);
   }
 
   /** Runs a kill that cannot be verified, and then a pause. */
