@@ -2,7 +2,6 @@ package io.holdfast.testcontainers;
 
 import java.util.Locale;
 import org.testcontainers.containers.GenericContainer;
-import org.testcontainers.images.PullPolicy;
 import org.testcontainers.utility.DockerImageName;
 
 /**
@@ -35,7 +34,9 @@ public class HoldfastContainer extends GenericContainer<HoldfastContainer> {
   @SuppressWarnings("this-escape")
   public HoldfastContainer(DockerImageName image) {
     super(image);
-    withImagePullPolicy(HoldfastContainer::shouldPull);
+    if (isLocalBuild(image)) {
+      withImagePullPolicy(substituted -> false);
+    }
     addExposedPort(CLIENT_PORT);
     // The image would start a node without these two, but not once a test adds a setting.
     addEnv("HOLDFAST_PEER_ID", "1");
@@ -44,9 +45,8 @@ public class HoldfastContainer extends GenericContainer<HoldfastContainer> {
   }
 
   /** On Docker Hub, the name of the locally built image is not ours. */
-  static boolean shouldPull(DockerImageName image) {
-    return !image.getUnversionedPart().equals("holdfast/peer")
-        && PullPolicy.defaultPolicy().shouldPull(image);
+  static boolean isLocalBuild(DockerImageName image) {
+    return image.getUnversionedPart().matches("(docker\\.io/)?holdfast/peer");
   }
 
   /**
