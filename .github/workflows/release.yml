@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 60
     environment: release
     permissions:
-      contents: write # For the release's files and the Go module's tag.
+      contents: write # For the release's files.
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -32,10 +32,19 @@ jobs:
         run: |
           source .ci/project
           diff <(echo "v$version $home") <(echo "$GITHUB_REF_NAME $GITHUB_SERVER_URL/$GITHUB_REPOSITORY")
+          if grep '^Maintainer:.*\.invalid' lock-service/dist/debian/control; then exit 1; fi
       - name: Build twice and compare
         run: .ci/reproducible
       - name: Use what was built
         run: .ci/check-release
+      - name: Upload the files as a draft
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          source .ci/project
+          gh release view "v$version" >/dev/null ||
+            gh release create "v$version" --draft --verify-tag --notes "See $home/blob/v$version/CHANGELOG.md"
+          gh release upload "v$version" --clobber target/release/files/*
       - name: Sign and publish the jars
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
@@ -43,15 +52,26 @@ jobs:
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
           MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
         run: mvn -B -ntp -Prelease,central deploy -DskipTests
-      - name: Publish the files and tag the Go module
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: |
-          source .ci/project
-          gh release create "v$version" --verify-tag --notes "See $home/blob/v$version/CHANGELOG.md" target/release/files/*
-          gh api "repos/$GITHUB_REPOSITORY/git/refs" -f "ref=refs/tags/$go_tag" -f "sha=$(git rev-parse HEAD)"
       - name: Keep the lists of parts
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: sbom
           path: "**/target/bom.json"
+  # Central accepts a version once, so what follows the upload can be run again alone.
+  announce:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - name: Publish the files and tag the Go module
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          source .ci/project
+          gh release edit "v$version" --draft=false
+          gh api "repos/$GITHUB_REPOSITORY/git/refs" -f "ref=refs/tags/$go_tag" -f "sha=$(git rev-parse HEAD)"
