@@ -221,16 +221,16 @@ public final class FaultDriver implements AutoCloseable {
           shared
               .reservations()
               .reserve(nemesis.scope(), planned.seed(), () -> targetsReserved(shared))) {
-        if (halted) {
-          active.remove(entry);
-          return;
-        }
-        if (shared.overlapping() && nemesis.scope() == Scope.CLUSTER) {
+        if (!halted && shared.overlapping() && nemesis.scope() == Scope.CLUSTER) {
           for (int peer : cluster.peers()) {
             boolean unused = Readiness.await(cluster, peer, recoveryMillisMax);
           }
         }
         awaitTraffic(() -> halted);
+        if (halted) {
+          active.remove(entry);
+          return;
+        }
         if (!nemesis.scope().reservesTargets()) {
           begin();
         }
@@ -242,7 +242,7 @@ public final class FaultDriver implements AutoCloseable {
     private void targetsReserved(Shared shared) {
       try {
         if (startMillis < 0 && shared.overlapping()) {
-          awaitTraffic();
+          awaitTraffic(() -> halted);
         }
       } catch (InterruptedException stoppedEarly) {
         Thread.currentThread().interrupt();
