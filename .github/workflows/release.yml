@@ -44,6 +44,7 @@ jobs:
           source .ci/project
           gh release view "v$version" >/dev/null ||
             gh release create "v$version" --draft --verify-tag --notes "See $home/blob/v$version/CHANGELOG.md"
+          [ "$(gh release view "v$version" --json isDraft --jq .isDraft)" = true ]
           gh release upload "v$version" --clobber target/release/files/*
       - name: Sign and publish the jars
         env:
@@ -53,6 +54,7 @@ jobs:
           MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
         run: mvn -B -ntp -Prelease,central deploy -DskipTests
       - name: Keep the lists of parts
+        continue-on-error: true
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: sbom
