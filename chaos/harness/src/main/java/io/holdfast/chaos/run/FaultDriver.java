@@ -146,12 +146,7 @@ public final class FaultDriver implements AutoCloseable {
     return gate.scheduleMillis();
   }
 
-  /** Waits, for a limited time, until a fault that began now would count. */
-  void awaitTraffic() throws InterruptedException {
-    awaitTraffic(() -> false);
-  }
-
-  /** The same, unless or until the run has stopped. */
+  /** Waits, for a limited time, until a fault that began now would count, or the run stops. */
   void awaitTraffic(BooleanSupplier stopped) throws InterruptedException {
     gate.await(() -> stopped.getAsBoolean() || gate.isCovered());
   }

@@ -29,7 +29,10 @@ public interface ClientRuntime {
   /** Runs a task as {@link #execute} does, but not before the delay is over. Inside a task only. */
   Cancellable schedule(long delayNanos, Runnable task);
 
-  /** Blocks an application thread until a task completes the future. Outside tasks only. */
+  /**
+   * Blocks an application thread until a task completes the future. Outside tasks only. Calls that
+   * an interrupt does not end block without this method.
+   */
   default <T> T await(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
     return future.get();
   }
