@@ -39,15 +39,15 @@ final class LockModel {
       return request.waiter() == null ? "#" + index : session() + "/" + request.waiter();
     }
 
-    Waiter asWaiter() {
-      return new Waiter(session(), owner, mode, index);
+    Waiter asWaiter(AcquireMode shown) {
+      return new Waiter(session(), owner, shown, index);
     }
   }
 
   record Hold(Ask ask, Grant grant, long index, boolean kept) {
-    Holder asHolder() {
+    Holder asHolder(Lock lock) {
       FencingToken token = new FencingToken(grant.token());
-      return new Holder(ask.session(), ask.owner(), token, ask.mode(), index, kept);
+      return new Holder(ask.session(), ask.owner(), token, lock.inForce(ask.mode()), index, kept);
     }
   }
 
@@ -94,20 +94,30 @@ final class LockModel {
       limit = 0;
     }
 
+    /** A hold that a resize has left above the limit shows its permits as the limit. */
+    AcquireMode inForce(AcquireMode mode) {
+      int permits = mode.permits();
+      return limit == 0 ? mode : AcquireMode.semaphore(Math.max(limit, permits), permits);
+    }
+
     List<Holder> holders() {
-      return holds.stream().map(Hold::asHolder).toList();
+      return holds.stream().map(hold -> hold.asHolder(this)).toList();
+    }
+
+    List<Waiter> waiters() {
+      return queue().stream().map(wait -> wait.asWaiter(inForce(wait.mode()))).toList();
     }
 
     Reply.LockState state() {
-      List<Waiter> waiters = queue().stream().map(Ask::asWaiter).toList();
+      List<Waiter> waiters = waiters();
       return new Reply.LockState(
           name, limit, exists ? token : 0, holders(), waiters, waiters.size(), value, 0);
     }
 
     LockRow row() {
-      List<Ask> queue = queue();
-      Holder holder = holds.isEmpty() ? null : holds.get(0).asHolder();
-      Waiter waiter = queue.isEmpty() ? null : queue.get(0).asWaiter();
+      List<Waiter> queue = waiters();
+      Holder holder = holds.isEmpty() ? null : holds.get(0).asHolder(this);
+      Waiter waiter = queue.isEmpty() ? null : queue.get(0);
       return new LockRow(name, limit, token, holds.size(), queue.size(), holder, waiter);
     }
   }

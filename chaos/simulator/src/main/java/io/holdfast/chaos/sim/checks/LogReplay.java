@@ -18,11 +18,11 @@ import io.holdfast.locks.LockValue;
 import io.holdfast.locks.LockView;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +43,23 @@ final class LogReplay implements ProtocolModel.Choices {
 
   private record AdminResponse(int number, long index, Reply reply) {}
 
+  /**
+   * @param sentNanos when it was first sent, by the fastest clock
+   */
+  private record Opening(Request request, long sentNanos) {}
+
   final ProtocolModel model;
 
   private final SimWorld world;
   private final Cluster cluster;
   private final ClockBounds clocks;
-  private final Map<String, Request> openingsByOwner = new HashMap<>();
+  private final Map<String, Opening> openingsByOwner = new HashMap<>();
   private final Map<List<Object>, SessionModel> opened = new HashMap<>();
   private final Map<String, AdminResponse> adminResponses = new HashMap<>();
-  private final Set<Object> pastStates = new HashSet<>();
+
+  /** The states of each lock, by the index from which they applied. */
+  private final Map<String, NavigableMap<Long, Object>> pastStates = new HashMap<>();
+
   private @Nullable LockStateMachine machine;
   private @Nullable CommandResult result;
   private long sessionsEnded;
@@ -61,15 +69,15 @@ final class LogReplay implements ProtocolModel.Choices {
     this.cluster = cluster;
     this.clocks = clocks;
     this.model = new ProtocolModel(locks, cluster.tenancy(), this, world.coverage()::mark);
-    model.locks.all().forEach(lock -> pastStates.add(Responses.gist(lock.state())));
+    model.locks.all().forEach(lock -> pastOf(lock.name).put(0L, Responses.gist(lock.state())));
   }
 
   /** Notes a request that may open a session, whose entry is recognised by its unique owner. */
   void sent(Request request) {
     if (request instanceof Request.OpenSession opening) {
-      openingsByOwner.put(opening.owner(), request);
+      openingsByOwner.putIfAbsent(opening.owner(), new Opening(request, clocks.fastestNanos()));
     } else if (request instanceof Request.Acquire acquire && acquire.session() == 0) {
-      openingsByOwner.put(acquire.owner(), request);
+      openingsByOwner.putIfAbsent(acquire.owner(), new Opening(request, clocks.fastestNanos()));
     }
   }
 
@@ -84,9 +92,19 @@ final class LogReplay implements ProtocolModel.Choices {
     return clocks.fastestNanos() - session.renewedNanos >= (session.ttlMillis - 1) * 1_000_000;
   }
 
-  /** Whether a lock has ever been in this state. */
-  boolean hasBeen(Reply state) {
-    return pastStates.contains(Responses.gist(state));
+  /** Whether the service must still know how a session ended. */
+  boolean isRemembered(SessionModel ended) {
+    return sessionsEnded - ended.endedAfter <= cluster.tenancy().limit(Limit.ENDED_SESSIONS);
+  }
+
+  /** Whether a lock was in this state at the index that the state names. */
+  boolean hasBeen(String lock, Reply.LockState state) {
+    Map.Entry<Long, Object> then = pastOf(lock).floorEntry(state.index());
+    return then != null && then.getValue().equals(Responses.gist(state));
+  }
+
+  private NavigableMap<Long, Object> pastOf(String lock) {
+    return pastStates.computeIfAbsent(lock, name -> new TreeMap<>());
   }
 
   /** Returns null unless the entry answers a request. */
@@ -108,7 +126,7 @@ final class LogReplay implements ProtocolModel.Choices {
   private @Nullable Outcome run(Entry entry) {
     Command command = entry.command();
     if (command instanceof Command.OpenSession it) {
-      Request opening = openingsByOwner.get(it.metadata());
+      Opening opening = openingsByOwner.get(it.metadata());
       return opening == null ? null : open(it.principal(), opening, it.metadata());
     } else if (command instanceof Command.ForceRelease it) {
       Lock lock = model.locks.get(it.lock().value());
@@ -141,12 +159,11 @@ final class LogReplay implements ProtocolModel.Choices {
     return new Outcome(request, session, model.apply(request), 0);
   }
 
-  private @Nullable Outcome open(String principal, Request opening, String owner) {
+  private @Nullable Outcome open(String principal, Opening sent, String owner) {
+    Request opening = sent.request();
     SessionModel session = sessionOf(principal, opening);
     if (session != null && !session.living) {
-      boolean remembered =
-          sessionsEnded - session.endedAfter <= cluster.tenancy().limit(Limit.ENDED_SESSIONS);
-      if (remembered || result instanceof CommandResult.SessionExpired) {
+      if (isRemembered(session) || result instanceof CommandResult.SessionExpired) {
         return new Outcome(opening, session, Responses.afterEnd(session, opening), 0);
       }
       world.coverage().exempt("protocol: nonce of an ended session forgotten");
@@ -162,6 +179,7 @@ final class LogReplay implements ProtocolModel.Choices {
               ? it.ttlMillis()
               : ((Request.OpenSession) opening).ttlMillis();
       session = new SessionModel(model.index, principal, ttlMillis, opening);
+      session.renewedNanos = sent.sentNanos();
       model.sessions.put(session.id, session);
       opened.put(List.of(principal, opening), session);
     }
@@ -217,7 +235,10 @@ final class LogReplay implements ProtocolModel.Choices {
       lock.forget();
     }
     Object state = Responses.gist(lock.state());
-    pastStates.add(state);
+    NavigableMap<Long, Object> past = pastOf(lock.name);
+    if (!past.lastEntry().getValue().equals(state)) {
+      past.put(entry.index(), state);
+    }
     if (view == null ? lock.exists : !Responses.gist(stateOf(view)).equals(state)) {
       world.violate(
           "protocol", "after " + entry + " the lock is " + view + ", not " + lock.state());
@@ -239,6 +260,9 @@ final class LogReplay implements ProtocolModel.Choices {
 
   @Override
   public long tokenFloor(String lock) {
+    if (result instanceof CommandResult.Forgotten forgotten) {
+      return forgotten.tokenFloor();
+    }
     LockView view = real(lock);
     return view == null ? 0 : view.lastToken() - view.holderCount();
   }

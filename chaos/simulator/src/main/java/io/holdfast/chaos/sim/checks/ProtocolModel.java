@@ -6,9 +6,9 @@ import static io.holdfast.chaos.sim.checks.Responses.failed;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event.Revocation;
+import io.holdfast.api.Event.Revoked;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LockMode;
-import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Reply.CancelOutcome;
 import io.holdfast.api.Request;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class ProtocolModel {
   /** The choices that the protocol leaves to the service, as it made them in the current entry. */
   interface Choices {
-    /** The token above which a new lock starts. */
+    /** The token above which a new or forgotten lock starts. */
     long tokenFloor(String lock);
 
     /** Whether it found no idle lock to evict for a new one. */
@@ -89,6 +89,9 @@ final class ProtocolModel {
       return List.of(Responses.isSame(wait.request(), request) ? queued(wait) : Responses.INVALID);
     }
     Stored before = session.stored.get(id);
+    if (before != null && session.hasOpeningId(request)) {
+      session.openingIdRefused |= session.isOld(id) || !Responses.isSame(before.request(), request);
+    }
     if (before != null && (!session.isOld(id) || isHeld(before))) {
       return replay(session, before, request);
     }
@@ -99,6 +102,8 @@ final class ProtocolModel {
     Reply reply = run(session, request);
     if (!(reply instanceof Reply.Queued)) {
       session.remember(new Stored(request, reply, false), limits);
+    } else if (session.hasOpeningId(request)) {
+      session.wanted = true;
     }
     return List.of(reply);
   }
@@ -286,8 +291,11 @@ final class ProtocolModel {
   void revoke(Hold hold, Revocation reason) {
     locks.end(hold, false);
     if (!hold.kept()) {
+      Ask ask = hold.ask();
       Grant grant = hold.grant();
-      session(hold.ask().session()).lost.add(new LostHold(grant.lock(), grant.token(), reason));
+      session(ask.session())
+          .lose(
+              new Revoked(ask.session(), grant.lock(), ask.owner(), grant.token(), index, reason));
     }
   }
 
@@ -302,7 +310,8 @@ final class ProtocolModel {
       return failed(ErrorCode.IN_USE);
     }
     lock.forget();
-    return new Reply.Forgotten(lock.name, 0);
+    lock.token = Math.max(lock.token, choices.tokenFloor(lock.name));
+    return new Reply.Forgotten(lock.name, lock.token);
   }
 
   Reply resize(Lock lock, int limit) {

@@ -6,6 +6,7 @@ import io.holdfast.api.Grant;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.chaos.sim.checks.LogReplay.Outcome;
 import io.holdfast.chaos.sim.checks.SessionModel.Stored;
@@ -63,12 +64,14 @@ public final class ResponseCheck implements Ledger.Listener {
     private final Sent sent;
     private final ServicePeer peer;
     private final long sentNanos;
+    private final long sentIndex;
     private final Set<Reply> allowed = new LinkedHashSet<>();
 
-    private InFlight(Sent sent, ServicePeer peer, long sentNanos) {
+    private InFlight(Sent sent, ServicePeer peer, long sentNanos, long sentIndex) {
       this.peer = peer;
       this.sent = sent;
       this.sentNanos = sentNanos;
+      this.sentIndex = sentIndex;
     }
   }
 
@@ -113,7 +116,8 @@ public final class ResponseCheck implements Ledger.Listener {
   /** Sends one attempt. Each acquire and each opening needs an owner of its own. */
   public void send(ServicePeer peer, String principal, Request request) {
     Sent sent = sent(principal, request);
-    InFlight attempt = new InFlight(sent, peer, clocks.fastestNanos());
+    InFlight attempt =
+        new InFlight(sent, peer, clocks.fastestNanos(), cluster.ledger().appliedIndex());
     DirectClient client = new DirectClient(principal, this::judge);
     if (!client.send(peer, request, reply -> world.after(0, () -> judge(attempt, reply)))) {
       return;
@@ -200,10 +204,7 @@ public final class ResponseCheck implements Ledger.Listener {
                 it -> it.effective > 0 && mayUse(it, session) && !Responses.isMalformed(it.request))
             .filter(it -> first == 0 || (it.firstIndex < first && first <= it.answeredIndex))
             .toList();
-    // A leader closes the session of a failed acquire, and a late close has no effect.
-    if (request instanceof Request.CloseSession
-        && session != null
-        && (session.opening instanceof Request.Acquire || session.endIndex < log.model.index)) {
+    if (request instanceof Request.CloseSession && session != null && mayCloseUnasked(session)) {
       return causes;
     }
     if (causes.isEmpty()) {
@@ -212,6 +213,19 @@ public final class ResponseCheck implements Ledger.Listener {
       causes.get(0).logged = true;
     }
     return causes;
+  }
+
+  /** A leader closes the session of a failed acquire, and a late close has no effect. */
+  private boolean mayCloseUnasked(SessionModel session) {
+    if (session.endIndex < log.model.index
+        || (session.opening instanceof Request.Acquire && !session.wanted)) {
+      return true;
+    }
+    // A defect of the leader: it takes the refusal of a used id for a failure of the first acquire.
+    if (session.openingIdRefused) {
+      world.coverage().exempt("protocol: session closed after a refused reuse of its opening id");
+    }
+    return session.openingIdRefused;
   }
 
   private void judge(InFlight attempt, Reply reply) {
@@ -252,8 +266,15 @@ public final class ResponseCheck implements Ledger.Listener {
   }
 
   private boolean isAllowed(InFlight attempt, Reply reply) {
-    if (attempt.sent.request.stale()) {
-      return log.hasBeen(reply);
+    long committed = cluster.invariants().committed();
+    if (attempt.sent.request instanceof Request.GetLock read && read.stale()) {
+      return reply instanceof Reply.LockState state
+          && state.index() <= committed
+          && log.hasBeen(read.lock(), state);
+    }
+    if (reply instanceof Reply.KeptAlive kept
+        && (kept.index() < attempt.sentIndex || kept.index() > committed)) {
+      return false;
     }
     Object gist = Responses.gist(reply);
     return attempt.allowed.stream()
@@ -292,28 +313,38 @@ public final class ResponseCheck implements Ledger.Listener {
   private void judge(Event event) {
     boolean right = true;
     if (event instanceof Event.Granted it) {
-      right =
-          wasGranted(
-              it.session(), it.requestId(), List.of(new Grant(it.lock(), it.token())), it.ended());
+      List<Grant> grants = List.of(new Grant(it.lock(), it.token()));
+      right = wasGranted(it.session(), it.requestId(), grants, it.index(), it.ended());
     } else if (event instanceof Event.GrantedAll it) {
-      right = wasGranted(it.session(), it.requestId(), it.grants(), it.ended());
+      right = wasGranted(it.session(), it.requestId(), it.grants(), it.index(), it.ended());
     } else if (event instanceof Event.WaitEnded it) {
       right = hasEnded(log.model.session(it.session()), it.requestId(), it.reason());
     } else if (event instanceof Event.Revoked it) {
-      right = !locks.isCurrent(new Grant(it.lock(), it.token()));
+      right = log.model.session(it.session()).revocations.contains(it);
     } else if (event instanceof Event.SessionEnded it) {
-      right = !log.model.session(it.session()).living;
+      right = hasEnded(log.model.session(it.session()), it.reason());
     }
     if (!right) {
       world.violate("protocol", event + " reports what has not happened");
     }
   }
 
-  private boolean wasGranted(long session, RequestId id, List<Grant> grants, boolean ended) {
+  private boolean wasGranted(
+      long session, RequestId id, List<Grant> grants, long index, boolean ended) {
     Stored stored = log.model.session(session).stored.get(id);
     return stored != null
         && Responses.grants(stored.reply()).equals(grants)
+        && Responses.indexOf(stored.reply()) == index
         && !(ended && grants.stream().allMatch(locks::isCurrent));
+  }
+
+  private boolean hasEnded(SessionModel session, SessionEnd reason) {
+    return !session.living
+        && switch (reason) {
+          case CLOSED -> session.closed;
+          case EXPIRED -> !session.closed;
+          case UNKNOWN -> !log.isRemembered(session);
+        };
   }
 
   private static boolean hasEnded(SessionModel session, RequestId id, WaitEnd reason) {

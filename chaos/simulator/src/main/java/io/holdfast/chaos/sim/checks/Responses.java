@@ -1,13 +1,10 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Limits;
-import io.holdfast.api.LockMode;
 import io.holdfast.api.LockRow;
-import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -190,10 +187,13 @@ final class Responses {
     return reply instanceof Reply.WaitCancelled late ? late.grants() : List.of();
   }
 
+  static long indexOf(Reply grant) {
+    return grant instanceof Reply.Granted it ? it.index() : ((Reply.GrantedAll) grant).index();
+  }
+
   static Reply tooLateToCancel(Reply grant, boolean held) {
-    long index =
-        grant instanceof Reply.Granted it ? it.index() : ((Reply.GrantedAll) grant).index();
-    return new Reply.WaitCancelled(Reply.CancelOutcome.GRANTED, grants(grant), index, held);
+    return new Reply.WaitCancelled(
+        Reply.CancelOutcome.GRANTED, grants(grant), indexOf(grant), held);
   }
 
   static Reply repeated(Reply reply, boolean held) {
@@ -257,19 +257,22 @@ final class Responses {
   /** The response to a read of a living session; null for other requests. */
   static @Nullable Reply read(LockModel locks, SessionModel session, Request request) {
     if (request instanceof Request.KeepAlive) {
-      List<LostHold> lost = session.lost;
-      return new Reply.KeptAlive(session.id, session.ttlMillis, 0, lost, 0);
+      return new Reply.KeptAlive(
+          session.id, session.ttlMillis, 0, session.lost, session.lostOmitted);
     } else if (request instanceof Request.Attach) {
       return new Reply.Attached(session.id, map(locks.holdsOf(session.id), Hold::grant));
     } else if (request instanceof Request.GetSession) {
       List<Reply.HeldLock> held =
           map(
               locks.holdsOf(session.id),
-              it -> new Reply.HeldLock(it.grant().lock(), it.asHolder()));
+              it ->
+                  new Reply.HeldLock(it.grant().lock(), it.asHolder(locks.get(it.grant().lock()))));
       List<Ask> waits = locks.waitsOf(session.id);
       List<Reply.AwaitedLock> awaited = new ArrayList<>();
       for (Ask wait : waits) {
-        wait.names().forEach(name -> awaited.add(new Reply.AwaitedLock(name, wait.asWaiter())));
+        // Unlike a read of the lock, this one shows the requested limit even after a resize.
+        Waiter waiter = wait.asWaiter(wait.mode());
+        wait.names().forEach(name -> awaited.add(new Reply.AwaitedLock(name, waiter)));
       }
       String principal = session.principal.isEmpty() ? null : session.principal;
       SessionRow row =
@@ -300,7 +303,7 @@ final class Responses {
     } else if (reply instanceof Reply.LockPage it) {
       return List.of(it.kind(), map(it.locks(), Responses::gist), it.more());
     } else if (reply instanceof Reply.KeptAlive it) {
-      return List.of(it.kind(), it.session(), it.ttlMillis(), it.lost());
+      return List.of(it.kind(), it.session(), it.ttlMillis(), it.lost(), it.lostOmitted());
     } else if (reply instanceof Reply.Attached it && it.holds() != null) {
       return List.of(it.kind(), it.session(), inAnyOrder(it.holds()));
     } else if (reply instanceof Reply.SessionState it) {
@@ -314,7 +317,7 @@ final class Responses {
           inAnyOrder(map(it.held(), held -> List.of(held.lock(), gist(held.holder())))),
           inAnyOrder(map(it.awaited(), wait -> List.of(wait.lock(), gist(wait.waiter())))));
     }
-    return reply instanceof Reply.Forgotten it ? List.of(it.kind(), it.lock()) : reply;
+    return reply;
   }
 
   private static Object gist(LockRow it) {
@@ -331,15 +334,11 @@ final class Responses {
   private static Object gist(@Nullable Holder it) {
     return it == null
         ? ""
-        : List.of(it.session(), it.owner(), it.token(), gist(it.mode()), it.grantedAt(), it.kept());
+        : List.of(it.session(), it.owner(), it.token(), it.mode(), it.grantedAt(), it.kept());
   }
 
   private static Object gist(@Nullable Waiter it) {
-    return it == null ? "" : List.of(it.session(), it.owner(), gist(it.mode()), it.queuedAt());
-  }
-
-  private static Object gist(AcquireMode mode) {
-    return mode.lockMode() == LockMode.SEMAPHORE ? mode.permits() : mode.lockMode();
+    return it == null ? "" : List.of(it.session(), it.owner(), it.mode(), it.queuedAt());
   }
 
   private static List<Object> holders(List<Holder> holders) {

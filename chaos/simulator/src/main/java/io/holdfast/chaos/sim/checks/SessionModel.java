@@ -1,5 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.Event;
+import io.holdfast.api.Limits;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -27,8 +29,10 @@ final class SessionModel {
   /** The request that opened it. */
   final Request opening;
 
+  final List<Event.Revoked> revocations = new ArrayList<>();
   final List<LostHold> lost = new ArrayList<>();
   final Map<RequestId, Stored> stored = new HashMap<>();
+  long lostOmitted;
   boolean living = true;
   boolean closed;
   long endIndex;
@@ -36,7 +40,13 @@ final class SessionModel {
   /** How many sessions of the cluster had ended before the entry that ended this one. */
   long endedAfter;
 
-  /** When the last acknowledged renewal was sent, by the fastest clock. */
+  /** Whether an acquire opened it, and that acquire waits or was granted. */
+  boolean wanted;
+
+  /** Whether an acquire with the id of its opening was refused as too old or as another request. */
+  boolean openingIdRefused;
+
+  /** When its opening or the last acknowledged renewal was sent, by the fastest clock. */
   long renewedNanos;
 
   private final List<RequestId> texts = new ArrayList<>();
@@ -55,6 +65,22 @@ final class SessionModel {
   /** Whether a peer gave this id to a request that had none. */
   static boolean isGenerated(RequestId id) {
     return id instanceof RequestId.Key text && text.key().startsWith("peer-");
+  }
+
+  /** Whether this is an acquire with the id of the one that opened the session. */
+  boolean hasOpeningId(Request request) {
+    return opening instanceof Request.Acquire
+        && (request instanceof Request.Acquire || request instanceof Request.AcquireAll)
+        && Objects.equals(opening.requestId(), request.requestId());
+  }
+
+  void lose(Event.Revoked hold) {
+    revocations.add(hold);
+    lost.add(new LostHold(hold.lock(), hold.token(), hold.reason()));
+    if (lost.size() > Limits.LOST_HOLDS_MAX) {
+      lost.remove(0);
+      lostOmitted++;
+    }
   }
 
   void acknowledge(long below) {
@@ -76,6 +102,9 @@ final class SessionModel {
   void remember(Stored response, Tenancy limits) {
     RequestId id = Objects.requireNonNull(response.request().requestId());
     stored.put(id, response);
+    if (hasOpeningId(response.request())) {
+      wanted = !Responses.grants(response.reply()).isEmpty();
+    }
     if (id instanceof RequestId.Sequence it) {
       if (!isOld(id) && numbers.add(it.number())) {
         while (numbers.size() > limits.limit(Limit.CACHED_ANSWERS)) {
