@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
@@ -7,6 +8,7 @@ import io.holdfast.api.Request;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockValue;
+import io.holdfast.raft.Configuration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -125,6 +127,10 @@ final class Watches {
    * @param name of the client, which has a share of the watches
    */
   Reply watch(ClientChannel channel, String name, Request.Watch ask) {
+    if (ClusterView.founding(context) == Configuration.RESTORED && context.leader() == null) {
+      // Its indexes may never be those of a cluster, and it has no identity that would say so.
+      return Refusals.notTaken(ErrorCode.NO_LEADER);
+    }
     PeerServiceSettings.Bounds bounds = context.settings().bounds();
     Connection connection = connections.get(channel);
     if (connection != null && connection.watches.size() >= bounds.watchesPerChannelMax()) {
@@ -166,7 +172,7 @@ final class Watches {
     Watch watch = connection == null ? null : connection.watches.remove(ask.watch());
     if (connection == null || watch == null) {
       return Reply.Failed.of(
-          io.holdfast.api.ErrorCode.NOT_FOUND,
+          ErrorCode.NOT_FOUND,
           "watch",
           Long.toString(ask.watch()),
           "this connection has no watch " + ask.watch());
