@@ -74,6 +74,8 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     final ClientHost host;
     public final Terms terms;
     private @Nullable Lease lease;
+
+    /** By its client's clock, which stands still during a suspend. */
     private long endedNanos;
 
     /** Whether its lock was in use, held or awaited when it asked, or since. */
@@ -135,7 +137,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** The acquire has failed, or its lease is about to be released. */
   public void ended(Use use) {
     open.remove(use);
-    use.endedNanos = world.now();
+    use.endedNanos = use.host.nanoTime();
     lastUses.put(List.of(use.host.name(), use.terms.lock()), use);
     world.note(use.host.name(), () -> "is done as " + use);
   }
@@ -164,7 +166,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     return !stake.cached
         || isWanted(stake)
-        || clocks.atLeastNanosSince(last.endedNanos) > last.host.cacheIdleTime().toNanos();
+        || last.host.nanoTime() - last.endedNanos > last.host.cacheIdleTime().toNanos();
   }
 
   public void leased(Use use, Lease lease) {

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a client is owed service. A client is <em>calm</em> while it runs undisturbed and
@@ -42,6 +43,7 @@ public final class Calm implements ClientNetwork.Tap {
   private final ClockBounds clocks;
   private final Map<ClientHost, Period> periods = new LinkedHashMap<>();
   private final Deque<Long> lastIndexes = new ArrayDeque<>();
+  private long dueIndex;
 
   /** A change in any of these ends a calm period. */
   private record Conditions(
@@ -69,9 +71,12 @@ public final class Calm implements ClientNetwork.Tap {
   /** Since when the client is steady; the largest long if it is not. */
   long steadySince(ClientHost host) {
     Period period = periods.get(host);
-    return period == null || period.steadyNanos > world.now() || !isUndisturbed(host)
-        ? NEVER
-        : period.steadyNanos;
+    // A fault may have begun since the last tick.
+    return period != null
+            && period.steadyNanos <= world.now()
+            && period.conditions.equals(conditions(host, healthyMajority()))
+        ? period.steadyNanos
+        : NEVER;
   }
 
   /** Whether the client has been steady from that time until now. */
@@ -80,32 +85,38 @@ public final class Calm implements ClientNetwork.Tap {
   }
 
   void tick(List<ClientHost> hosts) {
-    ServicePeer leader = cluster.leader().orElse(null);
-    List<ServicePeer> healthy = leader == null ? List.of() : healthy(leader);
-    if (leader == null || !healthy.contains(leader) || !isMajority(healthy)) {
-      periods.clear();
-      return;
+    cluster.leader().ifPresent(leader -> lastIndexes.add(leader.core().lastEntry().index()));
+    if (lastIndexes.size() > LAG_TICKS) {
+      dueIndex = lastIndexes.remove();
     }
-    periods.keySet().removeIf(host -> !isUndisturbed(host));
-    long lives = cluster.peers().stream().mapToLong(ServicePeer::lives).sum();
-    ClientNetwork network = cluster.clientNetwork();
+    List<ServicePeer> healthy = healthyMajority();
+    periods.keySet().retainAll(hosts);
     for (ClientHost host : hosts) {
-      List<ServicePeer> usable = new ArrayList<>(healthy);
-      usable.removeIf(peer -> network.isCut(host.number(), peer));
-      Conditions now =
-          new Conditions(
-              usable,
-              leader.core().currentTerm(),
-              lives,
-              clocks.jumpedNanos(),
-              network.disturbances(host.number()));
+      Conditions now = conditions(host, healthy);
       Period period = periods.get(host);
-      if (usable.isEmpty() || !isUndisturbed(host)) {
+      if (now == null) {
         periods.remove(host);
       } else if (period == null || !period.conditions.equals(now)) {
-        periods.put(host, new Period(now, world.now(), world.now() + searchNanos(usable)));
+        periods.put(host, new Period(now, world.now(), world.now() + searchNanos(now.usable)));
       }
     }
+  }
+
+  /** Null if the client is not calm. */
+  private @Nullable Conditions conditions(ClientHost host, List<ServicePeer> healthy) {
+    ClientNetwork network = cluster.clientNetwork();
+    List<ServicePeer> usable = new ArrayList<>(healthy);
+    usable.removeIf(peer -> network.isCut(host.number(), peer));
+    if (usable.isEmpty() || !isUndisturbed(host)) {
+      return null;
+    }
+    long lives = 0;
+    for (ServicePeer peer : cluster.peers()) {
+      lives += peer.lives();
+    }
+    long term = usable.get(0).core().currentTerm();
+    return new Conditions(
+        usable, term, lives, clocks.jumpedNanos(), network.disturbances(host.number()));
   }
 
   /** Each useless peer may cost a request timeout and a backoff. */
@@ -127,20 +138,21 @@ public final class Calm implements ClientNetwork.Tap {
 
   /**
    * The longest one-way delay at which a client is owed service: it gives a keep-alive a sixth of
-   * the TTL, and a request a quarter of its timeout, including the round trips between peers.
+   * the TTL, and a request a quarter of its timeout, including the round trips between peers. If a
+   * response also waits for a slow disk, the client reconnects, which takes two round trips.
    */
   public static long tolerableDelayNanos(Plan plan) {
     long millis = Math.min(plan.client().ttlMillis() / 6, plan.client().requestTimeoutMillis() / 8);
     return (Math.min(millis, ROUND_TRIP_MILLIS_MAX) * MILLI * 9 / 10
             - 4 * plan.conditions().delayNanosMax())
-        / 2;
+        / (plan.faults().contains(Fault.SLOW_DISK) ? 4 : 2);
   }
 
-  private List<ServicePeer> healthy(ServicePeer leader) {
-    lastIndexes.add(leader.core().lastEntry().index());
-    long due = lastIndexes.size() > LAG_TICKS ? lastIndexes.remove() : 0;
+  /** The healthy peers, if they are a majority with the leader; otherwise none. */
+  private List<ServicePeer> healthyMajority() {
+    ServicePeer leader = cluster.leader().orElse(null);
     boolean mayBeFull = plan.faults().contains(Fault.FULL_DISK) && !cluster.isHealing();
-    if (mayBeFull || leader.core().transferTarget().isPresent()) {
+    if (leader == null || mayBeFull || leader.core().transferTarget().isPresent()) {
       return List.of();
     }
     PeerNetwork links = cluster.network();
@@ -153,14 +165,14 @@ public final class Calm implements ClientNetwork.Tap {
           && !peer.needsRestart()
           && members.members().containsKey(peer.id())
           && peer.core().currentTerm() == leader.core().currentTerm()
-          && peer.core().appliedIndex() >= due
+          && peer.core().appliedIndex() >= dueIndex
           && (peer == leader
               || (links.isClear(peer.id(), leader.id())
                   && links.isClear(leader.id(), peer.id())))) {
         healthy.add(peer);
       }
     }
-    return healthy;
+    return healthy.contains(leader) && isMajority(healthy) ? healthy : List.of();
   }
 
   private boolean isMajority(List<ServicePeer> peers) {

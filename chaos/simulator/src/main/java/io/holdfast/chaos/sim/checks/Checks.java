@@ -50,7 +50,7 @@ public final class Checks {
     sessions = new SessionCheck(world, ledger, calm);
     progress = new ProgressCheck(world, plan, calm);
     history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
-    observers = new Observers(world, cluster, calm);
+    observers = new Observers(world, cluster, plan, calm);
 
     ends = new TimedEnds(world, ledger, clocks);
     leases = new LeaseCheck(world, ledger, clocks, sessions);

@@ -5,6 +5,7 @@ import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.client.ElectionListener;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Leader;
@@ -39,6 +40,10 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   private final RaftInvariants invariants;
   private final Calm calm;
   private final String padding;
+
+  /** Whether one turn may bring more events than a peer keeps for its watches. */
+  private final boolean hasBursts;
+
   private final Set<Seen> truth = new HashSet<>();
   private final List<Seen> truthInOrder = new ArrayList<>();
   private final List<Watching> watches = new ArrayList<>();
@@ -47,7 +52,8 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   /** The beginning or the end of a hold of a watched lock. */
   public record Seen(long index, String lock, long token, boolean granted) {}
 
-  Observers(SimWorld world, Cluster cluster, Calm calm) {
+  Observers(SimWorld world, Cluster cluster, Plan plan, Calm calm) {
+    this.hasBursts = plan.hasLargeState();
     this.ledger = cluster.ledger();
     this.invariants = cluster.invariants();
     this.calm = calm;
@@ -172,10 +178,10 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
     public void reset(long index) {
       world.coverage().mark("watch: events lost and told so");
       boolean invented = index > invariants.committed();
-      if (invented || calm.isSteady(host, world.now() - RESET_NANOS_MAX)) {
+      if (invented || (!hasBursts && calm.isSteady(host, world.now() - RESET_NANOS_MAX))) {
         world.violate("watch", host.name() + " is reset to index " + index + " without cause");
       }
-      world.coverage().exempt("watch: events skipped by a reset, in a fault");
+      world.coverage().exempt("watch: events skipped by a reset, in a fault or a burst");
       seen.clear();
       last = index;
       from = index + 1;

@@ -132,11 +132,12 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     Traffic own = trafficOf(host);
     limit(host, own.requests, REQUESTS_PER_SECOND_MAX, "requests");
     // The search for another leader sends only greetings.
-    if (!calm.isSteady(host, world.now()) || request instanceof Request.Hello) {
+    long steadySinceNanos = calm.steadySince(host);
+    if (steadySinceNanos > world.now() || request instanceof Request.Hello) {
       return;
     }
-    if (own.steadySinceNanos != calm.steadySince(host)) {
-      own.steadySinceNanos = calm.steadySince(host);
+    if (own.steadySinceNanos != steadySinceNanos) {
+      own.steadySinceNanos = steadySinceNanos;
       own.used.clear();
       own.repeats.clear();
     }

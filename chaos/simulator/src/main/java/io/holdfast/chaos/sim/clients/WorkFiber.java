@@ -49,6 +49,10 @@ final class WorkFiber extends Fiber {
   private final class Call {
     private final int lock;
     private final boolean isNested;
+
+    /** The search for deadlocks may miss a hold that was asked for at an older level. */
+    private final boolean isSearched;
+
     private final RandomGenerator random;
     private final Runnable then;
     private final Use use;
@@ -58,9 +62,10 @@ final class WorkFiber extends Fiber {
     private boolean working;
     private boolean returned;
 
-    private Call(int lock, @Nullable Work outer, RandomGenerator random, Runnable then) {
+    private Call(int lock, @Nullable Call outer, RandomGenerator random, Runnable then) {
       this.lock = lock;
       this.isNested = outer != null;
+      this.isSearched = outer == null ? clients.detectsDeadlocks() : outer.isSearched;
       this.random = random;
       this.then = then;
       boolean shared = random.nextInt(8) == 0;
@@ -70,9 +75,9 @@ final class WorkFiber extends Fiber {
           switch (random.nextInt(4)) {
             case 0 -> Duration.ZERO;
             case 1 -> Duration.ofMillis(1 + random.nextLong(ttlMillis));
-            default -> clients.detectsDeadlocks() ? FOR_EVER : Duration.ofMillis(ttlMillis);
+            default -> isSearched ? FOR_EVER : Duration.ofMillis(ttlMillis);
           };
-      this.work = checks.work().asks(use, outer, wait.equals(FOR_EVER));
+      this.work = checks.work().asks(use, outer == null ? null : outer.work, wait.equals(FOR_EVER));
       this.outcome = random.nextInt(10) == 0 ? new ArithmeticException("the work fails") : thread;
     }
 
@@ -125,7 +130,7 @@ final class WorkFiber extends Fiber {
       Runnable end = () -> done.complete(true);
       int draw = random.nextInt(20);
       if (draw < 8 && !isNested) {
-        later(random.nextInt(80), () -> new Call(1 - lock, work, random, end).start());
+        later(random.nextInt(80), () -> new Call(1 - lock, this, random, end).start());
       } else {
         later(draw == 19 ? random.nextLong(ttlMillis) : random.nextInt(60), end);
       }

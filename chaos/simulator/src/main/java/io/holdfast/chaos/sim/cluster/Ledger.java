@@ -261,7 +261,10 @@ public final class Ledger implements ServicePeer.Listener {
       ServicePeer peer, EntryId id, CommandResult result, byte @Nullable [] command) {
     if (id.index() > appliedIndex) {
       appliedIndex = id.index();
-      level = peer.machine().level();
+      if (level != peer.machine().level()) {
+        level = peer.machine().level();
+        world.note("log", () -> id.index() + " is at feature level " + level);
+      }
       world.mix(id.index() * 31 + id.term());
       if (command != null) {
         record(new Entry(id, CommandCodec.decode(command), result), peer.machine());
