@@ -44,6 +44,11 @@ final class ClusterView {
     return core.configurationAt(core.commitIndex()).configuration().founding();
   }
 
+  /** Then its indexes may never be those of a cluster, and it has no identity that says so. */
+  static boolean awaitsRestoredCluster(PeerContext context) {
+    return founding(context) == Configuration.RESTORED && context.leader() == null;
+  }
+
   /** The identity of the cluster as clients see it; null while it has none. */
   static @Nullable String identity(long founding) {
     return founding == 0 || founding == Configuration.RESTORED

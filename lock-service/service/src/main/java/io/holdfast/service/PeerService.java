@@ -382,7 +382,10 @@ public final class PeerService implements EventLoop {
     return switch (request.op()) {
       case HELLO -> ClusterView.welcome(context);
       case CLUSTER -> ClusterView.of(context);
-      case WATCH -> watches.watch(channel, client, (Request.Watch) request);
+      case WATCH ->
+          ClusterView.awaitsRestoredCluster(context)
+              ? Refusals.notTaken(ErrorCode.NO_LEADER)
+              : watches.watch(channel, client, (Request.Watch) request);
       case UNWATCH -> watches.unwatch(channel, (Request.Unwatch) request);
       default -> {
         if (!request.stale()) {

@@ -8,7 +8,6 @@ import io.holdfast.api.Request;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockValue;
-import io.holdfast.raft.Configuration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -127,10 +126,6 @@ final class Watches {
    * @param name of the client, which has a share of the watches
    */
   Reply watch(ClientChannel channel, String name, Request.Watch ask) {
-    if (ClusterView.founding(context) == Configuration.RESTORED && context.leader() == null) {
-      // Its indexes may never be those of a cluster, and it has no identity that would say so.
-      return Refusals.notTaken(ErrorCode.NO_LEADER);
-    }
     PeerServiceSettings.Bounds bounds = context.settings().bounds();
     Connection connection = connections.get(channel);
     if (connection != null && connection.watches.size() >= bounds.watchesPerChannelMax()) {

@@ -2,10 +2,18 @@ package io.holdfast.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.raft.Configuration;
+import io.holdfast.raft.EntryId;
+import io.holdfast.raft.HardState;
+import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.driver.RaftNodeSettings;
 import io.holdfast.raft.driver.SnapshotPolicy;
+import io.holdfast.raft.spi.LogStorage;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +59,28 @@ class RestoredLeaderTest {
     BackupsTest.Sink sink = new BackupsTest.Sink();
     cluster.follower().service().backup("test", sink);
     assertThat(cluster.world.runUntil(sink::isOver, 10_000)).as("a backup ends").isTrue();
+  }
+
+  @Test
+  void aRestoredBackupStartsNoWatchBeforeItHasACluster() {
+    ServiceCluster cluster = restoredAt(RaftNodeSettings.FEATURE_LEVEL);
+    ServicePeer peer = cluster.settledLeader();
+    SnapshotDescriptor taken = peer.image().newestSnapshot().orElseThrow();
+    byte[] state = Objects.requireNonNull(peer.image().snapshotBytes(taken.id()));
+    EntryId last = taken.last();
+    Configuration members = peer.initialConfiguration().withFounding(Configuration.RESTORED);
+    cluster.peers().forEach(ServicePeer::crash);
+    peer.loseStore();
+    peer.restoreBackup(
+        new SnapshotDescriptor(taken.id(), members, last),
+        state,
+        new LogStorage.Batch(1, new HardState(last.term(), null, 77), last, 0, List.of()));
+    peer.start();
+
+    Reply.Failed refusal =
+        cluster.client(peer).call(Reply.Failed.class, new Request.Watch("x", null, 0));
+
+    assertThat(refusal.error()).isEqualTo(ErrorCode.NO_LEADER);
   }
 
   /** Followers below level 6 compare the leader's index with their last command. */
