@@ -353,7 +353,7 @@ final class LeaderRequests {
           }
           Reply reply = replies.of(call.request(), session, result);
           RequestRef acquire = Commands.acquireOf(call.request());
-          if (acquire != null && isInVain(reply)) {
+          if (acquire != null && isInVain(result, reply)) {
             closeIfOpenedFor(new RequestRef(session, acquire.id()));
           }
           sink.finish(call, reply, id.index());
@@ -364,8 +364,12 @@ final class LeaderRequests {
     return result instanceof CommandResult.Repeated repeated ? repeated.answer() : result;
   }
 
-  private static boolean isInVain(Reply reply) {
-    return reply.kind() == ReplyKind.BUSY || reply.kind() == ReplyKind.FAILED;
+  /** The refusal of a used id says nothing of the acquire that had the id first. */
+  private static boolean isInVain(CommandResult result, Reply reply) {
+    boolean isUsedId =
+        result instanceof CommandResult.RequestTooOld
+            || result instanceof CommandResult.RequestIdReused;
+    return !isUsedId && (reply.kind() == ReplyKind.BUSY || reply.kind() == ReplyKind.FAILED);
   }
 
   /**

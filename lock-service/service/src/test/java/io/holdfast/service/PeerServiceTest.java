@@ -410,6 +410,25 @@ class PeerServiceTest {
   }
 
   @Test
+  void reusingTheIdThatOpenedASessionDoesNotEndItsNextHold() {
+    ServiceCluster cluster = new ServiceCluster(15);
+    ServiceCluster.Client client = cluster.client(cluster.settledLeader());
+    RequestId id = RequestId.of("deploy-17");
+    AcquireMode mode = AcquireMode.exclusive();
+    Reply.Granted first =
+        client.call(Reply.Granted.class, new Request.Acquire(0, 5_000, id, "x", "main", mode, 0));
+    long session = first.session();
+    client.call(Reply.Released.class, release(session, 1, "x", first.token()));
+
+    long reuse = client.send(new Request.Acquire(session, 0, id, "y", "main", mode, 0));
+    Reply.Granted next = client.call(Reply.Granted.class, acquire(session, 2, "z", 0));
+    cluster.world.runMillis(500);
+
+    assertThat(client.await(reuse)).isInstanceOf(Reply.Failed.class);
+    client.call(Reply.Released.class, release(session, 3, "z", next.token()));
+  }
+
+  @Test
   void anotherPrincipalCannotCloseASessionWhoseOpeningIsInFlight() {
     ServiceCluster cluster = new ServiceCluster(16);
     ServiceCluster.Client client = cluster.client(cluster.settledLeader());

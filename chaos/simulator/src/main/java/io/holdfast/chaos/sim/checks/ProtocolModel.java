@@ -89,9 +89,6 @@ final class ProtocolModel {
       return List.of(Responses.isSame(wait.request(), request) ? queued(wait) : Responses.INVALID);
     }
     Stored before = session.stored.get(id);
-    if (before != null && session.hasOpeningId(request)) {
-      session.openingIdRefused |= session.isOld(id) || !Responses.isSame(before.request(), request);
-    }
     if (before != null && (!session.isOld(id) || isHeld(before))) {
       return replay(session, before, request);
     }

@@ -217,15 +217,8 @@ public final class ResponseCheck implements Ledger.Listener {
 
   /** A leader closes the session of a failed acquire, and a late close has no effect. */
   private boolean mayCloseUnasked(SessionModel session) {
-    if (session.endIndex < log.model.index
-        || (session.opening instanceof Request.Acquire && !session.wanted)) {
-      return true;
-    }
-    // A defect of the leader: it takes the refusal of a used id for a failure of the first acquire.
-    if (session.openingIdRefused) {
-      world.coverage().exempt("protocol: session closed after a refused reuse of its opening id");
-    }
-    return session.openingIdRefused;
+    return session.endIndex < log.model.index
+        || (session.opening instanceof Request.Acquire && !session.wanted);
   }
 
   private void judge(InFlight attempt, Reply reply) {

@@ -43,9 +43,6 @@ final class SessionModel {
   /** Whether an acquire opened it, and that acquire waits or was granted. */
   boolean wanted;
 
-  /** Whether an acquire with the id of its opening was refused as too old or as another request. */
-  boolean openingIdRefused;
-
   /** When its opening or the last acknowledged renewal was sent, by the fastest clock. */
   long renewedNanos;
 
