@@ -34,9 +34,6 @@ public final class Calm implements ClientNetwork.Tap {
   /** The effects of a fault, such as a retry after a backoff, are over within this time. */
   private static final long SETTLE_NANOS = 1_200 * MILLI;
 
-  /** The deadlines of the checks allow for round trips of this length. */
-  private static final long ROUND_TRIP_MILLIS_MAX = 500;
-
   private final SimWorld world;
   private final Cluster cluster;
   private final Plan plan;
@@ -133,19 +130,7 @@ public final class Calm implements ClientNetwork.Tap {
         && !host.isPaused()
         && !host.access().isLimited()
         && !network.holdsBack(host.number())
-        && network.delayNanosMax(host.number()) <= tolerableDelayNanos(plan);
-  }
-
-  /**
-   * The longest one-way delay at which a client is owed service: it gives a keep-alive a sixth of
-   * the TTL, and a request a quarter of its timeout, including the round trips between peers. If a
-   * response also waits for a slow disk, the client reconnects, which takes two round trips.
-   */
-  public static long tolerableDelayNanos(Plan plan) {
-    long millis = Math.min(plan.client().ttlMillis() / 6, plan.client().requestTimeoutMillis() / 8);
-    return (Math.min(millis, ROUND_TRIP_MILLIS_MAX) * MILLI * 9 / 10
-            - 4 * plan.conditions().delayNanosMax())
-        / (plan.faults().contains(Fault.SLOW_DISK) ? 4 : 2);
+        && network.delayNanosMax(host.number()) <= plan.tolerableDelayNanos();
   }
 
   /** The healthy peers, if they are a majority with the leader; otherwise none. */

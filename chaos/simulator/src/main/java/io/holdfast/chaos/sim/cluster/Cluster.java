@@ -74,12 +74,13 @@ public final class Cluster {
     tenancy =
         plan.client().ttlMillis() > Tenancy.TTL_CEILING_MILLIS ? drawn.withoutTtlCeiling() : drawn;
     boolean far = SeededRandom.chance(world.random().of("client-link", 0), 0.12);
+    long farNanos = Math.max(10_000_000, Math.min(75_000_000, plan.tolerableDelayNanos()));
     clientNetwork =
         new ClientNetwork(
             world,
             tenancy,
             far ? 10_000_000 : 100_000,
-            far ? 75_000_000 : 1_500_000,
+            far ? farNanos : 1_500_000,
             plan.conditions().encoded());
     List<Member> members = members(plan.peers());
     Configuration founding = Configuration.ofVoters(members);

@@ -3,7 +3,6 @@ package io.holdfast.chaos.sim.faults;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.chaos.sim.checks.Calm;
 import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.checks.LeaseCheck;
 import io.holdfast.chaos.sim.checks.ShareCheck;
@@ -114,7 +113,7 @@ final class ClientFaults implements Ledger.Listener, ClientNetwork.Tap {
    * quarter of them are too slow to keep a session.
    */
   void degradeLink(Random choices) {
-    long tolerableNanos = Math.max(MILLI, Calm.tolerableDelayNanos(plan));
+    long tolerableNanos = Math.max(MILLI, plan.tolerableDelayNanos());
     long maxNanos =
         switch (choices.nextInt(4)) {
           case 0 -> SeededRandom.between(choices, tolerableNanos, ttlNanos / 2);

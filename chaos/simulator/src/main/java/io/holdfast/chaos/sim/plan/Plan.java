@@ -83,6 +83,18 @@ public record Plan(
     return node.snapshots().equals(LARGE_SNAPSHOTS);
   }
 
+  /**
+   * The longest one-way delay at which a client is owed service: it gives a keep-alive a sixth of
+   * the TTL, and a request a quarter of its timeout, including the round trips between peers. If a
+   * response also waits for a slow disk, the client reconnects, which takes two round trips. The
+   * deadlines of the checks allow for round trips of 500 ms.
+   */
+  public long tolerableDelayNanos() {
+    long millis = Math.min(client.ttlMillis() / 6, client.requestTimeoutMillis() / 8);
+    return (Math.min(millis, 500) * 900_000 - 4 * conditions.delayNanosMax())
+        / (faults.contains(Fault.SLOW_DISK) ? 4 : 2);
+  }
+
   /** Whether all clocks show the true time that passes. */
   public boolean hasExactClocks() {
     return !faults.contains(Fault.CLOCK_RATE) && !faults.contains(Fault.CLOCK);
