@@ -5,6 +5,7 @@ import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.server.config.ConfigKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -101,6 +103,7 @@ final class DevCommand implements Callable<Integer> {
         ClusterPlan.consecutive(
                 CLUSTER_ID, directory.toAbsolutePath().normalize(), peers, peerPort, clientPort)
             .with(settings.stream().map(setting -> setting.replaceFirst("=", " = ")).toList());
+    refuseClientTls(plan);
     refuseOtherAddresses(plan);
     List<Integer> taken = plan.takenPorts();
     if (!taken.isEmpty()) {
@@ -198,6 +201,19 @@ final class DevCommand implements Callable<Integer> {
         address);
     out.println();
     out.println("Ctrl-C stops the peers and keeps their data.");
+  }
+
+  /** The readiness probe and the printed commands have neither a CA nor a client certificate. */
+  private void refuseClientTls(ClusterPlan plan) {
+    String key = ConfigKeys.TLS_ENABLED.name();
+    Pattern enabled = Pattern.compile("\\s*" + Pattern.quote(key) + "\\s*=\\s*true\\s*");
+    if (plan.settings().stream().anyMatch(enabled.asMatchPredicate())) {
+      throw usage(
+          "--set "
+              + key
+              + "=true is not supported: 'holdfast dev' reaches its peers over plain HTTP."
+              + " Use 'holdfast server' for TLS on the client port (docs/security.md)");
+    }
   }
 
   /** The log knows its members by address, so other ports need another folder. */

@@ -3,12 +3,17 @@ package io.holdfast.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.text.Durations;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +98,25 @@ class CommandLineTest {
   void devRefusesANumberOfPeersWithoutAMajority() {
     assertThat(run("dev", "--peers", "2")).isEqualTo(ExitCodes.USAGE);
     assertThat(err.toString()).contains("--peers must be 1, 3 or 5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tls.enabled=true", " tls.enabled = true "})
+  void devRefusesClientTlsBeforeItStartsAPeer(String setting, @TempDir Path folder) {
+    assertThat(run("dev", "--dir", folder.toString(), "--set", setting)).isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString()).contains("tls.enabled=true is not supported", "holdfast server");
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tls.enabled=false", "peer-tls.enabled=true"})
+  void devPassesOtherTlsSettingsOn(String setting, @TempDir Path folder) throws IOException {
+    // A port in use ends the command after the check of its settings.
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      String port = String.valueOf(taken.getLocalPort());
+      run("dev", "--peers=1", "--dir=" + folder, "--client-port=" + port, "--set", setting);
+    }
+    assertThat(err.toString()).contains("ports are in use");
   }
 
   @Test
