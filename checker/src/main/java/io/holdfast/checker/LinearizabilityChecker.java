@@ -54,7 +54,7 @@ public final class LinearizabilityChecker {
             ? partition -> Procedures.withShortcuts(partition, hasForm)
             : Procedures::searchOnly;
     List<PartitionTask<S>> tasks = tasks(model, history, budget, choice);
-    new Schedule<>(tasks, options, began).run();
+    new Schedule<>(model.name(), tasks, options, began).run();
     boolean explain = !options.explanationLimit().isZero();
     long deadline = System.nanoTime() + options.explanationLimit().toNanos();
     List<PartitionVerdict> verdicts = new ArrayList<>();

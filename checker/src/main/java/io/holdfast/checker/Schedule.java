@@ -23,6 +23,7 @@ final class Schedule<S> {
   /** A partition waiting for its next slice. */
   private record Waiting<S>(PartitionTask<S> task, long sliceSteps) {}
 
+  private final String model;
   private final List<PartitionTask<S>> tasks;
   private final CheckOptions options;
   private final long deadlineNanos;
@@ -31,7 +32,8 @@ final class Schedule<S> {
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private volatile boolean refuted;
 
-  Schedule(List<PartitionTask<S>> tasks, CheckOptions options, long beganNanos) {
+  Schedule(String model, List<PartitionTask<S>> tasks, CheckOptions options, long beganNanos) {
+    this.model = model;
     this.tasks = tasks;
     this.options = options;
     deadlineNanos = beganNanos + options.timeLimit().toNanos();
@@ -57,6 +59,12 @@ final class Schedule<S> {
                 done.countDown();
               },
               "checker-" + i);
+      // A model in Kotlin or Scala may throw a checked exception.
+      thread.setUncaughtExceptionHandler(
+          (ended, thrown) -> {
+            failure.compareAndSet(null, thrown);
+            done.countDown();
+          });
       thread.setDaemon(true);
       thread.start();
     }
@@ -67,7 +75,7 @@ final class Schedule<S> {
       throw error;
     }
     if (thrown != null) {
-      throw new IllegalStateException("the model failed: " + thrown, thrown);
+      throw new IllegalStateException("the model " + model + " failed: " + thrown, thrown);
     }
     giveUpTheRest();
   }

@@ -134,9 +134,11 @@ public final class CheckCommand {
       } else {
         fail(file, String.valueOf(e.getMessage()));
       }
-    } catch (RuntimeException | Error e) {
+    } catch (Exception | Error e) { // A model in Kotlin or Scala may throw a checked exception.
       if (!isFullHeap(e)) {
-        fail(file, file + ": " + unexpected(e));
+        Optional<String> ofModel =
+            Optional.ofNullable(arguments.model).flatMap(name -> OwnModel.failure(name, e));
+        fail(file, file + ": " + ofModel.orElseGet(() -> unexpected(e)));
       } else if (checked.size() == before) {
         record(outOfMemory(file));
       } else {

@@ -10,9 +10,13 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** Loads a user's model by the name of its class. */
 final class OwnModel {
+  /** Marks the user's code in a stack trace: the model, its states and its libraries. */
+  private static final String LOADER_NAME = "model-path";
+
   private OwnModel() {}
 
   /**
@@ -25,7 +29,7 @@ final class OwnModel {
     URL[] places =
         Arrays.stream(path.split(File.pathSeparator, -1)).map(OwnModel::place).toArray(URL[]::new);
     // The loader stays open, because the model loads further classes while it runs.
-    ClassLoader loader = new URLClassLoader(places, Model.class.getClassLoader());
+    ClassLoader loader = new URLClassLoader(LOADER_NAME, places, Model.class.getClassLoader());
     try {
       Class<?> type = Class.forName(name, false, loader);
       if (!Model.class.isAssignableFrom(type)) {
@@ -44,6 +48,25 @@ final class OwnModel {
     } catch (ReflectiveOperationException | LinkageError e) {
       throw problem(name, "cannot be loaded: " + e);
     }
+  }
+
+  /** What the model of this class threw, and where; empty if none of its code was running. */
+  static Optional<String> failure(String name, Throwable thrown) {
+    for (StackTraceElement frame : thrown.getStackTrace()) {
+      if (LOADER_NAME.equals(frame.getClassLoaderName()) || frame.getClassName().equals(name)) {
+        StackTraceElement withoutLoader =
+            new StackTraceElement(
+                frame.getClassName(),
+                frame.getMethodName(),
+                frame.getFileName(),
+                frame.getLineNumber());
+        String cause = thrown.getCause() == null ? "" : ", caused by " + thrown.getCause();
+        return Optional.of(
+            "model %s failed, no verdict: %s%s (in %s)"
+                .formatted(name, thrown, cause, withoutLoader));
+      }
+    }
+    return Optional.ofNullable(thrown.getCause()).flatMap(cause -> failure(name, cause));
   }
 
   private static URL place(String entry) {
