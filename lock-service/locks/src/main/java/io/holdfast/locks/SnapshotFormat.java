@@ -87,7 +87,7 @@ final class SnapshotFormat {
       Fields.requestId(out, wait.request);
       out.int32(wait.fingerprint).text(wait.requester.owner()).flag(wait.all);
       Fields.waitMillis(out, wait.waitMillis);
-      Fields.items(out, wait.view().items());
+      Fields.items(out, wait.requested());
       if (level > 0) {
         Fields.actor(out.number(wait.holdMillis), wait.requester.actor());
       }

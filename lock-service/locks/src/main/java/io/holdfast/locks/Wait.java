@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** A request that waits: one entry in the queue of each of its locks, in the order of names. */
@@ -96,10 +97,15 @@ final class Wait {
     return names;
   }
 
+  /** With the limits that the request named, which a resize does not change. */
+  List<Command.Item> requested() {
+    return Arrays.stream(entries).map(it -> new Command.Item(it.lock.name, it.mode)).toList();
+  }
+
   WaitView view() {
     List<Command.Item> items = new ArrayList<>(entries.length);
     for (QueueEntry entry : entries) {
-      items.add(new Command.Item(entry.lock.name, entry.mode));
+      items.add(new Command.Item(entry.lock.name, entry.lock.inForce(entry.mode)));
     }
     return new WaitView(request, requester.owner(), items, waitMillis, queuedAt);
   }

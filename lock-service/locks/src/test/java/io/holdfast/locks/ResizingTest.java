@@ -52,6 +52,15 @@ class ResizingTest {
   }
 
   @Test
+  void aSessionsWaitShowsTheNewLimit() {
+    take(x, 2, 2);
+    take(y, 2, 1);
+    resize(1);
+    assertThat(m.machine.waits(y).get(0).items())
+        .containsExactly(new Command.Item(S, AcquireMode.semaphore(1, 1)));
+  }
+
+  @Test
   void loweringRevokesNobodyAndGrantsNothingUntilThereIsCapacity() {
     take(x, 4, 3);
     take(y, 4, 1);

@@ -38,10 +38,6 @@ final class LockModel {
     String thread() {
       return request.waiter() == null ? "#" + index : session() + "/" + request.waiter();
     }
-
-    Waiter asWaiter(AcquireMode shown) {
-      return new Waiter(session(), owner, shown, index);
-    }
   }
 
   record Hold(Ask ask, Grant grant, long index, boolean kept) {
@@ -105,7 +101,11 @@ final class LockModel {
     }
 
     List<Waiter> waiters() {
-      return queue().stream().map(wait -> wait.asWaiter(inForce(wait.mode()))).toList();
+      return queue().stream().map(this::waiter).toList();
+    }
+
+    Waiter waiter(Ask wait) {
+      return new Waiter(wait.session(), wait.owner(), inForce(wait.mode()), wait.index());
     }
 
     Reply.LockState state() {

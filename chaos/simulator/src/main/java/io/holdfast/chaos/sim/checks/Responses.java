@@ -270,9 +270,9 @@ final class Responses {
       List<Ask> waits = locks.waitsOf(session.id);
       List<Reply.AwaitedLock> awaited = new ArrayList<>();
       for (Ask wait : waits) {
-        // Unlike a read of the lock, this one shows the requested limit even after a resize.
-        Waiter waiter = wait.asWaiter(wait.mode());
-        wait.names().forEach(name -> awaited.add(new Reply.AwaitedLock(name, waiter)));
+        for (String name : wait.names()) {
+          awaited.add(new Reply.AwaitedLock(name, locks.get(name).waiter(wait)));
+        }
       }
       String principal = session.principal.isEmpty() ? null : session.principal;
       SessionRow row =
