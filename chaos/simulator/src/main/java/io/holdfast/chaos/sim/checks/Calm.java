@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientHost;
@@ -169,6 +170,13 @@ public final class Calm implements ClientNetwork.Tap {
 
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    // Some runs allow fewer pending reads than they have clients, to reach this refusal.
+    if (reply instanceof Reply.Failed failed
+        && failed.error() == ErrorCode.OVERLOADED
+        && plan.node().replication().pendingReadsMax() < plan.clients()
+        && periods.remove(exchange.client()) != null) {
+      world.coverage().exempt("progress: fewer pending reads allowed than there are clients");
+    }
     Period period = periods.get(exchange.client());
     if (period != null
         && exchange.request() instanceof Request.KeepAlive
