@@ -27,8 +27,8 @@
   <properties>
     <coroutines.version>1.10.2</coroutines.version>
     <hibernate-validator.version>9.1.6.Final</hibernate-validator.version>
-    <reactor.version>3.9.0</reactor.version>
-    <spring-security.version>7.2.0</spring-security.version>
+    <reactor.version>3.9.1</reactor.version>
+    <spring-security.version>7.2.1</spring-security.version>
   </properties>
 
   <dependencyManagement>

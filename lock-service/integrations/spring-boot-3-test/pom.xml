@@ -18,7 +18,7 @@
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring.version>6.2.19</spring.version>
     <reactor.version>3.7.19</reactor.version>
-    <spring-security.version>6.5.6</spring-security.version>
+    <spring-security.version>6.5.11</spring-security.version>
     <hibernate-validator.version>8.0.3.Final</hibernate-validator.version>
   </properties>
 

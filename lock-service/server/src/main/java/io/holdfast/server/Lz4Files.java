@@ -11,8 +11,8 @@ import net.jpountz.xxhash.XXHashFactory;
 import org.slf4j.LoggerFactory;
 
 /**
- * MapDB loads the native code of lz4-java, which unpacks itself into two temporary files and
- * deletes them only at an orderly exit. Each crash of a peer would leave them behind for good.
+ * MapDB loads the native code of lz4-java, which unpacks itself into a temporary file (two in older
+ * versions) and deletes it only at an orderly exit. Each crash of a peer would leave one.
  */
 final class Lz4Files {
   private static final Path MAPPINGS = Path.of("/proc/self/maps");
