@@ -64,11 +64,14 @@ public final class ResponseCheck implements Ledger.Listener {
     private final Sent sent;
     private final ServicePeer peer;
     private final long sentNanos;
+    private final int peerLife;
     private final long sentIndex;
     private final Set<Reply> allowed = new LinkedHashSet<>();
+    private boolean notified;
 
     private InFlight(Sent sent, ServicePeer peer, long sentNanos, long sentIndex) {
       this.peer = peer;
+      this.peerLife = peer.lives();
       this.sent = sent;
       this.sentNanos = sentNanos;
       this.sentIndex = sentIndex;
@@ -80,6 +83,7 @@ public final class ResponseCheck implements Ledger.Listener {
   private final ClockBounds clocks;
   private final LogReplay log;
   private final LockModel locks;
+  private final FollowUps followUps;
   private final Map<Object, List<Sent>> sentByKey = new HashMap<>();
   private final List<InFlight> inFlight = new ArrayList<>();
 
@@ -92,6 +96,8 @@ public final class ResponseCheck implements Ledger.Listener {
     this.clocks = clocks;
     this.log = new LogReplay(world, cluster, clocks, names);
     this.locks = log.model.locks;
+    this.followUps = new FollowUps(world, cluster, log.model);
+    cluster.listen(followUps);
     names.forEach(cluster.ledger()::follow);
     cluster.ledger().listen(this);
   }
@@ -118,7 +124,7 @@ public final class ResponseCheck implements Ledger.Listener {
     Sent sent = sent(principal, request);
     InFlight attempt =
         new InFlight(sent, peer, clocks.fastestNanos(), cluster.ledger().appliedIndex());
-    DirectClient client = new DirectClient(principal, this::judge);
+    DirectClient client = new DirectClient(principal, event -> judge(attempt, event));
     if (!client.send(peer, request, reply -> world.after(0, () -> judge(attempt, reply)))) {
       return;
     }
@@ -184,6 +190,7 @@ public final class ResponseCheck implements Ledger.Listener {
   @Override
   public void reached(Ledger.Entry entry, LockStateMachine state) {
     Outcome outcome = log.apply(entry, state);
+    followUps.reached(entry, state, outcome);
     List<Sent> causes = outcome == null ? List.of() : causesOf(outcome);
     for (InFlight attempt : inFlight) {
       attempt.allowed.addAll(withoutEntry(attempt.sent));
@@ -240,6 +247,10 @@ public final class ResponseCheck implements Ledger.Listener {
       if (reply instanceof Reply.KeptAlive kept) {
         SessionModel session = log.model.session(kept.session());
         session.renewedNanos = Math.max(session.renewedNanos, attempt.sentNanos);
+      }
+      RequestId id = sent.request.requestId();
+      if (reply instanceof Reply.Queued it && id != null) {
+        followUps.queued(attempt.peer, attempt.peerLife, it.session(), id, () -> attempt.notified);
       }
     } else if (sent.request.stale() && cluster.invariants().isForeign(attempt.peer.image())) {
       // These requests name no cluster, so a peer on a restored backup cannot refuse them.
@@ -303,7 +314,11 @@ public final class ResponseCheck implements Ledger.Listener {
         : null;
   }
 
-  private void judge(Event event) {
+  private void judge(InFlight attempt, Event event) {
+    attempt.notified |=
+        event instanceof Event.Granted
+            || event instanceof Event.GrantedAll
+            || event instanceof Event.WaitEnded;
     boolean right = true;
     if (event instanceof Event.Granted it) {
       List<Grant> grants = List.of(new Grant(it.lock(), it.token()));
