@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   /** A holder has its recall by this many keep-alives at a peer that has applied the wait. */
   private static final int KEEP_ALIVES_MAX = 2;
+
+  /** A cache of this size never evicts one of the simulator's locks. */
+  private static final int LOCKS_MAX = 100;
 
   private final SimWorld world;
   private final Ledger ledger;
@@ -55,6 +59,9 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   /** Cached holds that a request waits for, and whose recall has not arrived. */
   private final Map<Stake, Unheard> unheard = new LinkedHashMap<>();
+
+  /** Per lock, a cached hold that only one acquire has asked for, so its client must keep it. */
+  private final Map<String, Grant> undisputed = new HashMap<>();
 
   /** One acquire, and its lease. */
   public static final class Use {
@@ -84,6 +91,10 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     private Use(ClientHost host, Terms terms) {
       this.host = host;
       this.terms = terms;
+    }
+
+    private boolean isFor(Stake stake) {
+      return terms.lock().equals(stake.lock.value());
     }
 
     private boolean trusts(Stake hold) {
@@ -130,6 +141,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
       }
     }
     open.add(use);
+    undisputed.remove(terms.lock());
     world.note(host.name(), () -> "asks for " + terms);
     return use;
   }
@@ -263,7 +275,13 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
       return;
     }
     world.note("log", () -> entry.index() + " begins " + stake);
-    open.forEach(use -> use.contended |= use.terms.lock().equals(stake.lock.value()));
+    open.forEach(use -> use.contended |= use.isFor(stake));
+    boolean waited = !Ledger.Asked.by(entry.command()).equals(Optional.of(stake.asked));
+    if (stake.cached && !waited && open.stream().filter(it -> it.isFor(stake)).count() == 1) {
+      undisputed.put(stake.lock.value(), grantOf(stake));
+    } else {
+      undisputed.remove(stake.lock.value());
+    }
     if (!stake.isHold()) {
       for (Stake hold : ledger.open()) {
         if (hold.cached
@@ -299,6 +317,27 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
+  /** Without a fault, a client releases an undisputed hold only after its idle time. */
+  @Override
+  public void sent(ClientNetwork.Exchange exchange) {
+    if (!(exchange.request() instanceof Request.Release release)) {
+      return;
+    }
+    Grant grant = new Grant(release.lock(), release.token());
+    if (!undisputed.remove(release.lock(), grant) || !leased.contains(grant)) {
+      return;
+    }
+    ClientHost host = exchange.client();
+    Stake hold = ledger.hold(release.lock(), release.token()).orElseThrow();
+    if (hold.end == null
+        && host.cachedLocksMax() >= LOCKS_MAX
+        && world.now() - hold.beganNanos < host.cacheIdleTime().toNanos() / 2
+        && calm.isSteady(host, hold.beganNanos)
+        && !sessions.wasAtRisk(hold.session.id())) {
+      world.violate("cached-hand-over", host.name() + " releases " + hold + " without cause");
+    }
+  }
+
   @Override
   public void pushed(Event event) {
     if (event instanceof Event.Recall recall) {
@@ -313,6 +352,9 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    if (reply instanceof Reply.Granted granted && !granted.cached()) {
+      undisputed.remove(granted.lock());
+    }
     if (!(exchange.request() instanceof Request.KeepAlive keepAlive)
         || !(reply instanceof Reply.KeptAlive)) {
       return;

@@ -54,6 +54,7 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
 
     private boolean closed;
     private boolean reportedExpired;
+    private boolean renewedLate;
 
     private Life(long ttlNanos, ClientNetwork.Exchange renewal) {
       this.ttlNanos = ttlNanos;
@@ -89,6 +90,12 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
   boolean isAtRisk(long session) {
     Life life = lives.get(session);
     return life != null && life.ageNanos() >= life.ttlNanos / 3 * 2;
+  }
+
+  /** Whether the session is at risk, or ever was. */
+  boolean wasAtRisk(long session) {
+    Life life = lives.get(session);
+    return life == null || life.renewedLate || isAtRisk(session);
   }
 
   /** Whether the client must have given the session up, and left its holds to expire. */
@@ -228,6 +235,7 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     life.reportedExpired |= expired;
     if (request instanceof Request.KeepAlive && (expired || reply instanceof Reply.KeptAlive)) {
       if (!expired && life.leftNanos() > 0 && exchange.sentNanos() > life.renewal.sentNanos()) {
+        life.renewedLate |= isAtRisk(request.session());
         life.renewal = exchange;
       }
       life.revoked.forEach((hold, unheard) -> count(exchange, hold, unheard));

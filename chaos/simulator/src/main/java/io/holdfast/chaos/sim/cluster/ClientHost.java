@@ -54,6 +54,7 @@ public final class ClientHost implements ClientRuntime, Connector {
   private final ClientAccess access = new ClientAccess();
   private final List<ApplicationThread> blockedThreads = new ArrayList<>();
   private final Duration cacheIdleTime;
+  private final int cachedLocksMax;
   private final HoldfastClient client;
   private final CurrentSession session;
   private long pausedUntilNanos;
@@ -77,6 +78,7 @@ public final class ClientHost implements ClientRuntime, Connector {
     this.random = new SplittableRandom(random.nextLong());
     RandomGenerator cache = world.random().of("cache", settings.number());
     this.cacheIdleTime = Duration.ofMillis(SeededRandom.oneOf(cache, 200L, 10_000L, 10_000L));
+    this.cachedLocksMax = SeededRandom.oneOf(cache, 1, 2, 1_024, 1_024);
     this.client =
         HoldfastClient.builder()
             .endpoints(settings.endpoints().toArray(String[]::new))
@@ -85,7 +87,7 @@ public final class ClientHost implements ClientRuntime, Connector {
             .ownerName(name())
             .bearerToken(access.token())
             .cacheIdleTime(cacheIdleTime)
-            .cachedLocksMax(SeededRandom.oneOf(cache, 1, 2, 1_024, 1_024))
+            .cachedLocksMax(cachedLocksMax)
             .listener(listener)
             .transport(this, this)
             .callbackExecutor(this::execute)
@@ -103,6 +105,10 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   public Duration cacheIdleTime() {
     return cacheIdleTime;
+  }
+
+  public int cachedLocksMax() {
+    return cachedLocksMax;
   }
 
   public Answers answers() {
