@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim.cluster;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.EntryId;
+import io.holdfast.raft.driver.EventLoop;
 import io.holdfast.raft.driver.ForwardingListener;
 import io.holdfast.raft.driver.NodeListener;
 import io.holdfast.raft.driver.RaftNode;
@@ -19,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A peer that runs the whole lock service. */
 public final class ServicePeer extends SimPeer {
+  /**
+   * Turns in a row without sleep or a new entry: 50 ms, more than any backlog of requests needs.
+   */
+  private static final int BUSY_TURNS_MAX = 2_500;
+
+  private final SimWorld world;
   private final RaftInvariants invariants;
   private final List<Listener> listeners;
   private final PeerServiceSettings settings;
@@ -36,6 +43,7 @@ public final class ServicePeer extends SimPeer {
       Parts parts,
       PeerServiceSettings settings) {
     super(world, network, invariants, parts);
+    this.world = world;
     this.invariants = invariants;
     this.listeners = listeners;
     this.settings = settings;
@@ -55,7 +63,7 @@ public final class ServicePeer extends SimPeer {
     stopping = false;
     service = serving;
     machine = locks;
-    return new Program(node, serving);
+    return new Program(node, new WatchedLoop(serving));
   }
 
   /** From the next start on, most turns leave requests and entries to the following one. */
@@ -111,6 +119,38 @@ public final class ServicePeer extends SimPeer {
     void applied(ServicePeer peer, EntryId id, CommandResult result, byte @Nullable [] command);
 
     default void restored(ServicePeer peer, EntryId last) {}
+  }
+
+  /** A loop that never sleeps has a timer that is due and does not fire. */
+  private final class WatchedLoop implements EventLoop {
+    private final EventLoop loop;
+    private long appliedIndex;
+    private int busyTurns;
+
+    private WatchedLoop(EventLoop loop) {
+      this.loop = loop;
+    }
+
+    @Override
+    public void turn(long nowNanos) {
+      loop.turn(nowNanos);
+      boolean spins = loop.nextWakeNanos() - nowNanos <= 0 && core().appliedIndex() == appliedIndex;
+      appliedIndex = core().appliedIndex();
+      busyTurns = spins ? busyTurns + 1 : 0;
+      if (busyTurns > BUSY_TURNS_MAX) {
+        world.violate("I17", "the event loop of " + id() + " never sleeps");
+      }
+    }
+
+    @Override
+    public long nextWakeNanos() {
+      return loop.nextWakeNanos();
+    }
+
+    @Override
+    public void onWork(Runnable wakeUp) {
+      loop.onWork(wakeUp);
+    }
   }
 
   private final class Observed extends ForwardingListener<CommandResult> {
