@@ -44,11 +44,12 @@ public final class Checks {
     recorded.forEach(ledger::follow);
 
     replicas = new ReplicaCheck(world, plan.hasLargeState());
-    bootstrap = new BootstrapCheck(world, cluster.peers());
+    bootstrap =
+        new BootstrapCheck(world, cluster.peers(), plan.node().timing().electionTimeoutMaxNanos());
     clocks = new ClockBounds(world, plan);
     calm = new Calm(world, cluster, plan, clocks);
     sessions = new SessionCheck(world, ledger, calm);
-    progress = new ProgressCheck(world, plan, calm);
+    progress = new ProgressCheck(world, cluster.clientNetwork(), plan, calm);
     history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
     observers = new Observers(world, cluster, plan, calm);
 

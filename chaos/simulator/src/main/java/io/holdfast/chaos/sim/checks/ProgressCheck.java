@@ -1,6 +1,8 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Op;
+import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
@@ -39,6 +41,7 @@ public final class ProgressCheck implements ClientNetwork.Tap {
   private static final long WAIT_SLACK_MILLIS = 300;
 
   private final SimWorld world;
+  private final ClientNetwork network;
   private final Calm calm;
   private final Plan.Clients settings;
   private final Map<ClientHost, Traffic> traffic = new HashMap<>();
@@ -61,10 +64,17 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     private final Set<Connector.Connection> used = new HashSet<>();
     private final Map<Repeated, Budget> repeats = new HashMap<>();
     private long steadySinceNanos;
+
+    /** When the latest refused greeting was sent, if none was accepted since; otherwise 0. */
+    private long refusedNanos;
+
+    /** A call that began before this time has met a refusal of the client's credentials. */
+    private long deniedNanos;
   }
 
-  ProgressCheck(SimWorld world, Plan plan, Calm calm) {
+  ProgressCheck(SimWorld world, ClientNetwork network, Plan plan, Calm calm) {
     this.world = world;
+    this.network = network;
     this.calm = calm;
     this.settings = plan.client();
   }
@@ -77,6 +87,10 @@ public final class ProgressCheck implements ClientNetwork.Tap {
             || failure instanceof AccessDeniedException;
     if (failure instanceof AccessDeniedException) {
       world.coverage().mark("client: credentials refused");
+    } else if (beganNanos < trafficOf(host).deniedNanos
+        && (failure == null || failure instanceof UnavailableException)) {
+      world.violate(
+          "progress", "the %s of %s ignores refused credentials".formatted(call, host.name()));
     }
     if (!calm.isSteady(host, beganNanos)) {
       if (unserved) {
@@ -153,6 +167,23 @@ public final class ProgressCheck implements ClientNetwork.Tap {
             .allows(world.now(), costNanos, REPEATS_AT_ONCE_MAX)) {
       world.violate(
           "progress", host.name() + " keeps repeating " + request + " to a healthy majority");
+    }
+  }
+
+  /** One refusal may be that of a second connection, which only looks for the leader. */
+  @Override
+  public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    if (!(exchange.request() instanceof Request.Hello)) {
+      return;
+    }
+    Traffic own = trafficOf(exchange.client());
+    if (reply instanceof Reply.Failed failed
+        && failed.error() == ErrorCode.UNAUTHORIZED
+        && network.peerOf(exchange.client().number()).isEmpty()) {
+      own.deniedNanos = Math.max(own.deniedNanos, own.refusedNanos);
+      own.refusedNanos = exchange.sentNanos();
+    } else {
+      own.refusedNanos = 0;
     }
   }
 
