@@ -14,6 +14,7 @@ import io.holdfast.service.backup.BackupReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -98,8 +99,9 @@ public final class BackupDownload implements BackupSink {
   @Override
   public void end() {
     try {
-      BackupReader.Backup read =
-          BackupReader.read(Path.of("backup"), new ByteArrayInputStream(file.toByteArray()));
+      BackupReader.Backup read = read(file.size());
+      checkRejected(file.size() - 1);
+      checkRejected(file.size() + 1);
       if (!read.machine().stateDigest().equals(digest)) {
         world.violate(
             "backup", peer.id() + " sent a state that differs from " + read.header().last());
@@ -113,6 +115,20 @@ public final class BackupDownload implements BackupSink {
       }
     } catch (BackupException refused) {
       world.violate("backup", peer.id() + " sent a damaged backup: " + refused.getMessage());
+    }
+  }
+
+  private BackupReader.Backup read(int length) throws BackupException {
+    byte[] bytes = Arrays.copyOf(file.toByteArray(), length);
+    return BackupReader.read(Path.of("backup"), new ByteArrayInputStream(bytes));
+  }
+
+  private void checkRejected(int length) {
+    try {
+      read(length);
+      world.violate("backup", "a backup of " + file.size() + " bytes is accepted with " + length);
+    } catch (BackupException expected) {
+      // The file is damaged.
     }
   }
 

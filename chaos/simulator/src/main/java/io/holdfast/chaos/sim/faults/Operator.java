@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +48,16 @@ final class Operator {
   private final Map<Long, Task> open = new HashMap<>();
   private final Set<Long> uncertain = new HashSet<>();
   private final Map<Long, MembershipChange> proposed = new HashMap<>();
+  private final Map<Task, Success> successes = new HashMap<>();
   private long lastMessage;
   private long restsUntilNanos;
 
   /** A request that is repeated until it succeeded, and what comes then. */
   private record Task(Request request, Random choices, long untilNanos, Runnable then) {}
+
+  private record Leadership(PeerId leader, long term) {}
+
+  private record Success(Leadership leadership, long nanos) {}
 
   Operator(SimWorld world, Cluster cluster) {
     this.world = world;
@@ -260,7 +266,13 @@ final class Operator {
     world.note("operator", () -> "asks " + to.id() + " for " + task.request());
     long id = begin();
     open.put(id, task);
-    if (client.send(to, task.request(), reply -> answered(id, reply))) {
+    Optional<Leadership> direct = leadership().filter(it -> it.leader().equals(to.id()));
+    Consumer<Reply> then =
+        reply -> {
+          direct.ifPresent(it -> checkReported(task, it, reply));
+          answered(id, reply);
+        };
+    if (client.send(to, task.request(), then)) {
       world.after(
           ANSWER_NANOS_MAX,
           () -> {
@@ -272,6 +284,23 @@ final class Operator {
       open.remove(id);
       uncertain.remove(id);
       again(task);
+    }
+  }
+
+  private Optional<Leadership> leadership() {
+    return cluster.leader().map(it -> new Leadership(it.id(), it.core().currentTerm()));
+  }
+
+  /** A leader knows the outcome of a change that it began and completed in its present term. */
+  private void checkReported(Task task, Leadership asked, Reply reply) {
+    Success retry = successes.get(task);
+    if (reply instanceof Reply.Failed failed
+        && failed.error() == ErrorCode.OUTCOME_UNKNOWN
+        && retry != null
+        && retry.leadership().equals(asked)
+        && world.now() - retry.nanos() > ANSWER_NANOS_MAX
+        && leadership().equals(Optional.of(asked))) {
+      world.violate("progress", asked + " completed " + task.request() + ", but responds " + reply);
     }
   }
 
@@ -292,6 +321,7 @@ final class Operator {
     if (failed) {
       again(task);
     } else {
+      leadership().ifPresent(it -> successes.put(task, new Success(it, world.now())));
       task.then().run();
     }
   }
