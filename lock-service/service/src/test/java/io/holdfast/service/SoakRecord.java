@@ -76,8 +76,4 @@ final class SoakRecord {
       }
     }
   }
-
-  int expiries() {
-    return expiredAt.size();
-  }
 }
