@@ -39,10 +39,16 @@ public final class Survivors {
   /** Above the numbers of a cluster's own clients. */
   private static final int FIRST_CLIENT = 500;
 
+  /** Outside the accounts of the others. */
+  private static final int LEAVING_CLIENT = 510;
+
   private static final int STEP_MILLIS_MAX = 600;
 
   private final SimWorld world;
   private final List<Survivor> all = new ArrayList<>();
+
+  /** Closes its session as the next cluster takes over, where that id may be a stranger's. */
+  private @Nullable Survivor leaving;
 
   public Survivors(SimWorld world) {
     this.world = world;
@@ -61,6 +67,11 @@ public final class Survivors {
       }
     }
     all.forEach(it -> it.meet(cluster));
+    Survivor closing = leaving;
+    if (closing != null) {
+      closing.meet(cluster);
+      var unused = closing.host.closeClient();
+    }
   }
 
   /** They rest during a cluster's liveness phase. Now each must get a lease and an event again. */
@@ -69,6 +80,13 @@ public final class Survivors {
       survivor.resumed = true;
       survivor.leased = false;
       survivor.notified = false;
+    }
+    if (!all.isEmpty()) {
+      Cluster present = all.get(0).cluster;
+      Survivor next = new Survivor(LEAVING_CLIENT, present);
+      next.meet(present);
+      var unused = next.host.client().newSessionAsync();
+      leaving = next;
     }
   }
 
