@@ -390,7 +390,12 @@ public final class RequestGenerator implements Ledger.Listener {
     }
     return SeededRandom.chance(random, numberedShare)
         ? RequestId.of(numbers.merge(session, odd() ? 5L : 1L, Long::sum))
-        : RequestId.of(newName());
+        : RequestId.of(newKey());
+  }
+
+  /** Some resemble the ids that peers generate, which have a window of their own. */
+  private String newKey() {
+    return names % 4 == 0 ? "http-" + ++names : newName();
   }
 
   private long acknowledged(@Nullable RequestId id) {
