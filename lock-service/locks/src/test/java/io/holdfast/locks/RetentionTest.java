@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** How long a session remembers request ids and lost holds, at the default limits. */
 class RetentionTest {
@@ -52,6 +53,19 @@ class RetentionTest {
 
   private void otherKeys(int count) {
     others(count, number -> RequestId.of("other-" + number));
+  }
+
+  private static RequestId generated(int number) {
+    return RequestId.of(
+        (number % 2 == 0 ? "peer-" : "http-") + HexFormat.of().toHexDigits(number).repeat(4));
+  }
+
+  private void fillState() {
+    CommandResult opened;
+    do {
+      Command open = new Command.OpenSession("n" + m.index, 10_000, "x".repeat(1_000), "");
+      opened = m.machine.apply(new EntryId(1, ++m.index), open);
+    } while (opened instanceof CommandResult.SessionOpened);
   }
 
   @Test
@@ -105,17 +119,12 @@ class RetentionTest {
     m.lock(session, "a");
     Command release = release(key("k"), "a", 1);
     CommandResult first = m.apply(release);
-    IntFunction<RequestId> generated =
-        number ->
-            RequestId.of(
-                (number % 2 == 0 ? "peer-" : "http-")
-                    + HexFormat.of().toHexDigits(number).repeat(4));
-    others(WINDOW, generated);
+    others(WINDOW, RetentionTest::generated);
     long bytes = m.machine.counts().bytes();
-    others(2 * WINDOW, generated);
+    others(2 * WINDOW, RetentionTest::generated);
     assertThat(m.machine.counts().bytes()).isEqualTo(bytes);
     assertThat(m.apply(release)).isEqualTo(new Repeated(first));
-    assertThat(m.machine.answer(session, generated.apply(others))).isPresent();
+    assertThat(m.machine.answer(session, generated(others))).isPresent();
   }
 
   @Test
@@ -123,15 +132,24 @@ class RetentionTest {
     activate(4);
     m.limit(Limit.STATE_BYTES, 1 << 20);
     CommandResult first = m.acquire(key("k"), "a", AcquireMode.exclusive());
-    CommandResult opened;
-    do {
-      Command open = new Command.OpenSession("n" + m.index, 10_000, "x".repeat(1_000), "");
-      opened = m.machine.apply(new EntryId(1, ++m.index), open);
-    } while (opened instanceof CommandResult.SessionOpened);
+    fillState();
     otherKeys(5_000);
     assertThat(m.machine.counts().bytes()).isLessThan((1 << 20) + 8_192);
     assertThat(m.acquire(key("k"), "a", AcquireMode.exclusive())).isEqualTo(new Repeated(first));
     assertThat(m.apply(release(key("other-4800"), "none", 1))).isInstanceOf(RequestTooOld.class);
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aFullStateDropsTheAnswersToGeneratedKeysFirst() {
+    activate(4);
+    m.limit(Limit.STATE_BYTES, 1 << 20);
+    otherKeys(2);
+    fillState();
+    others(WINDOW, RetentionTest::generated);
+    assertThat(m.machine.answer(session, generated(3))).isEmpty();
+    assertThat(m.machine.answer(session, generated(others))).isPresent();
+    assertThat(m.machine.answer(session, RequestId.of("other-1"))).isPresent();
   }
 
   @Test

@@ -217,6 +217,22 @@ class MembersTest {
   }
 
   @Test
+  void aChangeThatTimesOutHasAnUnknownOutcomeAndMayStillComplete() {
+    ServiceCluster cluster = new ServiceCluster(1);
+    cluster.world.runMillis(3_000);
+    ServicePeer leader = cluster.settledLeader();
+    cluster.world.network().dropWhen((to, message) -> message instanceof AppendEntries);
+
+    Reply reply = cluster.client(leader).call(ADD);
+
+    assertThat(cluster.leader()).isSameAs(leader);
+    assertThat(errorOf(reply)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    cluster.world.network().dropWhen((to, message) -> false);
+    cluster.world.runMillis(2_000);
+    assertThat(cluster.follower().core().configuration().members()).hasSize(4);
+  }
+
+  @Test
   void leadershipIsHandedToWhoeverIsNamedOrToTheOneMostUpToDate() {
     for (int seed = 70; seed < 80; seed++) {
       ServiceCluster cluster = new ServiceCluster(seed);

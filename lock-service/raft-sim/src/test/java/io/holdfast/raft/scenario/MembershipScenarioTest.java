@@ -73,6 +73,7 @@ class MembershipScenarioTest {
                 assertThat(((ProposalFailure.Refused) why).reason())
                     .startsWith("peer-4 has not caught up: it holds ")
                     .contains(" of 40"));
+    assertThat(change.failure()).hasValueSatisfying(why -> assertThat(why.isDefinite()).isTrue());
     cluster.reconnect(newcomer);
     cluster.agree("back", 4);
     cluster.reconfigure(MembershipChange.promote(id(4)));

@@ -74,6 +74,19 @@ class MoveScenarioTest {
   }
 
   @Test
+  void oneMoveFollowsAnotherInAnIdleCluster() {
+    RaftCluster cluster = started(5);
+    RaftPeer leader = cluster.awaitLeader();
+    List<RaftPeer> others = cluster.others(leader);
+    cluster.reconfigure(MembershipChange.move(at(others.get(0), "new:1")));
+    cluster.runMillis(500);
+
+    var second = cluster.change(leader, MembershipChange.move(at(others.get(1), "new:2")));
+    cluster.runUntil("an answer", 2_000, second::isOver);
+    assertThat(second.failure()).isEmpty();
+  }
+
+  @Test
   void peersThatSwappedAddressesWhileDownRunWithAnOverrideUntilTheMovesAreStored() {
     RaftCluster cluster = started(3);
     for (int id = 1; id <= 3; id++) {

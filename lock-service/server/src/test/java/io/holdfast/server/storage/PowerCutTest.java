@@ -2,6 +2,7 @@ package io.holdfast.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.spi.LogStorage.Batch;
@@ -37,6 +38,27 @@ class PowerCutTest {
       runWithCuts(seed);
     }
     assertThat(images).isGreaterThanOrEqualTo(IMAGES);
+  }
+
+  /** A file that ends within a page of records is rejected as truncated. */
+  @Test
+  void aCutWhileARecordOutgrowsThePreallocatedSpaceIsNoDamage() {
+    limits = StorageLimits.DEFAULT;
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = new StorageCore(disk, Workload.IDENTITY, limits);
+    core.recover();
+    Entry small = Entry.command(new EntryId(1, 1), new byte[10]);
+    Entry large = Entry.command(new EntryId(1, 2), new byte[5 << 19]);
+    core.commit(List.of(new Batch(1, null, null, 0, List.of(small))));
+    List<SimulatedDisk> cuts = new ArrayList<>();
+    disk.observe(operation -> cuts.add(disk.afterPowerCut(random)));
+
+    core.commit(List.of(new Batch(2, null, null, 0, List.of(large))));
+
+    assertThat(cuts).isNotEmpty();
+    for (SimulatedDisk cut : cuts) {
+      assertThat(recover(cut).entries()).isIn(List.of(small), List.of(small, large));
+    }
   }
 
   private void runWithCuts(long seed) throws IOException {
