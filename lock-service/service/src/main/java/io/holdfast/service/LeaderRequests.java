@@ -52,6 +52,7 @@ final class LeaderRequests {
   private final LockTimes lockTimes;
   private final CommonSettings common;
   private final FirstRelease firstRelease;
+  private final AcquiresInFlight acquires = new AcquiresInFlight();
 
   private record KeepAlive(Call call, Runnable then) {}
 
@@ -374,14 +375,19 @@ final class LeaderRequests {
 
   /**
    * Closes a session that was opened for one acquire, if the acquire failed. If this proposal is
-   * lost, the session ends with its TTL.
+   * lost, the session ends with its TTL. Another acquire that would precede the close in the log
+   * keeps the session, or its grant would end at once.
    */
   private void closeIfOpenedFor(RequestRef acquire) {
     boolean isUnused =
         Commands.nonceOf(acquire)
             .map(nonce -> context.machine().isUnused(acquire.session(), nonce))
             .orElse(false);
-    if (isUnused && context.isReady()) {
+    if (!isUnused || !context.isReady()) {
+      return;
+    }
+    proposeDeferred();
+    if (!acquires.hasAnyOf(acquire.session())) {
       proposeOwn(new Command.CloseSession(acquire.session()), failure -> {});
     }
   }
@@ -405,6 +411,7 @@ final class LeaderRequests {
     call.setMayHaveEffect(true);
     call.proposed(context.nowNanos());
     firstRelease.proposed(command);
+    acquires.proposed(command);
     context.noteNodeAsked();
     context
         .node()
@@ -414,6 +421,7 @@ final class LeaderRequests {
               @Override
               public void applied(EntryId id, CommandResult result) {
                 firstRelease.settled(command);
+                acquires.settled(command);
                 if (call.request().traceparent() != null) {
                   call.applied(id.index(), context.nowNanos());
                 }
@@ -423,6 +431,7 @@ final class LeaderRequests {
               @Override
               public void failed(ProposalFailure why) {
                 firstRelease.settled(command);
+                acquires.settled(command);
                 LeaderRequests.this.failed(call, why);
               }
             });

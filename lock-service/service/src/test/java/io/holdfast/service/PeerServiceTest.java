@@ -429,6 +429,22 @@ class PeerServiceTest {
   }
 
   @Test
+  void anAcquireInFlightKeepsASessionWhoseOpeningWaitIsCancelled() {
+    ServiceCluster cluster = new ServiceCluster(15);
+    ServiceCluster.Client client = cluster.client(cluster.settledLeader());
+    client.call(Reply.Granted.class, acquire(client.openSession("holder", 10_000), 1, "x", 0));
+    RequestId id = RequestId.of("deploy-17");
+    Request opening = new Request.Acquire(0, 5_000, id, "x", "main", AcquireMode.exclusive(), 900);
+    long session = client.call(Reply.Queued.class, opening).session();
+
+    client.send(new Request.CancelWait(session, id));
+    Reply.Granted next = client.call(Reply.Granted.class, acquire(session, 1, "z", 0));
+    cluster.world.runMillis(500);
+
+    client.call(Reply.Released.class, release(session, 2, "z", next.token()));
+  }
+
+  @Test
   void anotherPrincipalCannotCloseASessionWhoseOpeningIsInFlight() {
     ServiceCluster cluster = new ServiceCluster(16);
     ServiceCluster.Client client = cluster.client(cluster.settledLeader());

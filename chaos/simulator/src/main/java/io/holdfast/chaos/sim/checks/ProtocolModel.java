@@ -73,6 +73,8 @@ final class ProtocolModel {
         return Responses.afterEnd(session, request);
       }
       session.closed = true;
+      session.wanted |=
+          !locks.holdsOf(session.id).isEmpty() || !locks.waitsOf(session.id).isEmpty();
       end(session);
       return List.of(new Reply.SessionClosed(session.id));
     }

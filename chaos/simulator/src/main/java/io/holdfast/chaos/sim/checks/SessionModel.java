@@ -40,7 +40,10 @@ final class SessionModel {
   /** How many sessions of the cluster had ended before the entry that ended this one. */
   long endedAfter;
 
-  /** Whether an acquire opened it, and that acquire waits or was granted. */
+  /**
+   * Whether an acquire opened it, and that acquire waits or was granted; or whether it was in use
+   * when it was closed.
+   */
   boolean wanted;
 
   /** When its opening or the last acknowledged renewal was sent, by the fastest clock. */
