@@ -59,6 +59,8 @@ final class WorkFiber extends Fiber {
     private final Duration wait;
     private final Work work;
     private final Object outcome;
+    private final long beganNanos = world.now();
+    private boolean waiting = true;
     private boolean working;
     private boolean returned;
 
@@ -95,18 +97,23 @@ final class WorkFiber extends Fiber {
                     });
             default -> callAsync(target);
           };
-      long beganNanos = world.now();
       whenDone(
           result,
           (value, failure) -> {
             world.note(host.name(), () -> work + " returns " + (failure == null ? value : failure));
             checks.work().returned(work, failure == null ? value : failure);
-            if (wait.equals(FOR_EVER)) {
-              checks.progress().ended(host, "unbounded wait", beganNanos, failure);
-            }
+            waited(failure);
             returned = true;
             continueIfOver();
           });
+    }
+
+    /** The wait ends when the work begins, or with a call that fails before that. */
+    private void waited(@Nullable Throwable failure) {
+      if (waiting && wait.equals(FOR_EVER)) {
+        checks.progress().ended(host, "unbounded wait", beganNanos, failure);
+      }
+      waiting = false;
     }
 
     private CompletableFuture<Object> callAsync(DistributedLock target) {
@@ -125,6 +132,7 @@ final class WorkFiber extends Fiber {
 
     private CompletableFuture<Boolean> perform(Lease lease) {
       checks.work().began(work, lease);
+      waited(null);
       working = true;
       CompletableFuture<Boolean> done = new CompletableFuture<>();
       Runnable end = () -> done.complete(true);
