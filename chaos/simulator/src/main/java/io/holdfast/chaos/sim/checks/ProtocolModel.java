@@ -100,6 +100,7 @@ final class ProtocolModel {
     }
     Reply reply = run(session, request);
     if (!(reply instanceof Reply.Queued)) {
+      handOver(); // The grants that it causes enter the window first.
       session.remember(new Stored(request, reply, false), limits);
     } else if (session.hasOpeningId(request)) {
       session.wanted = true;

@@ -1,5 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.Reply;
+import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Ledger;
@@ -20,6 +22,8 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** The longest backoff, and the round trips of an acquire, a search and a release. */
   private static final long LATE_MILLIS = 3_000;
 
+  private static final long PEER_TIMEOUT_MILLIS = 5_000;
+
   private final SimWorld world;
   private final Ledger ledger;
   private final Calm calm;
@@ -27,6 +31,9 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   private final Predicate<Stake> isUnwanted;
   private final Map<Long, ClientHost> hosts = new HashMap<>();
   private final Map<Stake, Long> unwantedSinceNanos = new HashMap<>();
+
+  /** By session, when the latest attempt of each unanswered request was sent. */
+  private final Map<Long, Map<RequestId, Long>> unanswered = new HashMap<>();
 
   ReleaseCheck(
       SimWorld world,
@@ -44,6 +51,27 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   @Override
   public void sent(ClientNetwork.Exchange exchange) {
     hosts.putIfAbsent(exchange.request().session(), exchange.client());
+    RequestId id = exchange.request().requestId();
+    if (id != null) {
+      unanswered(exchange.request().session()).put(id, exchange.sentNanos());
+    }
+  }
+
+  @Override
+  public void answered(ClientNetwork.Exchange exchange, Reply reply) {
+    unanswered(exchange.request().session())
+        .remove(exchange.request().requestId(), exchange.sentNanos());
+  }
+
+  private Map<RequestId, Long> unanswered(long session) {
+    return unanswered.computeIfAbsent(session, none -> new HashMap<>());
+  }
+
+  /** A fault may have swallowed a forwarded request, which the client's peer then times out. */
+  private boolean awaitsTimeout(long session, ClientHost host) {
+    long steadyNanos = calm.steadySince(host);
+    return unanswered(session).values().stream()
+        .anyMatch(it -> it < steadyNanos && world.now() - it < PEER_TIMEOUT_MILLIS * MILLI);
   }
 
   @Override
@@ -51,6 +79,18 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     Long sinceNanos = unwantedSinceNanos.remove(stake);
     if (sinceNanos != null && world.now() - sinceNanos > LATE_MILLIS * MILLI) {
       world.coverage().exempt("abandoned: ended late, in a fault or with a lost session");
+    }
+  }
+
+  private void overdue(Stake stake, ClientHost host) {
+    if (awaitsTimeout(stake.session.id(), host)) {
+      world.coverage().exempt("abandoned: a request from before the fault's end is unanswered");
+      unwantedSinceNanos.put(stake, world.now());
+    } else {
+      world.violate(
+          "abandoned",
+          "%s gave up %s at least %d ms ago, and can reach a healthy majority"
+              .formatted(host.name(), stake, LATE_MILLIS));
     }
   }
 
@@ -63,10 +103,7 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
       } else if (unwantedSinceNanos.computeIfAbsent(stake, none -> world.now()) <= dueNanos
           && calm.isSteady(host, dueNanos)
           && !sessions.hasLapsed(stake.session.id())) {
-        world.violate(
-            "abandoned",
-            "%s gave up %s at least %d ms ago, and can reach a healthy majority"
-                .formatted(host.name(), stake, LATE_MILLIS));
+        overdue(stake, host);
       }
     }
   }

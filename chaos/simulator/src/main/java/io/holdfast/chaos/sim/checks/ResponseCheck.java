@@ -167,10 +167,13 @@ public final class ResponseCheck implements Ledger.Listener {
       return Stream.ofNullable(Responses.read(locks, request)).toList();
     }
     SessionModel session = Objects.requireNonNull(log.sessionOf(sent.principal, request));
-    if (!session.living) {
+    if (!mayUse(sent, session)) {
+      // A leader refuses by the state that it has applied, which may not show the end yet.
+      Stream<Reply> ended =
+          session.living ? Stream.empty() : Responses.afterEnd(session, request).stream();
+      return Stream.concat(Stream.of(Responses.failed(ErrorCode.FORBIDDEN)), ended).toList();
+    } else if (!session.living) {
       return Responses.afterEnd(session, request);
-    } else if (!mayUse(sent, session)) {
-      return List.of(Responses.failed(ErrorCode.FORBIDDEN));
     }
     return Stream.ofNullable(Responses.read(locks, session, request)).toList();
   }

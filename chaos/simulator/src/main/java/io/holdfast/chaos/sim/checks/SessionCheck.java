@@ -242,7 +242,10 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  /** Below the level at which keep-alives list lost holds, only an attachment reveals them. */
+  /**
+   * Below the level at which keep-alives list lost holds, only an attachment reveals them, or else
+   * a read.
+   */
   private void count(ClientNetwork.Exchange keepAlive, Stake hold, Unheard unheard) {
     Entry end = hold.end;
     if (end == null
@@ -254,6 +257,9 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
       world.coverage().exempt("lease: keep-alive at a peer behind the revocation");
     } else if (keepAlive.attaching() && hold.endedAtLevel < Command.RETENTION_LEVEL) {
       world.coverage().exempt("lease: keep-alive during an attach, at a former level");
+    } else if (hold.endedAtLevel < Command.RETENTION_LEVEL
+        && keepAlive.client().access().wasEverRefused()) {
+      world.coverage().exempt("lease: revocation at a former level, and a refused client");
     } else {
       unheard.keepAlives++;
     }
