@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
@@ -16,8 +17,10 @@ import io.holdfast.raft.sim.RaftInvariants;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -49,6 +52,9 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   private final List<Watching> watches = new ArrayList<>();
   private final List<Observing> observations = new ArrayList<>();
 
+  /** When each client last asked a peer for a watch. */
+  private final Map<ClientHost, Long> askedNanos = new HashMap<>();
+
   /** The beginning or the end of a hold of a watched lock. */
   public record Seen(long index, String lock, long token, boolean granted) {}
 
@@ -65,6 +71,13 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   /** What watches must show, in order; it grows with the log. */
   public List<Seen> happened() {
     return truthInOrder;
+  }
+
+  @Override
+  public void sent(ClientNetwork.Exchange exchange) {
+    if (exchange.request() instanceof Request.Watch) {
+      askedNanos.put(exchange.client(), world.now());
+    }
   }
 
   /** Two of the clients watch. */
@@ -178,10 +191,13 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
     public void reset(long index) {
       world.coverage().mark("watch: events lost and told so");
       boolean invented = index > invariants.committed();
-      if (invented || (!hasBursts && calm.isSteady(host, world.now() - RESET_NANOS_MAX))) {
+      long causeNanos = world.now() - RESET_NANOS_MAX;
+      // The position of a watch that has been quiet may have left the next peer's window.
+      boolean resumed = askedNanos.getOrDefault(host, 0L) > causeNanos;
+      if (invented || (!hasBursts && !resumed && calm.isSteady(host, causeNanos))) {
         world.violate("watch", host.name() + " is reset to index " + index + " without cause");
       }
-      world.coverage().exempt("watch: events skipped by a reset, in a fault or a burst");
+      world.coverage().exempt("watch: events skipped by a reset, in a fault, a burst or a move");
       seen.clear();
       last = index;
       from = index + 1;

@@ -110,7 +110,8 @@ final class WorkFiber extends Fiber {
 
     /** The wait ends when the work begins, or with a call that fails before that. */
     private void waited(@Nullable Throwable failure) {
-      if (waiting && wait.equals(FOR_EVER)) {
+      boolean mayBeLocal = failure == null && use.terms.cached();
+      if (waiting && wait.equals(FOR_EVER) && !mayBeLocal) {
         checks.progress().ended(host, "unbounded wait", beganNanos, failure);
       }
       waiting = false;
