@@ -108,8 +108,10 @@ final class ProtocolModel {
     return List.of(reply);
   }
 
+  /** A lasting grant outlives its window, unless a peer generated its id. */
   private boolean isHeld(Stored response) {
-    return Responses.grants(response.reply()).stream().anyMatch(locks::isCurrent);
+    return !SessionModel.isGenerated(Objects.requireNonNull(response.request().requestId()))
+        && Responses.grants(response.reply()).stream().anyMatch(locks::isCurrent);
   }
 
   private boolean isWhollyHeld(Stored response) {

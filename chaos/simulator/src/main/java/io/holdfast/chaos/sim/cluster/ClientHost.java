@@ -62,6 +62,10 @@ public final class ClientHost implements ClientRuntime, Connector {
   private boolean dead;
   private long sleptNanos;
   private @Nullable Long stoppedClockNanos;
+
+  /** Timers whose time came while the clock stood still. */
+  private final List<Timer> asleep = new ArrayList<>();
+
   private boolean closed;
   private boolean blocked;
 
@@ -158,6 +162,8 @@ public final class ClientHost implements ClientRuntime, Connector {
   private void wakeUp() {
     sleptNanos = wallNanos() - nanoTime();
     stoppedClockNanos = null;
+    asleep.forEach(timer -> timer.planned = timer.plan());
+    asleep.clear();
   }
 
   /** Resumes a paused or suspended process. */
@@ -341,22 +347,23 @@ public final class ClientHost implements ClientRuntime, Connector {
     }
 
     private EventQueue.Planned plan() {
-      long local = wallNanos() + dueNanos - nanoTime();
-      long at = settings.clock().world(local);
-      return world.at(stoppedClockNanos == null ? at : Math.max(at, pausedUntilNanos), this::fire);
+      return world.at(settings.clock().world(wallNanos() + dueNanos - nanoTime()), this::fire);
     }
 
     private void fire() {
-      if (nanoTime() < dueNanos) {
+      if (nanoTime() >= dueNanos) {
+        execute(task);
+      } else if (stoppedClockNanos == null) {
         planned = plan();
       } else {
-        execute(task);
+        asleep.add(this);
       }
     }
 
     @Override
     public void cancel() {
       planned.cancel();
+      asleep.remove(this);
     }
   }
 
