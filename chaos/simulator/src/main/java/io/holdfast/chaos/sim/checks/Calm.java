@@ -170,10 +170,11 @@ public final class Calm implements ClientNetwork.Tap {
 
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
-    // Some runs allow fewer pending reads than they have clients, to reach this refusal.
-    if (reply instanceof Reply.Failed failed
-        && failed.error() == ErrorCode.OVERLOADED
-        && plan.node().replication().pendingReadsMax() < plan.clients()
+    // Some runs allow fewer pending reads than they have clients, to reach this refusal. With slow
+    // disks, keep-alives then starve without one.
+    boolean refused = reply instanceof Reply.Failed it && it.error() == ErrorCode.OVERLOADED;
+    if (plan.node().replication().pendingReadsMax() < plan.clients()
+        && (refused || plan.faults().contains(Fault.SLOW_DISK))
         && periods.remove(exchange.client()) != null) {
       world.coverage().exempt("progress: fewer pending reads allowed than there are clients");
     }

@@ -68,6 +68,7 @@ public final class Checks {
     QuorumCheck quorum = new QuorumCheck(world, cluster);
 
     cluster.listen(replicas);
+    cluster.listen(observers);
     // A single founder asks no peer, and after an upgrade a leader draws the identity.
     if (plan.peers() > 1 && !plan.faults().contains(Fault.FORMER_VERSION)) {
       cluster.network().watch(bootstrap);

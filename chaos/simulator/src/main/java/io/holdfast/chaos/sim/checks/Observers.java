@@ -6,6 +6,7 @@ import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.client.ElectionListener;
 import io.holdfast.client.HoldfastException;
@@ -13,6 +14,7 @@ import io.holdfast.client.Leader;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockChange;
 import io.holdfast.client.WatchListener;
+import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.RaftInvariants;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
@@ -28,7 +30,7 @@ import java.util.Set;
  * Watches and observed elections: each event once, in the order of the log, none missing and none
  * made up; leaders with growing tokens, each with the value it published.
  */
-public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
+public final class Observers implements Ledger.Listener, ServicePeer.Listener, ClientNetwork.Tap {
   public static final String ELECTION = "election";
   public static final String WATCHED = "lock-";
 
@@ -52,8 +54,11 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   private final List<Watching> watches = new ArrayList<>();
   private final List<Observing> observations = new ArrayList<>();
 
-  /** When each client last asked a peer for a watch. */
-  private final Map<ClientHost, Long> askedNanos = new HashMap<>();
+  /** Each client's latest request for a watch. */
+  private final Map<ClientHost, ClientNetwork.Exchange> asked = new HashMap<>();
+
+  /** When each peer last installed a snapshot, which skips events. */
+  private final Map<ServicePeer, Long> restoredNanos = new HashMap<>();
 
   /** The beginning or the end of a hold of a watched lock. */
   public record Seen(long index, String lock, long token, boolean granted) {}
@@ -76,8 +81,21 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
   @Override
   public void sent(ClientNetwork.Exchange exchange) {
     if (exchange.request() instanceof Request.Watch) {
-      askedNanos.put(exchange.client(), world.now());
+      asked.put(exchange.client(), exchange);
     }
+  }
+
+  @Override
+  public void restored(ServicePeer peer, EntryId last) {
+    restoredNanos.put(peer, world.now());
+  }
+
+  /** A watch that has been quiet may resume at a peer whose window has passed its position. */
+  private boolean mayHaveGap(ClientHost host, long sinceNanos) {
+    ClientNetwork.Exchange request = asked.get(host);
+    return request != null
+        && Math.max(request.sentNanos(), restoredNanos.getOrDefault(request.peer(), 0L))
+            > sinceNanos;
   }
 
   /** Two of the clients watch. */
@@ -192,12 +210,13 @@ public final class Observers implements Ledger.Listener, ClientNetwork.Tap {
       world.coverage().mark("watch: events lost and told so");
       boolean invented = index > invariants.committed();
       long causeNanos = world.now() - RESET_NANOS_MAX;
-      // The position of a watch that has been quiet may have left the next peer's window.
-      boolean resumed = askedNanos.getOrDefault(host, 0L) > causeNanos;
-      if (invented || (!hasBursts && !resumed && calm.isSteady(host, causeNanos))) {
+      if (invented
+          || (!hasBursts && !mayHaveGap(host, causeNanos) && calm.isSteady(host, causeNanos))) {
         world.violate("watch", host.name() + " is reset to index " + index + " without cause");
       }
-      world.coverage().exempt("watch: events skipped by a reset, in a fault, a burst or a move");
+      world
+          .coverage()
+          .exempt("watch: events skipped by a reset, in a fault, burst, move or snapshot");
       seen.clear();
       last = index;
       from = index + 1;

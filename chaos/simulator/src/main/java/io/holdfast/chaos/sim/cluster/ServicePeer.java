@@ -116,7 +116,8 @@ public final class ServicePeer extends SimPeer {
     /**
      * @param command null for an entry of Raft's own
      */
-    void applied(ServicePeer peer, EntryId id, CommandResult result, byte @Nullable [] command);
+    default void applied(
+        ServicePeer peer, EntryId id, CommandResult result, byte @Nullable [] command) {}
 
     default void restored(ServicePeer peer, EntryId last) {}
   }
