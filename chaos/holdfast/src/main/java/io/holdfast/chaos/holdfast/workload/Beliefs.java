@@ -174,7 +174,8 @@ final class Beliefs {
    */
   <T> CompletableFuture<T> ends(
       Program caller, String what, Duration time, CompletableFuture<T> call) {
-    lookForEnd(caller, what, now() + time.toNanos() + graceNanos, call);
+    long beginsNanos = Math.max(now(), caller.runsSinceNanos());
+    lookForEnd(caller, what, beginsNanos + time.toNanos() + graceNanos, call);
     return call;
   }
 
