@@ -110,9 +110,12 @@ final class WorkFiber extends Fiber {
 
     /** The wait ends when the work begins, or with a call that fails before that. */
     private void waited(@Nullable Throwable failure) {
-      boolean mayBeLocal = failure == null && use.terms.cached();
-      if (waiting && wait.equals(FOR_EVER) && !mayBeLocal) {
-        checks.progress().ended(host, "unbounded wait", beganNanos, failure);
+      if (waiting && wait.equals(FOR_EVER)) {
+        if (failure == null && use.terms.cached()) {
+          world.coverage().exempt("progress: wait that a cached hold may have served");
+        } else {
+          checks.progress().ended(host, "unbounded wait", beganNanos, failure);
+        }
       }
       waiting = false;
     }
