@@ -1,14 +1,14 @@
 package io.holdfast.service;
 
 import io.holdfast.locks.Command;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * The sessions with acquires that this leader has proposed, and that its state does not show yet.
  */
 final class AcquiresInFlight {
-  private final Map<Long, Integer> counts = new HashMap<>();
+  private final Map<Long, Integer> counts = new LinkedHashMap<>();
 
   void proposed(Command command) {
     add(command, 1);
