@@ -47,6 +47,7 @@ final class Liveness {
   /** One operation of a client waits and holds for fewer TTLs than this. */
   private static final int REST_TTLS_MAX = 10;
 
+  private static final long BACKLOG_MILLIS_MAX = 180_000;
   private static final long CALM_MILLIS = 500;
 
   private final SimWorld world;
@@ -56,6 +57,7 @@ final class Liveness {
   private final Checks checks;
   private final Clients clients;
   private final long restMillisMax;
+  private boolean elected;
 
   Liveness(
       SimWorld world, Stepper time, Cluster cluster, Plan plan, Checks checks, Clients clients) {
@@ -71,6 +73,28 @@ final class Liveness {
   /** A leader becomes ready, and the clients work under it for a while. */
   boolean recovers(Set<ServicePeer> core) {
     return getsReadyLeader(core) && time.pass(clients.enduranceMillis());
+  }
+
+  /**
+   * Each retry during an outage adds an entry, and the smallest replication limits commit only
+   * dozens per second. A workload's deadlines do not allow for that.
+   */
+  boolean commitsBacklog() {
+    long beganNanos = world.now();
+    boolean commits =
+        time.await(
+            "liveness",
+            BACKLOG_MILLIS_MAX,
+            () -> cluster.leader().map(ServicePeer::core).filter(Liveness::isIdle).isPresent(),
+            () -> "no leader has committed its whole log");
+    if (world.now() - beganNanos > SETTLE_MILLIS_MAX * 1_000_000) {
+      world.coverage().exempt("liveness: a workload's last calls waited for a backlog");
+    }
+    return commits;
+  }
+
+  private static boolean isIdle(RaftCore leader) {
+    return leader.commitIndex() == leader.lastEntry().index();
   }
 
   /** For clients that begin nothing new. */
@@ -116,11 +140,10 @@ final class Liveness {
     for (int step = 1; step <= SETTLE_STEPS_MAX; step++) {
       long logBefore = shortestLog(core);
       long appliedBefore = leastApplied(core);
+      elected = false;
       if (time.isMet(LEADER_MILLIS_MAX, () -> leads(core)) || world.violation().isPresent()) {
         return world.violation().isEmpty();
       }
-      boolean elected =
-          core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
       if (!elected || (shortestLog(core) <= logBefore && leastApplied(core) <= appliedBefore)) {
         break;
       }
@@ -198,7 +221,9 @@ final class Liveness {
     return "no leader, and these logs and stores " + premise + " elect one: " + describe(core);
   }
 
+  /** Remembers an election: a leader whose log demotes it hands over before it is ready. */
   private boolean leads(Set<ServicePeer> core) {
+    elected |= core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
     return cluster.leader().filter(core::contains).isPresent();
   }
 

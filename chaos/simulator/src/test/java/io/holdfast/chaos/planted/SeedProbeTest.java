@@ -11,6 +11,14 @@ class SeedProbeTest {
   /** In this seed a leader cannot commit while its clients retry. */
   private static final long REFUSED_PROPOSALS = 41;
 
+  /** In this seed the retries of an outage take half a minute to commit. */
+  private static final long BACKLOG = 9457;
+
+  @Test
+  void theLastAcquiresWaitForABacklog() {
+    assertThat(new SeedProbe().apply("APPLICATIONS", BACKLOG)).isNull();
+  }
+
   @Test
   void refusedProposalsTakeNoMemoryAndNothingOfAShare() {
     assertThat(new SeedProbe().apply("APPLICATIONS", REFUSED_PROPOSALS)).isNull();
