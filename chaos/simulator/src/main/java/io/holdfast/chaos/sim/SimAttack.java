@@ -2,10 +2,12 @@ package io.holdfast.chaos.sim;
 
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
 import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
+import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.Violation;
 import java.io.Writer;
 import java.util.EnumSet;
@@ -23,6 +25,7 @@ public enum SimAttack {
 
   private static final int APPLICATION_PEERS = 3;
   private static final long APPLICATION_FAULT_MILLIS = 15_000;
+  private static final int ALL_FAULTS_EVERY = 4;
 
   /** Clocks run right, because a wrong clock cannot judge a lease. */
   private static final Set<Fault> NOT_FOR_APPLICATIONS =
@@ -43,6 +46,10 @@ public enum SimAttack {
 
   private static SimOutcome applications(long seed, SimOptions given) {
     Set<Fault> faults = EnumSet.allOf(Fault.class);
+    // Under all faults at once, a cluster rarely commits, and applications rarely hold a lock.
+    if (seed % ALL_FAULTS_EVERY != 1) {
+      faults.retainAll(Plan.draw(new SeededRandom(seed), given).faults());
+    }
     faults.removeAll(NOT_FOR_APPLICATIONS);
     faults.removeAll(Fault.OF_HOLDS);
     faults.removeAll(Fault.ONCE);
