@@ -56,7 +56,7 @@ public final class MutateCommand implements Callable<Integer> {
       names = "--seeds",
       paramLabel = "A..B",
       description =
-          "The simulator's seeds, or a single one. Attacks other than the default get every fourth.")
+          "The simulator's seeds, or a single one. Attacks other than the default get every fifth.")
   private String seeds = "1..600";
 
   @Option(

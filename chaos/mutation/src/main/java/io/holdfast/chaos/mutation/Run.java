@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** One test: a seed of an attack. */
 record Run(SimAttack attack, long seed) implements Serializable {
   /**
-   * The default attack has the most checks and faults, so the others get only every fourth seed.
+   * The default attack has the most checks and faults, so the others get only every fifth seed.
+   * Every fourth would always or never give {@code applications} all its faults.
    */
-  private static final int OTHER_ATTACKS_STRIDE = 4;
+  private static final int OTHER_ATTACKS_STRIDE = 5;
 
   /**
    * How a run ended.

@@ -47,7 +47,7 @@ final class Liveness {
   /** One operation of a client waits and holds for fewer TTLs than this. */
   private static final int REST_TTLS_MAX = 10;
 
-  private static final long BACKLOG_MILLIS_MAX = 180_000;
+  private static final int BACKLOG_STEPS_MAX = 36;
   private static final long CALM_MILLIS = 500;
 
   private final SimWorld world;
@@ -57,7 +57,6 @@ final class Liveness {
   private final Checks checks;
   private final Clients clients;
   private final long restMillisMax;
-  private boolean elected;
 
   Liveness(
       SimWorld world, Stepper time, Cluster cluster, Plan plan, Checks checks, Clients clients) {
@@ -80,17 +79,20 @@ final class Liveness {
    * dozens per second. A workload's deadlines do not allow for that.
    */
   boolean commitsBacklog() {
-    long beganNanos = world.now();
-    boolean commits =
-        time.await(
-            "liveness",
-            BACKLOG_MILLIS_MAX,
-            () -> cluster.leader().map(ServicePeer::core).filter(Liveness::isIdle).isPresent(),
-            () -> "no leader has committed its whole log");
-    if (world.now() - beganNanos > SETTLE_MILLIS_MAX * 1_000_000) {
-      world.coverage().exempt("liveness: a workload's last calls waited for a backlog");
+    BooleanSupplier isCommitted =
+        () -> cluster.leader().map(ServicePeer::core).filter(Liveness::isIdle).isPresent();
+    for (int step = 1; step <= BACKLOG_STEPS_MAX; step++) {
+      long before = cluster.invariants().committed();
+      if (time.isMet(SETTLE_MILLIS_MAX, isCommitted) || world.violation().isPresent()) {
+        return world.violation().isEmpty();
+      }
+      if (cluster.invariants().committed() == before) {
+        break;
+      }
+      world.coverage().exempt("liveness: a workload's last calls wait 5 s more for a backlog");
     }
-    return commits;
+    world.violate("liveness", "no leader commits its whole log");
+    return false;
   }
 
   private static boolean isIdle(RaftCore leader) {
@@ -140,10 +142,14 @@ final class Liveness {
     for (int step = 1; step <= SETTLE_STEPS_MAX; step++) {
       long logBefore = shortestLog(core);
       long appliedBefore = leastApplied(core);
-      elected = false;
+      long committedBefore = cluster.invariants().committed();
       if (time.isMet(LEADER_MILLIS_MAX, () -> leads(core)) || world.violation().isPresent()) {
         return world.violation().isEmpty();
       }
+      // A leader whose log demotes it commits that, and hands over before it is ready.
+      boolean elected =
+          cluster.invariants().committed() > committedBefore
+              || core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
       if (!elected || (shortestLog(core) <= logBefore && leastApplied(core) <= appliedBefore)) {
         break;
       }
@@ -221,9 +227,7 @@ final class Liveness {
     return "no leader, and these logs and stores " + premise + " elect one: " + describe(core);
   }
 
-  /** Remembers an election: a leader whose log demotes it hands over before it is ready. */
   private boolean leads(Set<ServicePeer> core) {
-    elected |= core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
     return cluster.leader().filter(core::contains).isPresent();
   }
 
