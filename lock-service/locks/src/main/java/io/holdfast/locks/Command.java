@@ -101,6 +101,9 @@ public sealed interface Command {
    */
   int TRIES_LEVEL = 6;
 
+  /** The feature level from which on a reused request id is also noticed for a similar request. */
+  int FINGERPRINT_LEVEL = 6;
+
   /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
    * returns the session it opened before, with the TTL in force, as long as that session lives;

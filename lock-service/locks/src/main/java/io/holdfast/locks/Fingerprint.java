@@ -1,17 +1,35 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.FencingToken;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A number kept beside each remembered answer, so that a request id used for a second, different
  * request is noticed instead of answered with the first one's result. It uses {@link
- * String#hashCode} and sums, which are specified and therefore equal on every peer. The hash of a
- * record or an enum is not.
+ * String#hashCode} and arithmetic, which are specified and therefore equal on every peer. The hash
+ * of a record or an enum is not.
  */
-final class Fingerprint {
-  private Fingerprint() {}
+enum Fingerprint {
+  /** Similar requests can collide: token 35 of lock {@code a} and token 4 of lock {@code b} do. */
+  LINEAR,
+  /** Requests collide only by chance. */
+  SCRAMBLED;
+
+  /** 2^32 divided by the golden ratio. */
+  private static final int ODD = 0x9e3779b9;
+
+  /** The one that a cluster stores at this feature level. */
+  static Fingerprint at(int level) {
+    return level >= Command.FINGERPRINT_LEVEL ? SCRAMBLED : LINEAR;
+  }
+
+  /** Whether this command was remembered, at the present feature level or an earlier one. */
+  boolean matches(Command command, int remembered) {
+    return of(command) == remembered || LINEAR.of(command) == remembered;
+  }
 
   /**
    * Whether a request that was remembered while a peer of the first release was there is this
@@ -21,9 +39,9 @@ final class Fingerprint {
    */
   static boolean isFormer(Command command, int remembered, @Nullable CommandResult answer) {
     if (command instanceof Command.Acquire acquire) {
-      return of(acquire.former()) == remembered;
+      return LINEAR.of(acquire.former()) == remembered;
     } else if (command instanceof Command.AcquireAll acquire) {
-      return of(acquire.former()) == remembered;
+      return LINEAR.of(acquire.former()) == remembered;
     } else if (command instanceof Command.Release release) {
       return new CommandResult.Released(release.lock(), release.token()).equals(answer);
     } else if (command instanceof Command.Publish publish) {
@@ -32,38 +50,21 @@ final class Fingerprint {
     return false;
   }
 
-  static int of(Command command) {
+  int of(Command command) {
     if (command instanceof Command.Acquire acquire) {
-      return of(acquire);
+      return mix(mix(mix(1, acquire.owner()), acquire.lock()), acquire.mode());
     } else if (command instanceof Command.AcquireAll acquire) {
-      return of(acquire);
+      return mix(mix(2, acquire.owner()), acquire.items());
     } else if (command instanceof Command.Release release) {
-      return of(release);
+      return mix(mix(mix(3, release.owner()), release.lock()), release.token());
     } else if (command instanceof Command.Publish publish) {
-      return of(publish);
+      return mix(
+          mix(mix(mix(4, publish.owner()), publish.lock()), publish.token()), publish.value());
     }
     throw new IllegalArgumentException("takes effect once by itself: " + command);
   }
 
-  private static int of(Command.Acquire acquire) {
-    return mix(mix(mix(1, acquire.owner()), acquire.lock()), acquire.mode());
-  }
-
-  private static int of(Command.AcquireAll acquire) {
-    return mix(mix(2, acquire.owner()), acquire.items());
-  }
-
-  private static int of(Command.Release release) {
-    int hash = mix(mix(3, release.owner()), release.lock());
-    return mix(hash, Long.hashCode(release.token().value()));
-  }
-
-  private static int of(Command.Publish publish) {
-    int hash = mix(mix(4, publish.owner()), publish.lock());
-    return mix(mix(hash, Long.hashCode(publish.token().value())), publish.value().hashCode());
-  }
-
-  private static int mix(int hash, List<Command.Item> items) {
+  private int mix(int hash, List<Command.Item> items) {
     int mixed = hash;
     for (Command.Item item : items) {
       mixed = mix(mix(mixed, item.lock()), item.mode());
@@ -71,19 +72,39 @@ final class Fingerprint {
     return mixed;
   }
 
-  private static int mix(int hash, LockName lock) {
+  private int mix(int hash, LockName lock) {
     return mix(hash, lock.value());
   }
 
-  private static int mix(int hash, AcquireMode mode) {
+  private int mix(int hash, FencingToken token) {
+    return mix(hash, Long.hashCode(token.value()));
+  }
+
+  private int mix(int hash, AcquireMode mode) {
     return mix(mix(hash, (int) (Fields.numberOf(mode) - 1)), mode.limit());
   }
 
-  private static int mix(int hash, String text) {
-    return mix(hash, text.hashCode());
+  private int mix(int hash, LockValue value) {
+    return this == LINEAR
+        ? mix(hash, value.hashCode())
+        : mix(hash, new String(value.toByteArray(), StandardCharsets.ISO_8859_1));
   }
 
-  private static int mix(int hash, int value) {
-    return 31 * hash + value;
+  private int mix(int hash, String text) {
+    if (this == LINEAR) {
+      return mix(hash, text.hashCode());
+    }
+    int mixed = mix(hash, text.length());
+    for (int at = 0; at < text.length(); at++) {
+      mixed = mix(mixed, text.charAt(at));
+    }
+    return mixed;
+  }
+
+  private int mix(int hash, int value) {
+    if (this == LINEAR) {
+      return 31 * hash + value;
+    }
+    return Integer.rotateLeft(hash * ODD + value, 15) * ODD;
   }
 }

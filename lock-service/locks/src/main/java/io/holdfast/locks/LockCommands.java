@@ -219,17 +219,16 @@ final class LockCommands {
     }
     state.change(session);
     state.acknowledge(session, request.acknowledgedBelow());
-    int fingerprint = Fingerprint.of(command);
+    int fingerprint = Fingerprint.at(state.level).of(command);
     Wait waiting = session.waitOf(request.id());
     if (waiting != null) {
-      return fingerprint == waiting.fingerprint || isFormer(command, waiting.fingerprint, null)
+      return isRetry(command, waiting.fingerprint, null)
           ? new CommandResult.Queued(waiting.position())
           : new CommandResult.RequestIdReused(request.id());
     }
     Answer before = session.answers.get(request.id());
     if (before != null) {
-      return fingerprint == before.fingerprint()
-              || isFormer(command, before.fingerprint(), before.result())
+      return isRetry(command, before.fingerprint(), before.result())
           ? new CommandResult.Repeated(before.result())
           : new CommandResult.RequestIdReused(request.id());
     }
@@ -262,8 +261,10 @@ final class LockCommands {
   }
 
   /** While a peer of the first release is there, all peers must decide as it does. */
-  private boolean isFormer(Command command, int remembered, @Nullable CommandResult answer) {
-    return !step.state().isFormer() && Fingerprint.isFormer(command, remembered, answer);
+  private boolean isRetry(Command command, int remembered, @Nullable CommandResult answer) {
+    State state = step.state();
+    return Fingerprint.at(state.level).matches(command, remembered)
+        || (!state.isFormer() && Fingerprint.isFormer(command, remembered, answer));
   }
 
   private @Nullable Hold hold(

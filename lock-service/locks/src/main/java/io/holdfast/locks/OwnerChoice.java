@@ -97,13 +97,14 @@ final class OwnerChoice {
     return merges || mayDeadlock ? unique : plain;
   }
 
-  private static boolean ran(SessionRecord session, Request request, Command command) {
+  private boolean ran(SessionRecord session, Request request, Command command) {
+    Fingerprint kind = Fingerprint.at(state.level);
     Wait wait = session.waitOf(request.id());
     if (wait != null) {
-      return wait.fingerprint == Fingerprint.of(command);
+      return kind.matches(command, wait.fingerprint);
     }
     Answers.Answer answer = session.answers.get(request.id());
-    return answer != null && answer.fingerprint() == Fingerprint.of(command);
+    return answer != null && kind.matches(command, answer.fingerprint());
   }
 
   private static boolean holdsOrAwaits(Requester requester, LockRecord lock) {

@@ -1,0 +1,68 @@
+package io.holdfast.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.AcquireMode;
+import io.holdfast.api.FencingToken;
+import io.holdfast.api.RequestId;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class FingerprintTest {
+  private final Machine m = new Machine(new LockStateMachine());
+
+  private void activate(int level) {
+    m.apply(new Command.Activate(level));
+  }
+
+  private CommandResult acquire(long session, String lock) {
+    return m.acquire(Request.of(session, 1), lock, AcquireMode.exclusive());
+  }
+
+  @Test
+  void anIdReusedForANameWithTheSameHashCodeIsRefused() {
+    activate(Command.FINGERPRINT_LEVEL);
+    long session = m.open();
+    acquire(session, "Aa");
+
+    assertThat(acquire(session, "BB"))
+        .isEqualTo(new CommandResult.RequestIdReused(RequestId.of(1)));
+  }
+
+  @Test
+  void anEarlierLevelDecidesAsItsPeersDo() {
+    activate(Command.FINGERPRINT_LEVEL - 1);
+    long session = m.open();
+    CommandResult first = acquire(session, "Aa");
+
+    assertThat(acquire(session, "BB")).isEqualTo(new CommandResult.Repeated(first));
+  }
+
+  @Test
+  void aRetryIsRecognisedAfterTheLevelRose() {
+    activate(Command.FINGERPRINT_LEVEL - 1);
+    long holder = m.open();
+    long waiter = m.open();
+    CommandResult granted = acquire(holder, "a");
+    CommandResult queued = acquire(waiter, "a");
+    activate(Command.FINGERPRINT_LEVEL);
+
+    assertThat(acquire(holder, "a")).isEqualTo(new CommandResult.Repeated(granted));
+    assertThat(acquire(waiter, "a")).isInstanceOf(CommandResult.Queued.class).isEqualTo(queued);
+  }
+
+  @Test
+  void releasesOfNeighbouringLocksAndTokensDiffer() {
+    Set<Integer> seen = new HashSet<>();
+    for (int lock = 0; lock < 100; lock++) {
+      for (int token = 1; token <= 100; token++) {
+        LockName name = LockName.of("orders/" + lock);
+        seen.add(
+            Fingerprint.SCRAMBLED.of(
+                new Command.Release(Request.of(1, 1), name, "o", new FencingToken(token))));
+      }
+    }
+    assertThat(seen).hasSize(10_000);
+  }
+}
