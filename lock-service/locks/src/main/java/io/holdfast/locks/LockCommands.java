@@ -222,13 +222,13 @@ final class LockCommands {
     int fingerprint = Fingerprint.at(state.level).of(command);
     Wait waiting = session.waitOf(request.id());
     if (waiting != null) {
-      return isRetry(command, waiting.fingerprint, null)
+      return isRetry(session, command, waiting.fingerprint, null)
           ? new CommandResult.Queued(waiting.position())
           : new CommandResult.RequestIdReused(request.id());
     }
     Answer before = session.answers.get(request.id());
     if (before != null) {
-      return isRetry(command, before.fingerprint(), before.result())
+      return isRetry(session, command, before.fingerprint(), before.result())
           ? new CommandResult.Repeated(before.result())
           : new CommandResult.RequestIdReused(request.id());
     }
@@ -261,10 +261,22 @@ final class LockCommands {
   }
 
   /** While a peer of the first release is there, all peers must decide as it does. */
-  private boolean isRetry(Command command, int remembered, @Nullable CommandResult answer) {
+  private boolean isRetry(
+      SessionRecord session, Command command, int remembered, @Nullable CommandResult answer) {
     State state = step.state();
     return Fingerprint.at(state.level).matches(command, remembered)
-        || (!state.isFormer() && Fingerprint.isFormer(command, remembered, answer));
+        || (!state.isFormer()
+            && Fingerprint.isFormer(command, remembered, answer)
+            && !hasNewValue(session, command));
+  }
+
+  /** The answer to a publish does not name its value, so it must not stand in for another one. */
+  private boolean hasNewValue(SessionRecord session, Command command) {
+    if (step.state().level >= Command.FINGERPRINT_LEVEL && command instanceof Command.Publish it) {
+      Hold hold = hold(it.lock(), session, it.owner(), it.token());
+      return hold != null && !it.value().equals(hold.value);
+    }
+    return false;
   }
 
   private @Nullable Hold hold(

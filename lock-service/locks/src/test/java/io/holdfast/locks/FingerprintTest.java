@@ -20,6 +20,16 @@ class FingerprintTest {
     return m.acquire(Request.of(session, 1), lock, AcquireMode.exclusive());
   }
 
+  private CommandResult publish(long session, String value) {
+    return m.apply(
+        new Command.Publish(
+            Request.of(session, 2),
+            LockName.of("a"),
+            "o",
+            new FencingToken(1),
+            LockValue.utf8(value)));
+  }
+
   @Test
   void anIdReusedForANameWithTheSameHashCodeIsRefused() {
     activate(Command.FINGERPRINT_LEVEL);
@@ -28,6 +38,27 @@ class FingerprintTest {
 
     assertThat(acquire(session, "BB"))
         .isEqualTo(new CommandResult.RequestIdReused(RequestId.of(1)));
+  }
+
+  @Test
+  void anIdReusedToPublishAnotherValueIsRefused() {
+    activate(Command.FINGERPRINT_LEVEL);
+    long session = m.open();
+    acquire(session, "a");
+    CommandResult first = publish(session, "x");
+
+    assertThat(first).isInstanceOf(CommandResult.Published.class);
+    assertThat(publish(session, "y")).isEqualTo(new CommandResult.RequestIdReused(RequestId.of(2)));
+    assertThat(publish(session, "x")).isEqualTo(new CommandResult.Repeated(first));
+  }
+
+  @Test
+  void theFingerprintsThatSnapshotsStoreStayTheSame() {
+    Command release =
+        new Command.Release(Request.of(1, 1), LockName.of("a"), "o", new FencingToken(35));
+
+    assertThat(Fingerprint.LINEAR.of(release)).isEqualTo(199086);
+    assertThat(Fingerprint.SCRAMBLED.of(release)).isEqualTo(0x7bed4627);
   }
 
   @Test

@@ -331,6 +331,12 @@ final class ReferenceModel {
 
   /** To give back under another owner is to give back the same, unless owners are keys. */
   private boolean isDone(Command command, Remembered answer) {
+    if (level >= 6 && command instanceof Command.Publish it) {
+      Held held = heldUnder(it.request(), it.lock(), it.owner(), it.token().value());
+      if (held != null && !it.value().equals(held.value)) {
+        return false;
+      }
+    }
     CommandResult done =
         command instanceof Command.Release release
             ? new CommandResult.Released(release.lock(), release.token())
