@@ -120,7 +120,7 @@ final class Generation {
       return;
     }
     clients.finish();
-    if (!endExternal(liveness) || !liveness.comesToRest(core)) {
+    if (!endExternal(liveness, core) || !liveness.comesToRest(core)) {
       return;
     }
     backup = nemesis.backup().orElse(null);
@@ -130,13 +130,13 @@ final class Generation {
     }
   }
 
-  private boolean endExternal(Liveness liveness) {
+  private boolean endExternal(Liveness liveness, Set<ServicePeer> core) {
     if (external == null) {
       return true;
     }
     CompletableFuture<Void> drained = external.drain();
     if (!time.await("I17", EXTERNAL_MILLIS_MAX, drained::isDone, () -> "the workload did not drain")
-        || !liveness.commitsBacklog()) {
+        || !liveness.commitsBacklog(core)) {
       return false;
     }
     CompletableFuture<Void> finished = external.finish();

@@ -78,15 +78,17 @@ final class Liveness {
    * Each retry during an outage adds an entry, and the smallest replication limits commit only
    * dozens per second. A workload's deadlines do not allow for that.
    */
-  boolean commitsBacklog() {
+  boolean commitsBacklog(Set<ServicePeer> core) {
     BooleanSupplier isCommitted =
         () -> cluster.leader().map(ServicePeer::core).filter(Liveness::isIdle).isPresent();
     for (int step = 1; step <= BACKLOG_STEPS_MAX; step++) {
       long before = cluster.invariants().committed();
+      long logBefore = shortestLog(core);
       if (time.isMet(SETTLE_MILLIS_MAX, isCommitted) || world.violation().isPresent()) {
         return world.violation().isEmpty();
       }
-      if (cluster.invariants().committed() == before) {
+      // If the majority needs the last peer, nothing commits until that peer has the log.
+      if (cluster.invariants().committed() == before && shortestLog(core) <= logBefore) {
         break;
       }
       world.coverage().exempt("liveness: a workload's last calls wait 5 s more for a backlog");

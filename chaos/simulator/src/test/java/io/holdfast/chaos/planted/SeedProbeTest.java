@@ -14,6 +14,14 @@ class SeedProbeTest {
   /** In this seed the retries of an outage take half a minute to commit. */
   private static final long BACKLOG = 9457;
 
+  /** In this seed the majority needs a peer that lacks 800 entries. */
+  private static final long SLOW_VOTER = 8250;
+
+  @Test
+  void aBacklogMayWaitForAVoterThatFetchesTheLog() {
+    assertThat(new SeedProbe().apply("APPLICATIONS", SLOW_VOTER)).isNull();
+  }
+
   @Test
   void theLastAcquiresWaitForABacklog() {
     assertThat(new SeedProbe().apply("APPLICATIONS", BACKLOG)).isNull();
