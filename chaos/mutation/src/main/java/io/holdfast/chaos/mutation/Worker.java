@@ -21,6 +21,10 @@ import java.util.Objects;
 import java.util.Timer;
 import java.util.TimerTask;
 import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.RecordComponentNode;
 
 /** The JVM of a {@link WorkerProcess}: reads requests from standard input and writes results. */
 public final class Worker {
@@ -89,10 +93,30 @@ public final class Worker {
       throws ClassNotFoundException, UnmodifiableClassException {
     List<ClassDefinition> definitions = new ArrayList<>();
     for (Map.Entry<String, byte[]> file : classFiles.entrySet()) {
-      definitions.add(new ClassDefinition(Class.forName(file.getKey()), file.getValue()));
+      byte[] classFile = withoutComponentAnnotations(file.getValue());
+      definitions.add(new ClassDefinition(Class.forName(file.getKey()), classFile));
     }
     Objects.requireNonNull(instrumentation)
         .redefineClasses(definitions.toArray(ClassDefinition[]::new));
+  }
+
+  /**
+   * HotSpot 17 corrupts a record that it redefines if a component has a type annotation, such as
+   * {@code @Nullable}.
+   */
+  private static byte[] withoutComponentAnnotations(byte[] classFile) {
+    ClassNode type = new ClassNode();
+    new ClassReader(classFile).accept(type, 0);
+    if (type.recordComponents == null) {
+      return classFile;
+    }
+    for (RecordComponentNode component : type.recordComponents) {
+      component.visibleTypeAnnotations = null;
+      component.invisibleTypeAnnotations = null;
+    }
+    ClassWriter writer = new ClassWriter(0);
+    type.accept(writer);
+    return writer.toByteArray();
   }
 
   private static Run.Result execute(Run run) {
