@@ -219,7 +219,6 @@ final class LockCommands {
     }
     state.change(session);
     state.acknowledge(session, request.acknowledgedBelow());
-    int fingerprint = Fingerprint.at(state.level).of(command);
     Wait waiting = session.waitOf(request.id());
     if (waiting != null) {
       return isRetry(session, command, waiting.fingerprint, null)
@@ -235,6 +234,7 @@ final class LockCommands {
     if (session.answers.isTooOld(request.id())) {
       return new CommandResult.RequestTooOld(request.id(), session.answers.acknowledgedBelow());
     }
+    int fingerprint = Fingerprint.at(state.level).of(command);
     CommandResult result = run.run(session, fingerprint);
     if (!(result instanceof CommandResult.Queued)) {
       state.remember(session, request.id(), new Answer(result, fingerprint));
@@ -260,7 +260,10 @@ final class LockCommands {
     return result;
   }
 
-  /** While a peer of the first release is there, all peers must decide as it does. */
+  /**
+   * Whether the command is the remembered one, by a fingerprint of this level or of the first
+   * release. While a peer of that release is there, all peers must decide as it does.
+   */
   private boolean isRetry(
       SessionRecord session, Command command, int remembered, @Nullable CommandResult answer) {
     State state = step.state();
