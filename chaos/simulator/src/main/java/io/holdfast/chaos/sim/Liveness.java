@@ -18,21 +18,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The phase after the faults: a majority works, and everything must come to rest. Each step takes
  * the peers that must work, and returns whether the run is still clean.
  */
 final class Liveness {
-  /** A healed majority has a leader within this time. */
-  private static final long LEADER_MILLIS_MAX = 5_000;
-
   /** Longer than the patience of the clients, so everything they began has ended by then. */
   private static final long REST_MILLIS_MAX = 30_000;
 
-  /** Within this time a peer that is behind gets on, even over a slow disk. */
+  /** Within this time a majority elects a leader, and a peer gets on even over a slow disk. */
   private static final long SETTLE_MILLIS_MAX = 5_000;
 
   /** A peer that gets on gets this many times more. */
@@ -81,20 +82,12 @@ final class Liveness {
   boolean commitsBacklog(Set<ServicePeer> core) {
     BooleanSupplier isCommitted =
         () -> cluster.leader().map(ServicePeer::core).filter(Liveness::isIdle).isPresent();
-    for (int step = 1; step <= BACKLOG_STEPS_MAX; step++) {
-      long before = cluster.invariants().committed();
-      long logBefore = shortestLog(core);
-      if (time.isMet(SETTLE_MILLIS_MAX, isCommitted) || world.violation().isPresent()) {
-        return world.violation().isEmpty();
-      }
-      // If the majority needs the last peer, nothing commits until that peer has the log.
-      if (cluster.invariants().committed() == before && shortestLog(core) <= logBefore) {
-        break;
-      }
-      world.coverage().exempt("liveness: a workload's last calls wait 5 s more for a backlog");
+    // If the majority needs the last peer, nothing commits until that peer has the log.
+    if (!isMetDuring(
+        () -> growth(this::committed, () -> shortestLog(core)), BACKLOG_STEPS_MAX, isCommitted)) {
+      world.violate("liveness", "no leader commits its whole log");
     }
-    world.violate("liveness", "no leader commits its whole log");
-    return false;
+    return world.violation().isEmpty();
   }
 
   private static boolean isIdle(RaftCore leader) {
@@ -107,7 +100,7 @@ final class Liveness {
         Math.max(WATCH_MILLIS_MAX, 2 * plan.client().ttlMillis())
             + (plan.identities() - plan.peers()) * WATCH_MILLIS_PER_NEWCOMER;
     // If the majority needs the last peer, no release commits until that peer has the log.
-    long committed = cluster.invariants().committed();
+    long committed = committed();
     passWhileCatchingUp(core, () -> leastApplied(core) >= committed);
     boolean rests =
         time.await(
@@ -141,23 +134,54 @@ final class Liveness {
    * the election, so an elected leader gets more time while the last peer stores or applies more.
    */
   private boolean getsReadyLeader(Set<ServicePeer> core) {
-    for (int step = 1; step <= SETTLE_STEPS_MAX; step++) {
-      long logBefore = shortestLog(core);
-      long appliedBefore = leastApplied(core);
-      long committedBefore = cluster.invariants().committed();
-      if (time.isMet(LEADER_MILLIS_MAX, () -> leads(core)) || world.violation().isPresent()) {
-        return world.violation().isEmpty();
+    Supplier<BooleanSupplier> progress =
+        () -> {
+          BooleanSupplier catchesUp = growth(() -> shortestLog(core), () -> leastApplied(core));
+          // A leader whose log demotes it commits that, and hands over before it is ready.
+          BooleanSupplier commits = growth(this::committed);
+          return () -> catchesUp.getAsBoolean() && (commits.getAsBoolean() || hasElected(core));
+        };
+    if (!isMetDuring(progress, SETTLE_STEPS_MAX, () -> leads(core))) {
+      world.violate("liveness", "within " + SETTLE_MILLIS_MAX + " ms: " + whyNoLeader(core));
+    }
+    return world.violation().isEmpty();
+  }
+
+  private static boolean hasElected(Set<ServicePeer> core) {
+    return core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
+  }
+
+  /**
+   * Waits in steps until {@code done} holds or a check fails, and gives up after a step without
+   * progress.
+   *
+   * @param progress is called before each step, and its result afterwards
+   * @return false if it gave up
+   */
+  private boolean isMetDuring(
+      Supplier<BooleanSupplier> progress, int stepsMax, BooleanSupplier done) {
+    for (int step = 1; step <= stepsMax; step++) {
+      BooleanSupplier progressed = progress.get();
+      if (time.isMet(SETTLE_MILLIS_MAX, done) || world.violation().isPresent()) {
+        return true;
       }
-      // A leader whose log demotes it commits that, and hands over before it is ready.
-      boolean elected =
-          cluster.invariants().committed() > committedBefore
-              || core.stream().anyMatch(peer -> peer.isUp() && peer.core().role() == Role.LEADER);
-      if (!elected || (shortestLog(core) <= logBefore && leastApplied(core) <= appliedBefore)) {
+      if (!progressed.getAsBoolean()) {
         break;
       }
+      world.coverage().exempt("liveness: peers that make progress get 5 s more");
     }
-    world.violate("liveness", "within " + LEADER_MILLIS_MAX + " ms: " + whyNoLeader(core));
     return false;
+  }
+
+  /** Tells whether one of the measures has grown since this call. */
+  private static BooleanSupplier growth(LongSupplier... measures) {
+    long[] before = Stream.of(measures).mapToLong(LongSupplier::getAsLong).toArray();
+    return () ->
+        IntStream.range(0, before.length).anyMatch(at -> measures[at].getAsLong() > before[at]);
+  }
+
+  private long committed() {
+    return cluster.invariants().committed();
   }
 
   private boolean handsOverCachedLock() {
@@ -175,12 +199,7 @@ final class Liveness {
    * long as the last peer makes progress.
    */
   private void passWhileCatchingUp(Set<ServicePeer> core, BooleanSupplier done) {
-    for (int step = 1; step < SETTLE_STEPS_MAX; step++) {
-      long before = leastApplied(core);
-      if (time.isMet(SETTLE_MILLIS_MAX, done) || leastApplied(core) <= before) {
-        return;
-      }
-    }
+    isMetDuring(() -> growth(() -> leastApplied(core)), SETTLE_STEPS_MAX - 1, done);
   }
 
   private boolean settles(Set<ServicePeer> core) {
@@ -254,7 +273,7 @@ final class Liveness {
         return false;
       }
     }
-    return commit >= cluster.invariants().committed();
+    return commit >= committed();
   }
 
   private static String describe(Set<ServicePeer> core) {

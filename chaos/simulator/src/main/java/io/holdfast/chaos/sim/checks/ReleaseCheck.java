@@ -22,7 +22,7 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** The longest backoff, and the round trips of an acquire, a search and a release. */
   private static final long LATE_MILLIS = 3_000;
 
-  /** As documented, so that a longer timeout in the service is no excuse. */
+  /** Not read from the service's settings, so that a longer timeout there is no excuse. */
   private static final long PEER_TIMEOUT_MILLIS = 5_000;
 
   private final SimWorld world;
