@@ -96,7 +96,8 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "F[,F]",
       split = ",",
       defaultValue = "kill,pause,partition",
-      description = "Faults to inject, 'none' or 'all'. Default: ${DEFAULT-VALUE}")
+      description =
+          "Faults to inject, 'none' or 'all'. Default: ${DEFAULT-VALUE}; with --endpoints, none")
   private List<String> faults;
 
   @Option(
@@ -355,7 +356,12 @@ final class RunCommand implements Callable<Integer> {
         Testbeds.named(system, on)
             .orElseThrow(
                 () ->
-                    wrong("--on " + on + " is unknown; expected one of " + Testbeds.names(system)));
+                    wrong(
+                        "--on "
+                            + on
+                            + " is not available for this system; use --on with "
+                            + Testbeds.names(system)
+                            + ", or --endpoints for a running cluster"));
     try {
       if (former != null) {
         return Optional.of(plain.upgradingFrom(former.toAbsolutePath()));

@@ -32,6 +32,14 @@ class RunCommandTest {
   }
 
   @Test
+  void placeThatTheSystemLacksNamesTheAlternatives() {
+    assertThat(
+            refused(
+                "--system", "../../docs/examples/redis-lock/redis-lock.json", "--on", "processes"))
+        .contains("--on processes is not available", "use --on with containers, or --endpoints");
+  }
+
+  @Test
   void faultThatNobodyKnowsIsAnsweredWithThoseThereAre() {
     assertThat(refused("--faults", "meteor"))
         .contains("--faults meteor is not available on processes", "member-replace", "oneway");
