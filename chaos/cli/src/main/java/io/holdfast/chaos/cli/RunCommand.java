@@ -361,7 +361,7 @@ final class RunCommand implements Callable<Integer> {
                             + on
                             + " is not available for this system; use --on with "
                             + Testbeds.names(system)
-                            + ", or --endpoints for a running cluster"));
+                            + ", or replace it by --endpoints for a running cluster"));
     try {
       if (former != null) {
         return Optional.of(plain.upgradingFrom(former.toAbsolutePath()));

@@ -36,7 +36,9 @@ class RunCommandTest {
     assertThat(
             refused(
                 "--system", "../../docs/examples/redis-lock/redis-lock.json", "--on", "processes"))
-        .contains("--on processes is not available", "use --on with containers, or --endpoints");
+        .contains(
+            "--on processes is not available",
+            "use --on with containers, or replace it by --endpoints");
   }
 
   @Test
