@@ -56,7 +56,7 @@ import picocli.CommandLine.ParseResult;
       "Other commands, each with its own --help: 'check' checks recorded"
           + " histories for linearizability; 'simulate' and 'chaos' run"
           + " fault-injection tests. In a source checkout, 'compare' and 'jmh' run"
-          + " benchmarks.",
+          + " benchmarks, and 'mutate' runs mutation tests.",
       "Exit codes: 0 done, 1 refused, 2 usage, 3 outcome unknown, 4 service unavailable."
     })
 public final class Main {

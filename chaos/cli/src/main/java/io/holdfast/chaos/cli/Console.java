@@ -30,7 +30,8 @@ final class Console implements Progress {
     }
   }
 
-  private void clear() {
+  /** Removes the line that is written over, before other output. */
+  synchronized void clear() {
     if (shown > 0) {
       out.print("\r" + " ".repeat(shown) + "\r");
       shown = 0;

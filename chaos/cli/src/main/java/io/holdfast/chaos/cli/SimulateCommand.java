@@ -60,7 +60,6 @@ public final class SimulateCommand
           "disk-stall", "disk-hang",
           "clock-jump", "clock");
 
-  private static final long PROGRESS_NANOS = 1_000_000_000L;
   private static final long SEEDS_MAX = 100_000_000L;
   private static final int STARTS_MAX = 100;
 
@@ -175,6 +174,7 @@ public final class SimulateCommand
   @Option(names = "--json", description = "Print one JSON object per violation, and a summary.")
   private boolean json;
 
+  private final boolean terminal = CommandLine.Help.Ansi.AUTO.enabled();
   private final Coverage coverage = new Coverage();
   private BiPredicate<String, Long> isCleanWithoutBug = (attack, seed) -> true;
   private long runs;
@@ -212,15 +212,21 @@ public final class SimulateCommand
       throw usage(wrong.getMessage());
     }
     beganNanos = System.nanoTime();
+    progressNanos = beganNanos;
+    Console console = new Console(spec.commandLine().getErr(), terminal);
     long last = minutes == null ? range[1] : Long.MAX_VALUE - 1;
     try (Seeds<List<Run>> all = new Seeds<>(range[0], last, jobs, it -> run(chosen, it, options))) {
       do {
         for (Run run : all.next()) {
+          if (trace || !run.repeats() || run.outcome().undecided() || !run.outcome().isClean()) {
+            console.clear();
+          }
           count(run);
         }
-        progress(range[0] + runs++);
+        progress(console, range[0] + runs++);
       } while ((violations == 0 || keepGoing) && all.hasNext() && isTimeLeft());
     }
+    console.clear();
     summary();
     return violations > 0 ? RunExit.INVALID : undecided > 0 ? RunExit.UNKNOWN : RunExit.VALID;
   }
@@ -306,7 +312,9 @@ public final class SimulateCommand
     long from = Long.parseLong(ends[0]);
     long to = Long.parseLong(ends[ends.length - 1]);
     if (to < from || to - from > SEEDS_MAX) {
-      throw usage("--seeds is '" + seeds + "'; expected at most " + SEEDS_MAX + ", ascending");
+      throw usage(
+          "--seeds is '%s'; expected an ascending range of at most %s seeds, such as 1..100"
+              .formatted(seeds, SEEDS_MAX));
     }
     return new long[] {from, to};
   }
@@ -384,21 +392,26 @@ public final class SimulateCommand
     return (System.nanoTime() - beganNanos) / 1e9;
   }
 
-  private void progress(long seed) {
-    if (json || System.nanoTime() - progressNanos < PROGRESS_NANOS) {
+  /** Once a second on a terminal, and once a minute in a log. */
+  private void progress(Console console, long seed) {
+    if (json || System.nanoTime() - progressNanos < (terminal ? 1 : 60) * 1_000_000_000L) {
       return;
     }
     progressNanos = System.nanoTime();
-    PrintWriter err = spec.commandLine().getErr();
-    err.printf(
-        Locale.ROOT,
-        "\rseed %d: %d runs, %.1f seeds/s, %.0f simulated s per s, %d violations ",
-        seed,
-        runs,
-        runs / realSeconds(),
-        virtualNanos / 1e9 / realSeconds(),
-        violations);
-    err.flush();
+    String state =
+        String.format(
+            Locale.ROOT,
+            "seed %d: %d runs, %.1f seeds/s, %.0f simulated s per s, %d violations",
+            seed,
+            runs,
+            runs / realSeconds(),
+            virtualNanos / 1e9 / realSeconds(),
+            violations);
+    if (terminal) {
+      console.tick(state);
+    } else {
+      console.say(state);
+    }
   }
 
   private void summary() {
@@ -414,7 +427,6 @@ public final class SimulateCommand
       coverage.exemptions().forEach(exemptions::put);
       out().println(end);
     } else {
-      out().println();
       print("rare paths:", coverage.marks());
       print("exemptions from checks:", coverage.exemptions());
       out()

@@ -71,7 +71,7 @@ class SimulateCommandTest {
     assertThat(simulate("--bugs", "M04", "--starts", "0")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--jobs", "0")).isEqualTo(RunExit.USAGE);
     assertThat(simulate("--faults", "meteor")).isEqualTo(RunExit.USAGE);
-    assertThat(err.toString()).contains("meteor").contains("client-crash");
+    assertThat(err.toString()).contains("meteor", "client-crash", "an ascending range");
   }
 
   @Test

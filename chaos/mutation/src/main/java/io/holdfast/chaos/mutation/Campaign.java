@@ -53,7 +53,7 @@ final class Campaign {
       int open = (int) trials.stream().filter(Trial::isOpen).count();
       int size = Math.max(ROUND_RUNS_MIN, ROUND_RUNS_PER_MUTANT * open);
       List<Run> round = runs.subList(done, Math.min(runs.size(), done + size));
-      progress.accept(open + " mutants are open; " + round.size() + " runs without a mutant");
+      progress.accept("mutants left: " + open + "; runs in this round: " + round.size());
       Run.Result[] results = new Run.Result[round.size()];
       inParallel(
           round.size(), (simulator, at) -> results[at] = unmutated(round.get(at), simulator));

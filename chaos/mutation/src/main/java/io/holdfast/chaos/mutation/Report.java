@@ -34,7 +34,8 @@ final class Report {
               message.substring(0, Math.min(MESSAGE_CHARS_MAX, message.length())));
     }
     if (verdict instanceof Verdict.Survived survived) {
-      return "survived " + survived.runs() + " runs, and changed " + survived.changed();
+      return "survived; runs: %s, with a different hash: %s"
+          .formatted(survived.runs(), survived.changed());
     }
     if (verdict instanceof Verdict.Aborted aborted) {
       return aborted.reason() + " in " + aborted.run();
