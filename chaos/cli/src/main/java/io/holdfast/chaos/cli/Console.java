@@ -34,6 +34,7 @@ final class Console implements Progress {
   synchronized void clear() {
     if (shown > 0) {
       out.print("\r" + " ".repeat(shown) + "\r");
+      out.flush();
       shown = 0;
     }
   }
