@@ -26,12 +26,19 @@ public final class Caller {
 
   private final WorkloadContext context;
   private final LockDriver driver;
+  private final boolean judgedByLeases;
   private long process;
   private long unknown;
 
   public Caller(WorkloadContext context, LockDriver driver) {
+    this(context, driver, context.has(Capability.LEASES));
+  }
+
+  /** Without leases, the model ends an exclusive hold only by a recorded release. */
+  Caller(WorkloadContext context, LockDriver driver, boolean judgedByLeases) {
     this.context = context;
     this.driver = driver;
+    this.judgedByLeases = judgedByLeases;
     this.process = context.recorder().newProcess();
   }
 
@@ -274,9 +281,9 @@ public final class Caller {
       return;
     }
     unknown++;
-    if (wish.mode() != LockRequest.Mode.EXCLUSIVE) {
+    if (wish.mode() != LockRequest.Mode.EXCLUSIVE || !judgedByLeases) {
       // If it was granted, the client releases it at some time, or it ends with its session.
-      // Exclusive locks are judged by leases, which cover that.
+      // The lease of an exclusive hold covers that.
       Object value =
           wish.mode() == LockRequest.Mode.SEMAPHORE
               ? Value.permits(wish.permits(), wish.limit())

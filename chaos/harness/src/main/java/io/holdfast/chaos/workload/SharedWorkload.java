@@ -43,7 +43,7 @@ record SharedWorkload(String name, String description, int permits) implements W
     Duration ttl = asked.compareTo(TTL_MIN) < 0 ? TTL_MIN : asked;
     List<Caller> callers = new ArrayList<>();
     for (int client = 0; client < context.load().clients(); client++) {
-      Caller caller = new Caller(context, context.newDriver("client-" + client, ttl));
+      Caller caller = new Caller(context, context.newDriver("client-" + client, ttl), false);
       callers.add(caller);
       loops.repeat(() -> round(context, loops, keys, caller), 2);
     }

@@ -1,12 +1,14 @@
 package io.holdfast.chaos.workload;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.chaos.driver.OutcomeException;
 import io.holdfast.chaos.history.Recorder;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -14,10 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** The recorded lease never outlasts what the client claims. */
+/** The recorded lease never outlasts what the client claims, and no hold ends unrecorded. */
 class CallerTest implements Environment {
   private static final long MILLI = 1_000_000;
 
@@ -42,8 +45,27 @@ class CallerTest implements Environment {
     assertThat(recorded(0)).contains("lease-lost").doesNotContain("token");
   }
 
-  /** Each line of the history takes 5 ms to record, and the grant takes a second. */
+  @Test
+  void anUnknownAcquireMayBeReleasedUnlessItsLeaseCoversThat() {
+    assertThat(recordedUnknown(Caller::new)).doesNotContain("release");
+    assertThat(recordedUnknown((context, driver) -> new Caller(context, driver, false)))
+        .contains("release not observed");
+    capabilities = Set.of(Capability.TOKENS);
+    assertThat(recordedUnknown(Caller::new)).contains("release not observed");
+  }
+
+  private String recordedUnknown(BiFunction<WorkloadContext, LockDriver, Caller> callers) {
+    return recorded(callers, failedFuture(new OutcomeException(false, "outcome-unknown", "lost")));
+  }
+
   private String recorded(long remainingNanos) {
+    return recorded(Caller::new, completedFuture(Optional.of(new Fixed("a", 1, remainingNanos))));
+  }
+
+  /** Each line of the history takes 5 ms to record, and the grant takes a second. */
+  private String recorded(
+      BiFunction<WorkloadContext, LockDriver, Caller> callers,
+      CompletableFuture<Optional<LockDriver.Hold>> outcome) {
     StringWriter history = new StringWriter();
     Recorder recorder = new Recorder(history, () -> now += 5 * MILLI);
     LockDriver driver =
@@ -51,7 +73,7 @@ class CallerTest implements Environment {
           @Override
           public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
             now += 1_000 * MILLI;
-            return completedFuture(Optional.of(new Fixed(request.lock(), 1, remainingNanos)));
+            return outcome;
           }
 
           @Override
@@ -61,7 +83,7 @@ class CallerTest implements Environment {
         };
     WorkloadContext context =
         new WorkloadContext(this, recorder, WorkloadContext.Load.DEFAULT, "", new Problems());
-    Caller caller = new Caller(context, driver);
+    Caller caller = callers.apply(context, driver);
     caller.acquire(LockRequest.exclusive("a", caller.owner(), Duration.ZERO)).join();
     return history.toString();
   }
