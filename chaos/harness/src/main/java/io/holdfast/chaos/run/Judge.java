@@ -22,6 +22,7 @@ import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +68,13 @@ final class Judge {
     for (Judgement judgement : workload.judgements()) {
       String name = workload.name() + (number++ == 0 ? "" : "-" + number);
       HistoryPart part = part(workload, judgement);
-      part.write(folder.history(), folder.judged().resolve(name + ".jsonl"));
-      verdicts.add(judge(workload, judgement, part.history(), name));
+      Path file = folder.judged().resolve(name + ".jsonl");
+      part.write(folder.history(), file);
+      History history =
+          judgement instanceof Judgement.ByModel
+              ? UnseenReleases.backdate(part.history(), file)
+              : part.history();
+      verdicts.add(judge(workload, judgement, history, name));
     }
     return verdicts;
   }

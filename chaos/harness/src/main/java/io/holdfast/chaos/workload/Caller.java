@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * unknown outcome it goes on as a new process, with a new owner.
  */
 public final class Caller {
+  /** The error of the release that is recorded after an acquire with an unknown outcome. */
+  public static final String UNSEEN_RELEASE = "release not observed";
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final WorkloadContext context;
@@ -288,10 +291,7 @@ public final class Caller {
           wish.mode() == LockRequest.Mode.SEMAPHORE
               ? Value.permits(wish.permits(), wish.limit())
               : null;
-      context
-          .recorder()
-          .invoke(open.process(), "release", wish.lock(), value)
-          .info("release not observed");
+      context.recorder().invoke(open.process(), "release", wish.lock(), value).info(UNSEEN_RELEASE);
     }
     becomeAnother();
   }
