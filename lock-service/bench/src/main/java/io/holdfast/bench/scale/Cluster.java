@@ -40,6 +40,7 @@ final class Cluster implements AutoCloseable {
     Files.createDirectories(directory);
     List<String> all = new ArrayList<>(settings);
     all.add("log.level = debug");
+    all.add("limit.share-percent = 100"); // All clients come from one address.
     Cluster cluster =
         new Cluster(
             new LocalCluster(
