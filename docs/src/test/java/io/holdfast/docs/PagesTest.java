@@ -98,12 +98,12 @@ class PagesTest {
 
   /** Pairs a second of 64 clients with 64 locks, the median of the rounds. */
   private static long rate(JsonNode measured, String system) {
-    return (long)
+    return Math.round(
         median(
             StreamSupport.stream(measured.path("rounds").spliterator(), false)
                 .filter(round -> round.path("system").asText().equals(system))
                 .filter(round -> round.path("load").asText().equals("64x64"))
-                .mapToInt(round -> round.path("perSecond").asInt()));
+                .mapToInt(round -> round.path("perSecond").asInt())));
   }
 
   private static double failOver(JsonNode measured, String system) {
