@@ -18,7 +18,7 @@ final class Gathering {
   /** So many entries are worth a batch, also while the last one is under way. */
   private static final int ENTRIES_MAX = 64;
 
-  /** If commits are all work, a batch follows the last one within this multiple of that work. */
+  /** If commits are all work, the leader waits for this multiple of that work. */
   private static final int WORK_TIMES_MAX = 12;
 
   /** A few clients gain little from a batch, whatever delays their commits. */
@@ -34,6 +34,9 @@ final class Gathering {
   private long batchLastIndex;
   private long batchLeftNanos;
   private boolean batchCommitted = true;
+
+  /** How long the last batch took to commit, or 0 if a turn found it still in flight. */
+  private long batchCommitNanos;
 
   private long knownCommitIndex;
 
@@ -63,10 +66,11 @@ final class Gathering {
     if (!batchCommitted) {
       expectedEntries = Math.min(lastIndex - beforeBatchIndex, ENTRIES_MAX);
       batchCommitted = commitIndex >= batchLastIndex;
+      batchCommitNanos = batchCommitted ? nowNanos - batchLeftNanos : 0;
     }
     long gathered = lastIndex - batchLastIndex;
     boolean expectsMore = expectedEntries >= BUSY_ENTRIES_MIN && gathered < expectedEntries;
-    waiting = gathered > 0 && expectsMore && nowNanos - batchLeftNanos < patienceNanos();
+    waiting = gathered > 0 && expectsMore && nowNanos - deadlineNanos() < 0;
     if (gathered > 0 && !waiting) {
       beforeBatchIndex = batchLastIndex;
       batchLastIndex = lastIndex;
@@ -74,11 +78,6 @@ final class Gathering {
       batchCommitted = false;
       commitTime.left(lastIndex, nowNanos);
     }
-  }
-
-  private long patienceNanos() {
-    long byWork = (long) (WORK_TIMES_MAX * commitTime.workNanos() * commitTime.workShare());
-    return Math.min(nanosMax, Math.min(byWork, NANOS_PER_ENTRY_MAX * expectedEntries));
   }
 
   /**
@@ -98,8 +97,13 @@ final class Gathering {
     return waiting;
   }
 
-  /** When the entries that wait must leave. */
+  /**
+   * When the entries that wait must leave. The wait counts from the last batch's departure, and
+   * starts over at its commit, because its clients cannot ask again before they are answered.
+   */
   long deadlineNanos() {
-    return batchLeftNanos + patienceNanos();
+    long byWork = (long) (WORK_TIMES_MAX * commitTime.workNanos() * commitTime.workShare());
+    long waitNanos = Math.min(byWork, NANOS_PER_ENTRY_MAX * expectedEntries);
+    return batchLeftNanos + Math.min(nanosMax, batchCommitNanos + waitNanos);
   }
 }

@@ -192,6 +192,35 @@ class GatheringTest {
     assertThat(timed.microsOfWaitBehind(entries)).isCloseTo(waits, within(20L));
   }
 
+  @ParameterizedTest(name = "after a commit of {0} µs: waits {1} µs")
+  @CsvSource({"1000, 1200", "2000, 1200", "4500, 500", "6000, 0"})
+  void theWaitForAnsweredClientsBeginsAtTheirCommitAndKeepsTheBound(long commit, long waits) {
+    Leader timed = new Leader(5_000);
+    timed.commit(1, 500);
+    for (int i = 0; i < 60; i++) {
+      timed.commit(1, 1_000);
+    }
+
+    timed.commit(4, commit);
+
+    assertThat(timed.microsOfWaitForNextEntry()).isEqualTo(waits);
+  }
+
+  @Test
+  void theWaitBehindABatchInFlightEndsBeforeItsCommit() {
+    Leader timed = new Leader(5_000);
+    timed.commit(1, 2_500);
+    for (int i = 0; i < 60; i++) {
+      timed.commit(1, 3_000);
+    }
+    long waits = timed.microsOfWaitBehind(16);
+
+    timed.nanos += 400_000;
+    timed.gathering.decide(timed.index + 16, timed.index, timed.nanos);
+
+    assertThat(timed.microsOfWait()).isEqualTo(waits - 400);
+  }
+
   @Test
   void aNetworkThatBecameSlowerIsNotTakenForWorkAfterTwentySeconds() {
     Leader timed = new Leader(5_000);
@@ -254,6 +283,15 @@ class GatheringTest {
     long microsOfWaitBehind(int entries) {
       gathering.decide(index + entries - 1, index, nanos);
       gathering.decide(index + entries, index, nanos);
+      return microsOfWait();
+    }
+
+    long microsOfWaitForNextEntry() {
+      gathering.decide(index + 1, index, nanos);
+      return microsOfWait();
+    }
+
+    long microsOfWait() {
       return gathering.isWaiting() ? (gathering.deadlineNanos() - nanos) / 1_000 : 0;
     }
   }
