@@ -445,11 +445,12 @@ public final class PeerService implements EventLoop {
         call.request().op().isRead()
             ? null
             : context.settings().authority().refusal(call.principal(), call.request());
-    if (refusal == null) {
+    if (refusal != null) {
+      context.metrics().add(PeerCounter.FORWARDED_FORBIDDEN);
+    } else {
       refusal = admission.shortageFor(call.request());
     }
     if (refusal != null) {
-      context.metrics().add(PeerCounter.FORWARDED_FORBIDDEN);
       calls.finish(call, refusal, context.appliedIndex());
     } else {
       calls.track(call);

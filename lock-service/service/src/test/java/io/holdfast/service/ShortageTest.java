@@ -52,6 +52,20 @@ class ShortageTest {
   }
 
   @Test
+  void aForwardedRequestThatMeetsAShortageIsNotCountedAsForbidden() {
+    ServicePeer leader = cluster.settledLeader();
+    ServiceCluster.Client client = cluster.client(cluster.follower());
+    long session = client.openSession("asks a follower", 60_000);
+    leader.service().refuseGrowth(FULL);
+
+    Reply.Failed refusal =
+        client.call(Reply.Failed.class, ServiceCluster.acquire(session, 1, "x", 0));
+
+    assertThat(refusal).isEqualTo(Refusals.shortage(FULL.orElseThrow()));
+    assertThat(leader.service().metrics().count(PeerCounter.FORWARDED_FORBIDDEN)).isZero();
+  }
+
+  @Test
   void aPeerThatWaitsForItsDiskIsNotReadyAndSaysWhy() {
     ServicePeer follower = cluster.follower();
     follower.service().refuseGrowth(FULL);
