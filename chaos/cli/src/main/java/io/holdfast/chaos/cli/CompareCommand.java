@@ -2,6 +2,7 @@ package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.text.Durations;
 import java.io.IOException;
@@ -156,7 +157,8 @@ final class CompareCommand implements Callable<Integer> {
     command.addAll(List.of("--time-limit", timeLimit, "--every", every));
     command.addAll(List.of("--seed", Long.toString(seed), "--out", folder.toString()));
     if (run(command, log) == RunExit.USAGE) {
-      throw wrong(system + ", " + fault + ": " + Files.readString(log).strip());
+      throw wrong(
+          system + ", " + fault + ": " + String.join("\n", ChildProcess.logLines(log)).strip());
     }
     List<RunFolder> made = new ArrayList<>(RunFolder.below(folder));
     made.removeAll(before);

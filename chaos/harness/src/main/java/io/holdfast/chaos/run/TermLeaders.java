@@ -97,7 +97,9 @@ final class TermLeaders {
   }
 
   private void readLog(int peer, Path log, Pattern logLine) throws IOException {
-    for (String line : Files.readAllLines(log, StandardCharsets.UTF_8)) {
+    // A killed process can leave half a character, which Files.readAllLines would reject.
+    for (String line :
+        new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList()) {
       Matcher leads = logLine.matcher(line);
       if (leads.matches()) {
         note(Long.parseLong(leads.group(2)), peer, "logged it at " + leads.group(1));

@@ -9,8 +9,10 @@ import io.holdfast.chaos.system.SystemUnderTest;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +47,19 @@ class TermLeadersTest {
     Judged judged = TermLeaders.judge(folder, new Holdfast()).orElseThrow();
     assertThat(judged.conclusion()).isEqualTo("valid");
     assertThat(judged.operations()).isEqualTo(3);
+  }
+
+  @Test
+  void aLogIsReadAlthoughItIsNotUtf8() throws IOException {
+    log(1, LOGGED.formatted(1, 1, 3));
+    Files.write(
+        folder.peers().resolve("peer-1/peer.log"),
+        ("\u00ff\n" + LOGGED.formatted(5, 1, 5)).getBytes(StandardCharsets.ISO_8859_1),
+        StandardOpenOption.APPEND);
+
+    Judged judged = TermLeaders.judge(folder, new Holdfast()).orElseThrow();
+    assertThat(judged.conclusion()).isEqualTo("valid");
+    assertThat(judged.operations()).isEqualTo(2);
   }
 
   @Test

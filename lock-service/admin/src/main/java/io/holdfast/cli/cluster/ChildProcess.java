@@ -140,10 +140,15 @@ public class ChildProcess {
     }
   }
 
+  /** The lines that a process wrote. Bytes that are not UTF-8 become replacement characters. */
+  public static List<String> logLines(Path log) throws IOException {
+    return new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
+  }
+
   /** The end of the log, to be appended to a message. */
   public final String logTail() {
     try {
-      List<String> lines = Files.readAllLines(log, StandardCharsets.UTF_8);
+      List<String> lines = logLines(log);
       List<String> tail = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
       return ". The end of its log (" + log + "):\n  " + String.join("\n  ", tail);
     } catch (IOException e) {

@@ -30,6 +30,14 @@ class ChildProcessTest {
   }
 
   @Test
+  void aLogIsQuotedAlthoughItIsNotUtf8() throws Exception {
+    ChildProcess child = shell("printf 'no \\377 disk' >&2");
+    child.awaitEnd();
+
+    assertThat(child.logTail()).endsWith("no \uFFFD disk");
+  }
+
+  @Test
   void aTimeoutHasTheLastFailureOfTheProbeAsItsCause() throws Exception {
     ChildProcess child = shell("read line");
     IOException refused = new IOException("refused");

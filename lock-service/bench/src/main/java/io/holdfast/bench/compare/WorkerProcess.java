@@ -4,6 +4,7 @@ import io.holdfast.bench.worker.Line;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RaftGroup;
 import io.holdfast.bench.worker.Worker;
+import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.RunningJava;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -119,7 +120,7 @@ final class WorkerProcess implements AutoCloseable {
   }
 
   private String tail() throws IOException {
-    List<String> lines = Files.readAllLines(log, StandardCharsets.UTF_8);
+    List<String> lines = ChildProcess.logLines(log);
     return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
   }
 

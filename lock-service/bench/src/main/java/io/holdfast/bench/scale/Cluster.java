@@ -1,5 +1,6 @@
 package io.holdfast.bench.scale;
 
+import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
@@ -236,7 +237,7 @@ final class Cluster implements AutoCloseable {
     try (Stream<Path> logs = Files.list(processes.plan().directory())) {
       for (Path log : logs.filter(file -> file.toString().contains("gc-")).sorted().toList()) {
         double worst = 0;
-        for (String line : Files.readAllLines(log)) {
+        for (String line : ChildProcess.logLines(log)) {
           Matcher pause = PAUSE.matcher(line);
           if (pause.find() && !line.contains("Heap Inspection")) {
             worst = Math.max(worst, Double.parseDouble(pause.group(1)));
