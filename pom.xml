@@ -36,7 +36,6 @@
     <module>checker</module>
     <module>lock-service</module>
     <module>chaos</module>
-    <!-- Last, because it sums up the tests of all modules. -->
     <module>docs</module>
   </modules>
 
@@ -53,6 +52,22 @@
     <!-- The JUnit tags that Surefire and Failsafe leave out. '.ci/run nightly' runs those tests. -->
     <excludedGroups>nightly</excludedGroups>
     <unit.excludedGroups>${excludedGroups},slow</unit.excludedGroups>
+    <!-- With -DskipUnitTests, 'mvn verify' runs only what 'mvn test' has left out. -->
+    <skipUnitTests>${skipTests}</skipUnitTests>
+    <skipTests>false</skipTests>
+    <!-- When the programs that slow tests need are downloaded. -->
+    <slow.setup.phase>pre-integration-test</slow.setup.phase>
+    <!-- A test without a @Timeout of its own fails after this time, with a thread dump. -->
+    <unit.timeout>5m</unit.timeout>
+    <slow.timeout>30m</slow.timeout>
+    <!-- On a thread of its own, a test fails at its timeout even if it ignores interrupts. -->
+    <junit.parameters>
+      junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+      junit.jupiter.execution.timeout.threaddump.enabled = true
+      junit.jupiter.execution.timeout.mode = disabled_on_debug
+    </junit.parameters>
+    <!-- What tests print goes to target/*-reports. The total at the end of the build shows that of failed tests. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- How many of a module's integration tests run at once. Those that start processes mostly wait. -->
     <integration.forks>1</integration.forks>
     <!-- Most test JVMs end before C2 pays for its compilations. Modules whose tests compute for long clear this. -->
@@ -458,21 +473,6 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -498,19 +498,9 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- Else each kind of joined text is set up anew in every process, 0.1 s of a peer's start. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <!-- Tests are compiled with the compiler's own warnings; only the product must be free of them. -->
@@ -537,6 +527,13 @@
               <include>${test.classes}</include>
             </includes>
             <excludedGroups>${unit.excludedGroups}</excludedGroups>
+            <skipTests>${skipUnitTests}</skipTests>
+            <properties>
+              <configurationParameters>
+                ${junit.parameters}
+                junit.jupiter.execution.timeout.default = ${unit.timeout}
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -553,11 +550,25 @@
               <include>${test.classes}</include>
             </includes>
             <excludedGroups>${excludedGroups},!slow</excludedGroups>
+            <properties>
+              <configurationParameters>
+                ${junit.parameters}
+                junit.jupiter.execution.timeout.default = ${slow.timeout}
+              </configurationParameters>
+            </properties>
           </configuration>
           <executions>
             <execution>
+              <id>slow-tests</id>
+              <phase>integration-test</phase>
               <goals>
                 <goal>integration-test</goal>
+              </goals>
+            </execution>
+            <execution>
+              <id>slow-results</id>
+              <phase>verify</phase>
+              <goals>
                 <goal>verify</goal>
               </goals>
             </execution>
@@ -657,53 +668,140 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>stated-needs</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                  <message>Holdfast builds with Maven 3.8 or newer.</message>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Holdfast builds with JDK 17 or newer.</message>
-                </requireJavaVersion>
-                <banDuplicatePomDependencyVersions/>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
+    <!-- The libraries and plugins that only tests and checks need. Maven downloads them even for a goal that is
+         skipped, so they are in a profile, here and in each module that the launcher builds. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>stated-needs</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8,)</version>
+                      <message>Holdfast builds with Maven 3.8 or newer.</message>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                      <message>Holdfast builds with JDK 17 or newer.</message>
+                    </requireJavaVersion>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <!-- Compiles the product a second time, into a folder of its own, so that classes from an earlier build
+                   cannot make it pass. The goal 'compile' would make that folder the module's artifact. -->
+              <execution>
+                <id>error-prone</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>
+                    <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
+                  </compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/error-prone</outputDirectory>
+                  <generatedTestSourcesDirectory>${project.build.directory}/error-prone-generated</generatedTestSourcesDirectory>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths combine.self="override">
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- A class that -Dtest names runs under Surefire even if it is slow. -->
     <profile>
       <id>named-tests</id>
@@ -714,6 +812,8 @@
       </activation>
       <properties>
         <unit.excludedGroups>${excludedGroups}</unit.excludedGroups>
+        <unit.timeout>${slow.timeout}</unit.timeout>
+        <slow.setup.phase>generate-test-resources</slow.setup.phase>
       </properties>
     </profile>
     <!-- Names the tools of .ci/lint; not for building. -->

@@ -88,29 +88,6 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <executions>
-          <execution>
-            <id>skipped-tests</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>java</goal>
-            </goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <classpathScope>test</classpathScope>
-              <mainClass>io.holdfast.docs.SkippedTests</mainClass>
-              <arguments>
-                <argument>${project.basedir}/..</argument>
-                <argument>${maven.build.timestamp}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -58,21 +58,6 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.microsoft.playwright</groupId>
-      <artifactId>playwright</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-fixtures</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -118,7 +103,7 @@
           <!-- Programs, not libraries: a test generates a client from the OpenAPI file and runs it -->
           <execution>
             <id>client-generator</id>
-            <phase>generate-test-resources</phase>
+            <phase>${slow.setup.phase}</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -143,7 +128,7 @@
           <!-- A script that finds what keeps people from using a page. Its jar has it as a resource. -->
           <execution>
             <id>accessibility</id>
-            <phase>generate-test-resources</phase>
+            <phase>${slow.setup.phase}</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -163,4 +148,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-testing</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>playwright</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-fixtures</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -21,10 +21,29 @@
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-fixtures</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-admin</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-fixtures</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -29,11 +29,6 @@
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-raft-sim</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -44,6 +39,7 @@
         <executions>
           <execution>
             <id>determinism-fence</id>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -57,4 +53,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-raft-sim</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

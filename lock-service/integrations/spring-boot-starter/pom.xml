@@ -182,7 +182,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Describes the properties for editors. -->
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
