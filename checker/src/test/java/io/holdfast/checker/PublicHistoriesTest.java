@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestFactory;
  * the subfolders porcupine, knossos, ratis-jepsen and elle-cli. For the first two, verdicts.tsv has
  * a heading and then one line for each history: its path, two unused fields, and Ok or Illegal.
  */
+@Tag("slow")
 @Tag("public-histories")
 class PublicHistoriesTest {
   @TestFactory

@@ -26,12 +26,14 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Histories of 1,000 operations, a fifth of them unanswered, are decided and explained. */
+@Tag("slow")
 class LossyHistoriesTest {
   private static final LinearizabilityChecker CHECKER =
       new LinearizabilityChecker(

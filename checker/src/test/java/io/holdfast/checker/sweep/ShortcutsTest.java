@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * is usually found before an unsound refutation could show. {@code -Dholdfast.randomHistories} sets
  * the number of histories for each model.
  */
+@Tag("slow")
 class ShortcutsTest {
   private static final int HISTORIES = Integer.getInteger("holdfast.randomHistories", 3_000);
 

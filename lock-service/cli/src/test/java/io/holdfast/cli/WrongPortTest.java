@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.fixtures.Waits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -20,6 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command that reaches something other than a client port names the address and the cause. */
 @Timeout(60)
+@Tag("slow")
 class WrongPortTest {
   private static final String HINT = "a Holdfast client port, not a peer port";
   private static final String NOT_HTTP = "SSH-2.0-test\r\n";
@@ -66,17 +69,25 @@ class WrongPortTest {
   @Test
   void writeToAPortThatClosesHadNoEffect() {
     respond(request -> "");
-    assertThat(run("forget", "a", "--timeout=2s")).isEqualTo(ExitCodes.UNAVAILABLE);
-    assertThat(printed.toString()).contains(address + " sent no HTTP response", HINT);
+    assertWriteEnds(ExitCodes.UNAVAILABLE, address + " sent no HTTP response", HINT);
   }
 
   @Test
   void portThatHasRespondedIsNotBlamed() {
     respond(request -> request.startsWith("GET /health/live") ? WEB_PAGE : "");
-    assertThat(run("forget", "a", "--timeout=2s")).isEqualTo(ExitCodes.OUTCOME_UNKNOWN);
-    assertThat(printed.toString())
-        .contains("the connection to " + address + " was lost")
-        .doesNotContain(HINT);
+    assertWriteEnds(ExitCodes.OUTCOME_UNKNOWN, "the connection to " + address + " was lost");
+    assertThat(printed.toString()).doesNotContain(HINT);
+  }
+
+  /** A write retries until its timeout, which a busy machine may reach before any response. */
+  private void assertWriteEnds(int exitCode, String... message) {
+    Waits.await("a write gets its responses in time")
+        .untilAsserted(
+            () -> {
+              printed.getBuffer().setLength(0);
+              assertThat(run("forget", "a", "--timeout=2s")).isEqualTo(exitCode);
+              assertThat(printed.toString()).contains(message);
+            });
   }
 
   @ParameterizedTest

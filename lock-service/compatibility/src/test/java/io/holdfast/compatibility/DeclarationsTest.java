@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** This checkout declares what each release declared outside Java. */
 class DeclarationsTest {
+  @Tag("slow") // It needs Python.
   @ParameterizedTest
   @EnumSource
   void nothingIsRemovedOrChanged(Declarations kind) throws Exception {

@@ -23,12 +23,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** japicmp compares every published jar with the signatures that a release had. */
+@Tag("slow")
 class PublishedJarsTest {
   /** Jars that are published only because holdfast-testing or the checker needs them. */
   private static final String INTERNAL = "io\\.holdfast\\.(raft|locks|service|pages)\\..*";

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * inputs are searched for: a scenario is a list of what clients do and how often, and the search
  * keeps every change that makes some command dearer.
  */
+@Tag("slow")
 class CostTest {
   /** Steps of one command for each thing that happens by it. */
   private static final long STEPS_MAX = 1_000;

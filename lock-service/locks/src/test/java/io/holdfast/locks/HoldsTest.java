@@ -244,6 +244,7 @@ class HoldsTest {
   }
 
   @Test
+  @Tag("slow")
   void locksThatNobodyUsesMakeRoomForWhatIsUsed() {
     m.limit(Limit.STATE_BYTES, 1L << 20);
     String name = "x".repeat(400);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,7 +18,7 @@ class ModelTest {
   private static final int COMMANDS = 25_000;
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @ValueSource(longs = 1)
   @DisplayName("S151 S161 S162: every command answers, tells and leaves behind what the model says")
   void everyCommandAnswersTellsAndLeavesWhatTheModelSays(long seed) {
     Run run = new Run(seed);
@@ -25,6 +26,13 @@ class ModelTest {
       run.step();
     }
     assertThat(run.seen).as("kinds of results met").hasSizeGreaterThan(22);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8})
+  void furtherSeedsAgreeWithTheModel(long seed) {
+    everyCommandAnswersTellsAndLeavesWhatTheModelSays(seed);
   }
 
   private static final class Run {

@@ -18,10 +18,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real threads of several clients on one lock, cached and plain, exclusive and shared. */
+@Tag("slow")
 class CachedLockStressTest {
   private static final int CLIENTS = 3;
   private static final int THREADS_PER_CLIENT = 4;

@@ -7,11 +7,10 @@ import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Attack;
+import io.holdfast.cli.cluster.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,10 +55,7 @@ class OtherSystemsIT {
   void runningServiceOfAnotherProtocolIsCheckedUnderItsDriversName() throws Exception {
     assumeTrue(succeeds("python3 --version"), "Python 3.10+ (apt install python3)");
     assumeTrue(succeeds("redis-server --version"), "Redis (apt install redis-server)");
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = Ports.reserve();
     Process redis =
         new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
             .directory(work.toFile())

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ class ProvenanceTest {
 
   @TempDir private Path root;
 
+  @Tag("slow") // It needs git.
   @Test
   void onlyBuildOutputHasTheCommitOfTheCheckoutAroundIt() throws Exception {
     Path classes = Files.createDirectories(root.resolve("target/classes"));

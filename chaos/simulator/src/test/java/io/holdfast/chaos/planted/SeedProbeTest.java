@@ -2,9 +2,11 @@ package io.holdfast.chaos.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class SeedProbeTest {
   @ParameterizedTest(name = "{1}")
   @CsvSource({

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The seeds that found something once, and a fixed number of others. {@code
  * -Dholdfast.simulate.seeds=10000} makes the nightly test run more.
  */
-@Tag("slow")
 class SeedsTest {
   private static final int SEEDS = Integer.getInteger("holdfast.simulate.seeds", 1_000);
   private static final long FIRST_SEED = Long.getLong("holdfast.simulate.firstSeed", 1);
@@ -41,20 +41,29 @@ class SeedsTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @MethodSource("regressionSeeds")
   void aSeedThatOnceFoundSomethingFindsItNoMore(long seed) {
     assertClean(SimRun.run(seed, SimOptions.DRAWN));
     assertClean(SimRun.run(seed, SimOptions.DRAWN.withPeers(3).withClients(8)));
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void anEarlySeedFindsNothing(long seed) {
+    assertClean(SimRun.run(seed, SimOptions.DRAWN));
+  }
+
   @Test
-  void theFirstSeedsFindNothing() {
-    for (long seed = 1; seed <= 25; seed++) {
+  @Tag("slow")
+  void theNextSeedsFindNothing() {
+    for (long seed = 4; seed <= 25; seed++) {
       assertClean(SimRun.run(seed, SimOptions.DRAWN));
     }
   }
 
   @Test
+  @Tag("slow")
   @Tag("nightly")
   void noSeedFindsAnythingAndTogetherTheyReachTheRarePaths() throws IOException {
     Coverage coverage = new Coverage();
@@ -190,6 +199,7 @@ class SeedsTest {
   }
 
   @Test
+  @Tag("slow")
   void healingIsAttackedOnOneTwoAndAllPeersAndAtEachStep() {
     List<String> paths =
         List.of(

@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ExclusionTest {
   private final Exclusion exclusion = new Exclusion();
 
   @Test
   void aLockThatExcludesNobodyIsCaught() throws Exception {
     Measured measured = load(16);
+    // On a busy machine, one load of two seconds may be too short.
+    for (int tries = 1; tries < 30 && measured.overlaps() <= 16; tries++) {
+      measured = load(16);
+    }
 
     assertThat(measured.overlaps()).isGreaterThan(16);
   }

@@ -27,11 +27,13 @@ import liquibase.lockservice.LockService;
 import liquibase.lockservice.LockServiceFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Liquibase itself, run by several deployments against one database. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class HoldfastLockServiceTest {
   private static final String LOCK = "liquibase/migrations/public";
 

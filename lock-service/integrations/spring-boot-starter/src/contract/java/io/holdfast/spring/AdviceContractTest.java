@@ -62,7 +62,8 @@ import reactor.core.scheduler.Schedulers;
  * A job that is skipped when busy and keeps its lock, beside security, validation, caching and
  * retries. No cell may drop the job in silence. Runs on Spring Boot 3.5 and 4.
  */
-@Timeout(120)
+// The login of start() belongs to its thread.
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SAME_THREAD)
 class AdviceContractTest {
   enum Returns {
     VALUE,

@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ import reactor.core.scheduler.Schedulers;
  * {@link AdviceContractTest} has the rows for other advice.
  */
 @Timeout(120)
+@Tag("slow")
 class AnnotationContractTest {
   private static final List<String> NAMES = List.of("lock", "election");
   private static Class<?> kotlin;

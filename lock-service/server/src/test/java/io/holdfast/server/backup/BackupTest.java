@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,6 +233,7 @@ class BackupTest {
     return BackupRestore.prepare(BackupFile.read(file), Instant.now()).outcome().leaseMillisMax();
   }
 
+  @Tag("slow") // It needs root.
   @ParameterizedTest
   @ValueSource(strings = {"home", "home/missing/data"})
   void whatRootRestoresBelongsToTheOwnerOfTheDirectory(String directory) throws Exception {

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
+@Tag("slow")
 class EmbeddedPeerTest {
   private static final String HOST = "127.0.0.1";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -218,10 +220,7 @@ class EmbeddedPeerTest {
   @Test
   void aFailedStartNamesThePortAndFreesTheDirectory() throws Exception {
     try (ServerSocket taken = listen()) {
-      int free;
-      try (ServerSocket probe = listen()) {
-        free = probe.getLocalPort();
-      }
+      int free = Ports.reserve();
       assertThatIllegalStateException()
           .isThrownBy(() -> start(singleNode().id(1).peer(1, HOST, free, taken.getLocalPort())))
           .withMessageContaining("client port " + HOST + ":" + taken.getLocalPort());

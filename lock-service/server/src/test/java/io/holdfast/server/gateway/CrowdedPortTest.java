@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a client that takes all it can leaves to the others. */
+@Tag("slow")
 class CrowdedPortTest {
   private final GatewayHarness.Settings settings = new GatewayHarness.Settings();
 

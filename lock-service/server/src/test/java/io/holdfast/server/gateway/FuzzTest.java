@@ -9,10 +9,12 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whatever arrives on the client port, the next good request is served. */
+@Tag("slow")
 class FuzzTest {
   private static final int ROUNDS = 150;
   private static final long SEED = 20_261_122L;

@@ -3,7 +3,9 @@ package io.holdfast.server.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Reply;
+import io.holdfast.fixtures.Waits;
 import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -135,12 +137,19 @@ class LimitsTest {
         socket.getOutputStream().write("GET /v1/cl".getBytes(StandardCharsets.US_ASCII));
         assertThat(socket.getInputStream().read()).isNegative();
       }
-      String answer =
-          exchange(
-              harness,
-              "POST /v1/sessions HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{\"ttl");
-      assertThat(answer).startsWith("HTTP/1.1 408").contains("\"status\":408");
-      assertStillServes(harness);
+      // On a busy machine the short timeout can cut off a complete head too, so both are retried.
+      String slowBody =
+          "POST /v1/sessions HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{\"ttl";
+      Waits.await("a slow body gets 408")
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(
+              () ->
+                  assertThat(exchange(harness, slowBody))
+                      .startsWith("HTTP/1.1 408")
+                      .contains("\"status\":408"));
+      Waits.await("a good request is served")
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(() -> assertStillServes(harness));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.ServerMessage;
+import io.holdfast.cli.cluster.Ports;
 import io.holdfast.client.ClientClosedException;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
@@ -35,12 +36,14 @@ import java.util.logging.StreamHandler;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client over real sockets on loopback. */
 @Timeout(240)
+@Tag("slow")
 class NioTransportTest {
   private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -226,10 +229,7 @@ class NioTransportTest {
 
   @Test
   void deadEndpointIsPassedOver() throws Exception {
-    int deadPort;
-    try (ServerSocket reserved = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      deadPort = reserved.getLocalPort();
-    }
+    int deadPort = Ports.reserve();
     try (LoopbackPeer peer = new LoopbackPeer();
         HoldfastClient client =
             HoldfastClient.connect("localhost:" + deadPort + "," + peer.address())) {
