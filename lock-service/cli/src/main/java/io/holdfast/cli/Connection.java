@@ -4,16 +4,17 @@ import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.server.config.TextFile;
+import io.holdfast.client.internal.files.Environment;
+import io.holdfast.client.internal.files.Reread;
+import io.holdfast.client.internal.files.TlsFiles;
+import io.holdfast.client.internal.files.TokenFile;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -30,12 +31,14 @@ final class Connection {
 
   private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final int TOKEN_FILE_BYTES_MAX = 64 * 1024;
   private static final Pattern NOT_ONLY_A_TOKEN =
       Pattern.compile("[\\h\\p{Cf}]|^[\"'\\p{Pi}]|^[A-Z_]*TOKEN=");
 
-  /** Read once: a pipe cannot be read again, and a warning must not repeat. */
-  private @Nullable String bearerToken;
+  private final Environment environment = new Environment(System.getenv());
+
+  // Both opened once: a pipe cannot be read again, and a warning must not repeat.
+  private @Nullable Supplier<String> bearerToken;
+  private @Nullable Supplier<SSLContext> tls;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -60,13 +63,14 @@ final class Connection {
   @Option(
       names = "--auth-token-file",
       paramLabel = "FILE",
-      description = "File with the bearer token. Default: the variable HOLDFAST_BEARER_TOKEN.")
+      description =
+          "File with the bearer token, reread for each connection like the TLS files. Default:"
+              + " HOLDFAST_BEARER_TOKEN_FILE, or the token in HOLDFAST_BEARER_TOKEN.")
   private @Nullable Path authTokenFile;
 
   @Option(
       names = "--tls-ca",
       paramLabel = "FILE",
-      defaultValue = "${env:HOLDFAST_TLS_CA}",
       description =
           "Use TLS and trust the CA certificates in this PEM file. Default:" + " HOLDFAST_TLS_CA.")
   private @Nullable Path tlsCertificates;
@@ -74,7 +78,6 @@ final class Connection {
   @Option(
       names = "--tls-certificate",
       paramLabel = "FILE",
-      defaultValue = "${env:HOLDFAST_TLS_CERTIFICATE}",
       description =
           "Client certificate (PEM) for peers that request one. Default:"
               + " HOLDFAST_TLS_CERTIFICATE.")
@@ -83,17 +86,12 @@ final class Connection {
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
-      defaultValue = "${env:HOLDFAST_TLS_KEY}",
       description =
           "Private key of the client certificate (PEM, PKCS #8). Default: HOLDFAST_TLS_KEY.")
   private @Nullable Path tlsKey;
 
   List<String> addresses() {
-    List<String> addresses =
-        Arrays.stream(endpoints.split(","))
-            .map(String::strip)
-            .filter(address -> !address.isEmpty())
-            .toList();
+    List<String> addresses = Environment.items(endpoints);
     if (addresses.isEmpty()) {
       throw usage("--endpoints is empty; give a comma-separated list of HOST:PORT");
     }
@@ -108,8 +106,8 @@ final class Connection {
             .endpoints(addresses().toArray(new String[0]))
             .requestTimeout(timeout)
             .listener(new ClientListener() {});
-    authToken().ifPresent(builder::bearerToken);
-    sslContext().ifPresent(builder::tls);
+    authToken().ifPresent(builder::bearerTokenSupplier);
+    sslContext().ifPresent(builder::tlsSupplier);
     try {
       return builder.sessionTtl(ttl);
     } catch (IllegalArgumentException outside) {
@@ -127,72 +125,88 @@ final class Connection {
   }
 
   private HttpApi http(Duration timeout) {
-    return new HttpApi(
-        addresses().stream().map(this::uri).toList(),
-        timeout,
-        authToken().orElse(null),
-        sslContext());
+    return HttpApi.withCurrent(
+        authToken(), sslContext(), addresses().stream().map(this::uri).toList(), timeout);
   }
 
-  Optional<String> authToken() {
+  private Optional<Supplier<String>> authToken() {
     if (bearerToken == null) {
-      bearerToken = readToken();
+      bearerToken = openToken();
     }
     return Optional.ofNullable(bearerToken);
   }
 
-  private @Nullable String readToken() {
-    if (authTokenFile == null) {
-      String variable = System.getenv("HOLDFAST_BEARER_TOKEN");
-      return variable == null ? null : checked(variable, "HOLDFAST_BEARER_TOKEN");
-    }
-    String source = "--auth-token-file " + authTokenFile;
+  private @Nullable Supplier<String> openToken() {
     try {
-      return checked(TextFile.read(authTokenFile, TOKEN_FILE_BYTES_MAX), source);
+      Path file = orVariable(authTokenFile, Environment.BEARER_TOKEN_FILE);
+      if (file != null) {
+        String setting =
+            authTokenFile == null ? Environment.BEARER_TOKEN_FILE : "--auth-token-file";
+        Reread<String> token = TokenFile.open(file, setting, this::warn);
+        token.firstFlaw().ifPresent(this::warn);
+        warnOfExtras(token.get(), setting + " " + file);
+        return token;
+      }
+      Optional<String> variable = environment.text(Environment.BEARER_TOKEN);
+      if (variable.isEmpty()) {
+        return null;
+      }
+      String token = TokenFile.parse(variable.get(), Environment.BEARER_TOKEN);
+      warnOfExtras(token, Environment.BEARER_TOKEN);
+      return () -> token;
     } catch (IOException e) {
-      throw usage(source + " cannot be read: " + e.getMessage());
+      throw usage(String.valueOf(e.getMessage()));
     }
   }
 
-  /** No message quotes the token. Quotes or a {@code #} may be part of one, so they only warn. */
-  private String checked(String text, String source) {
-    String token = text.strip();
-    if (token.lines().count() > 1) {
-      throw usage(source + " has more than one line; it must hold the token alone");
+  /** Quotes or a {@code #} may be part of a token, so they only warn. */
+  private void warnOfExtras(String token, String source) {
+    if (NOT_ONLY_A_TOKEN.matcher(token).find()) {
+      warn(source + " has spaces, quotes or a variable's name; all of it is sent as the token");
     }
-    if (token.chars().anyMatch(Character::isISOControl)) {
-      throw usage(source + " has a control character; it must hold the token alone");
-    }
-    PrintWriter err = spec.commandLine().getErr();
-    if (token.isEmpty() && authTokenFile != null) {
-      err.println("holdfast: warning: " + source + " is empty");
-    } else if (NOT_ONLY_A_TOKEN.matcher(token).find()) {
-      err.println(
-          "holdfast: warning: "
-              + source
-              + " has spaces, quotes or a variable's name; all of it is sent as the token");
-    }
-    return token;
   }
 
-  Optional<SSLContext> sslContext() {
-    if ((tlsCertificate == null) != (tlsKey == null)) {
+  private Optional<Supplier<SSLContext>> sslContext() {
+    if (tls == null) {
+      tls = openTls();
+    }
+    return Optional.ofNullable(tls);
+  }
+
+  private @Nullable Supplier<SSLContext> openTls() {
+    Path authorities = authorities();
+    Path certificate = orVariable(tlsCertificate, Environment.TLS_CERTIFICATE);
+    Path key = orVariable(tlsKey, Environment.TLS_KEY);
+    if ((certificate == null) != (key == null)) {
       throw usage("--tls-certificate and --tls-key must be given together");
     }
-    if (tlsCertificates == null) {
-      if (tlsKey != null) {
+    if (authorities == null) {
+      if (key != null) {
         throw usage("--tls-certificate requires --tls-ca");
       }
-      return Optional.empty();
+      return null;
     }
     try {
-      return Optional.of(
-          tlsCertificate == null || tlsKey == null
-              ? PemFiles.trusting(tlsCertificates)
-              : PemFiles.trusting(tlsCertificates, tlsCertificate, tlsKey));
-    } catch (IOException | GeneralSecurityException e) {
+      TlsFiles.Own own =
+          certificate == null || key == null ? null : new TlsFiles.Own(certificate, key);
+      Reread<SSLContext> context = TlsFiles.open(authorities, own, this::warn);
+      context.firstFlaw().ifPresent(this::warn);
+      return context;
+    } catch (IOException e) {
       throw usage("cannot load the TLS files: " + e.getMessage());
     }
+  }
+
+  private @Nullable Path authorities() {
+    return orVariable(tlsCertificates, Environment.TLS_CA);
+  }
+
+  private @Nullable Path orVariable(@Nullable Path option, String variable) {
+    return option != null ? option : environment.file(variable).orElse(null);
+  }
+
+  private void warn(String message) {
+    spec.commandLine().getErr().println("holdfast: warning: " + message);
   }
 
   /** The options that lead another command to the same peers; empty where the defaults do. */
@@ -215,7 +229,7 @@ final class Connection {
   }
 
   private URI uri(String address) {
-    String scheme = tlsCertificates == null ? "http" : "https";
+    String scheme = authorities() == null ? "http" : "https";
     try {
       URI uri = URI.create(scheme + "://" + address);
       if (uri.getHost() != null && uri.getPort() > 0 && uri.getRawPath().isEmpty()) {

@@ -24,7 +24,7 @@ final class ExitCodes {
   /** {@code lock}: the lock was not granted within the wait; the command was not run. */
   static final int LOCK_NOT_GRANTED = 75;
 
-  /** {@code lock}: the lease was lost while the command ran. */
+  /** {@code lock}: the lease was lost, or its maximum hold elapsed, while the command ran. */
   static final int LEASE_LOST = 76;
 
   /** {@code lock}: the command could not be started. */

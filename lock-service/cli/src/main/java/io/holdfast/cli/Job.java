@@ -127,6 +127,11 @@ final class Job {
     return command.waitFor();
   }
 
+  /** Waits for the command for at most a time, and returns whether it has ended. */
+  boolean endsWithin(Duration time) throws InterruptedException {
+    return command.waitFor(time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   /** Ends the command and all that it started, and waits until they are gone. */
   void end() throws InterruptedException {
     try {

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.api.Limits;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
@@ -25,7 +26,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast lock}: runs a command under a lock that is renewed while it runs. */
@@ -61,16 +64,26 @@ import picocli.CommandLine.Spec;
           + " through the service manager, or with 'prlimit --locks=unlimited env -u"
           + " HOLDFAST_JOB setsid -f'.",
       "",
+      "To run a cron job once per period on several hosts, use --wait 0s and a --keep-for that is"
+          + " longer than the hosts' start times differ, plus --timeout, and that ends before the"
+          + " next period. The other hosts print that they skipped the command and exit with 75.",
+      "",
       "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the"
-          + " lease was lost while the command ran, 126 or 127 the command could not be started,"
+          + " lease was lost or --max-hold elapsed while the command ran, 126 or 127 the command could not be started,"
           + " 128 + N signal N ended 'holdfast lock' (SIGQUIT only prints its threads); before the"
           + " command runs also 1 refused, 2 usage, 3 outcome unknown, 4 unavailable.",
       "",
-      "Example:",
-      "  holdfast lock jobs/nightly --wait 1m -- ./nightly.sh --full"
+      "Examples:",
+      "  holdfast lock jobs/nightly --wait 1m -- ./nightly.sh --full",
+      "  holdfast lock jobs/hourly --wait 0s --keep-for 30m --max-hold 20m -- ./hourly.sh"
     })
 final class LockCommand implements Callable<Integer> {
   private static final int PROGRAM_CHARACTERS_MAX = 100;
+  private static final Duration KEEP_MAX = Duration.ofMillis(Limits.KEEP_MILLIS_MAX);
+  private static final Duration HOLD_MAX = Duration.ofMillis(Limits.HOLD_MILLIS_MAX);
+
+  /** For starting the command, and for seeing it gone after SIGKILL. */
+  private static final Duration HOLD_MARGIN = Duration.ofSeconds(5);
 
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
@@ -109,11 +122,34 @@ final class LockCommand implements Callable<Integer> {
       description = "Time between SIGTERM and SIGKILL (default: ${DEFAULT-VALUE}).")
   private Duration grace;
 
+  @Option(
+      names = "--keep-for",
+      paramLabel = "DURATION",
+      description =
+          "Keep the lock taken for this long after the command has exited with 0, at most 24h."
+              + " This process does not wait for that.")
+  private Duration keepFor = Duration.ZERO;
+
+  @Option(
+      names = "--keep-after-failure",
+      description = "Apply --keep-for also if the command fails or is terminated.")
+  private boolean keepAfterFailure;
+
+  @Option(
+      names = "--max-hold",
+      paramLabel = "DURATION",
+      defaultValue = "forever",
+      description =
+          "Terminate the command after this time. The lock is held until it is gone, which can"
+              + " take --grace longer (default: ${DEFAULT-VALUE}).")
+  private Duration maxHold;
+
   @ArgGroup private LockMode mode = new LockMode();
 
   @Override
   public Integer call() throws InterruptedException {
     warnOfOwnOptions();
+    checkDurations();
     HoldfastClient client = connection.client(ttl).ownerName(describeProcess()).build();
     OrderlyExit exit = new OrderlyExit(client);
     try (JobSignals signals = new JobSignals();
@@ -121,13 +157,43 @@ final class LockCommand implements Callable<Integer> {
       exit.install();
       Optional<Lease> lease = acquire(client);
       if (lease.isEmpty()) {
-        say(lock + " was not granted within " + Durations.exact(wait.toMillis()));
+        say(
+            lock
+                + " was not granted within "
+                + Durations.exact(wait.toMillis())
+                + ", so the command was skipped: the lock is in use, or kept after an earlier run");
         return ExitCodes.LOCK_NOT_GRANTED;
       }
       return run(lease.get(), exit, signals);
     } finally {
       exit.remove();
     }
+  }
+
+  private void checkDurations() {
+    ParseResult given = spec.commandLine().getParseResult();
+    if (keepFor.compareTo(KEEP_MAX) > 0) {
+      throw usage("--keep-for must be at most 24h");
+    }
+    if (keepAfterFailure && !given.hasMatchedOption("--keep-for")) {
+      throw usage("--keep-after-failure requires --keep-for");
+    }
+    if (hasMaxHold() && (maxHold.isZero() || maxHold.compareTo(HOLD_MAX) > 0)) {
+      throw usage("--max-hold must be from 1ms to 365 days");
+    }
+    if (!keepFor.isZero() && !given.hasMatchedOption("--wait")) {
+      say(
+          "warning: without --wait, each host waits for --keep-for to end and then runs the"
+              + " command. Add --wait 0s to run it once per period, or else --wait forever");
+    }
+  }
+
+  private boolean hasMaxHold() {
+    return !maxHold.equals(Durations.FOREVER);
+  }
+
+  private ParameterException usage(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 
   /** Takes the command's name and all that follows, whether or not it looks like an option. */
@@ -186,6 +252,12 @@ final class LockCommand implements Callable<Integer> {
     } else if (mode.semaphoreLimit != 0) {
       wanted = wanted.semaphore(mode.semaphoreLimit);
     }
+    if (hasMaxHold()) {
+      // This process ends the command on time, under the lock. The service's limit is for a
+      // command that it cannot end.
+      Duration longest = maxHold.plus(atMostHoldMax(grace)).plus(HOLD_MARGIN);
+      wanted = wanted.maxHold(atMostHoldMax(longest));
+    }
     if (wait.equals(Durations.FOREVER)) {
       return Optional.of(wanted.acquire());
     }
@@ -201,11 +273,17 @@ final class LockCommand implements Callable<Integer> {
     }
   }
 
+  private static Duration atMostHoldMax(Duration time) {
+    return time.compareTo(HOLD_MAX) < 0 ? time : HOLD_MAX;
+  }
+
   private int run(Lease lease, OrderlyExit exit, JobSignals signals) throws InterruptedException {
     Job job;
     try {
       Job.Terms terms = new Job.Terms(lease::sessionTtl, lease::remaining, grace);
-      job = signals.start(() -> exit.start(command, variablesOf(lease), terms));
+      job =
+          signals.start(
+              () -> exit.start(command, variablesOf(lease), terms, () -> keepAfterSignal(lease)));
     } catch (IOException e) {
       lease.close();
       say("the command could not be started: " + e.getMessage());
@@ -214,6 +292,12 @@ final class LockCommand implements Callable<Integer> {
     AtomicBoolean lost = new AtomicBoolean();
     lease.onAtRisk(() -> say("keep-alives are not being acknowledged; the lease may be lost soon"));
     lease.onLost(reason -> loseTo(job, lost, reason));
+    AtomicBoolean overdue = new AtomicBoolean();
+    if (hasMaxHold()) {
+      Thread timer = new Thread(() -> endIfOverdue(job, overdue), "max-hold");
+      timer.setDaemon(true);
+      timer.start();
+    }
     int exitCode = job.awaitEnd();
     boolean heldToTheEnd = lease.isValid();
     job.end(); // what it left in the background
@@ -224,8 +308,30 @@ final class LockCommand implements Callable<Integer> {
     if (lost.get()) {
       return ExitCodes.LEASE_LOST;
     }
-    release(lease);
-    return exitCode;
+    int outcome = overdue.get() ? ExitCodes.LEASE_LOST : exitCode;
+    release(lease, outcome == ExitCodes.OK || keepAfterFailure ? keepFor : Duration.ZERO);
+    return outcome;
+  }
+
+  private void endIfOverdue(Job job, AtomicBoolean overdue) {
+    try {
+      if (!job.endsWithin(maxHold)) {
+        overdue.set(true);
+        say(
+            "--max-hold "
+                + Durations.exact(maxHold.toMillis())
+                + " has elapsed; ending the command");
+        job.end();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void keepAfterSignal(Lease lease) {
+    if (keepAfterFailure) {
+      release(lease, keepFor);
+    }
   }
 
   private static Map<String, String> variablesOf(Lease lease) {
@@ -250,11 +356,15 @@ final class LockCommand implements Callable<Integer> {
     }
   }
 
-  private void release(Lease lease) {
+  private void release(Lease lease, Duration keep) {
     try {
-      lease.release();
+      lease.release(keep);
     } catch (HoldfastException e) {
-      say("the command is done, but the lock was not released cleanly: " + e.getMessage());
+      String problem =
+          keep.isZero()
+              ? "the lock was not released cleanly: "
+              : "--keep-for is not confirmed, so it may run again too soon: ";
+      say("the command is done, but " + problem + e.getMessage());
     }
   }
 

@@ -18,7 +18,8 @@ final class OrderlyExit {
 
   private final Thread hook;
 
-  // Both guarded by this.
+  // All guarded by this.
+  private Runnable afterJob = () -> {};
   private @Nullable Job job;
   private boolean signalled;
 
@@ -43,11 +44,17 @@ final class OrderlyExit {
     stayIfSignalled();
   }
 
-  /** As {@link Job#start}. */
-  synchronized Job start(List<String> command, Map<String, String> variables, Job.Terms terms)
+  /**
+   * As {@link Job#start}.
+   *
+   * @param afterSignal runs once a signal has ended the job, before the session ends
+   */
+  synchronized Job start(
+      List<String> command, Map<String, String> variables, Job.Terms terms, Runnable afterSignal)
       throws IOException, InterruptedException {
     stayIfSignalled();
     job = Job.start(command, variables, terms);
+    afterJob = afterSignal;
     return job;
   }
 
@@ -63,6 +70,7 @@ final class OrderlyExit {
     try {
       if (job != null) {
         job.end();
+        afterJob.run();
       }
       client.closeAsync().completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).join();
     } catch (InterruptedException e) {

@@ -4,6 +4,7 @@ import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.pod.Place;
 import io.holdfast.cli.pod.Pod;
 import io.holdfast.cli.pod.StatefulSet;
+import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
@@ -99,12 +100,16 @@ final class PodCommand implements Callable<Integer> {
     StatefulSet set =
         new StatefulSet(
             api,
-            Files.exists(authority) ? Optional.of(PemFiles.trusting(authority)) : Optional.empty(),
+            Files.exists(authority)
+                ? Optional.of(TlsFiles.context(authority, null))
+                : Optional.empty(),
             account.resolve("token"),
             namespace,
             place.set());
     Optional<SSLContext> tls =
-        peersAuthority == null ? Optional.empty() : Optional.of(PemFiles.trusting(peersAuthority));
+        peersAuthority == null
+            ? Optional.empty()
+            : Optional.of(TlsFiles.context(peersAuthority, null));
     String scheme = peersAuthority == null ? "http://" : "https://";
     Pod pod =
         new Pod(

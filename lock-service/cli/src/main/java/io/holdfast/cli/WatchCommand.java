@@ -1,8 +1,11 @@
 package io.holdfast.cli;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.cli.http.Problem;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +24,8 @@ import picocli.CommandLine.Spec;
     description = "Print lock events, one JSON object per line, until Ctrl-C.",
     footer = {
       "",
-      "If a peer stops, the stream resumes at the same position on another peer.",
+      "If a peer stops, the stream resumes at the same position on another peer. If the"
+          + " credentials of a running watch are refused, it warns and resumes once they are accepted.",
       "",
       "Example:",
       "  holdfast watch orders/"
@@ -29,6 +33,7 @@ import picocli.CommandLine.Spec;
 final class WatchCommand implements Callable<Integer> {
   private static final String DATA = "data:";
   private static final String ID = "id:";
+  private static final long REFUSED_RETRY_MILLIS = 1_000;
 
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
@@ -60,10 +65,11 @@ final class WatchCommand implements Callable<Integer> {
     String path = "/v1/watch?prefix=" + HttpApi.encode(prefix) + (from > 0 ? "&from=" + from : "");
     Optional<String> lastEventId = Optional.empty();
     long printed = 0;
-    while (true) {
+    for (boolean running = false; ; running = true) {
+      InputStream events =
+          running ? resume(http, path, lastEventId) : http.events(path, lastEventId);
       try (BufferedReader reader =
-          new BufferedReader(
-              new InputStreamReader(http.events(path, lastEventId), StandardCharsets.UTF_8))) {
+          new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8))) {
         Optional<String> id = lastEventId;
         for (String line = reader.readLine(); line != null; line = reader.readLine()) {
           if (line.startsWith(ID)) {
@@ -81,6 +87,25 @@ final class WatchCommand implements Callable<Integer> {
       } catch (IOException broken) {
         spec.commandLine().getErr().println("the stream was interrupted; resuming on another peer");
       }
+    }
+  }
+
+  private InputStream resume(HttpApi http, String path, Optional<String> lastEventId)
+      throws InterruptedException {
+    for (boolean warned = false; ; warned = true) {
+      try {
+        return http.events(path, lastEventId);
+      } catch (Problem problem) {
+        if (!problem.code().equals(ErrorCode.UNAUTHORIZED.wireName())) {
+          throw problem;
+        }
+        if (!warned) {
+          PrintWriter err = spec.commandLine().getErr();
+          err.println(
+              "holdfast: warning: the watch waits for valid credentials: " + problem.detail());
+        }
+      }
+      Thread.sleep(REFUSED_RETRY_MILLIS);
     }
   }
 }

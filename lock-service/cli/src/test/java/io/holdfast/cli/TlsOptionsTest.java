@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.fixtures.Identity;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,9 +48,7 @@ class TlsOptionsTest {
     Identity.create(folder, "own");
     server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(
-        new HttpsConfigurator(
-            PemFiles.trusting(
-                folder.resolve("own.pem"), folder.resolve("own.pem"), folder.resolve("own.key"))) {
+        new HttpsConfigurator(ownContext()) {
           @Override
           public void configure(HttpsParameters connection) {
             SSLParameters parameters = getSSLContext().getDefaultSSLParameters();
@@ -68,6 +67,11 @@ class TlsOptionsTest {
           exchange.close();
         });
     server.start();
+  }
+
+  private static SSLContext ownContext() throws IOException {
+    Path certificate = folder.resolve("own.pem");
+    return TlsFiles.context(certificate, new TlsFiles.Own(certificate, folder.resolve("own.key")));
   }
 
   @AfterAll
@@ -166,9 +170,7 @@ class TlsOptionsTest {
   @Test
   void aPeerThatAsksInVainForACertificateSaysSo() throws Exception {
     // Java's HTTP server closes the connection without the alert that a peer sends.
-    SSLContext own =
-        PemFiles.trusting(
-            folder.resolve("own.pem"), folder.resolve("own.pem"), folder.resolve("own.key"));
+    SSLContext own = ownContext();
     try (SSLServerSocket peer =
         (SSLServerSocket)
             own.getServerSocketFactory()

@@ -2,20 +2,30 @@ package io.holdfast.client;
 
 import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
+import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.CoreSettings;
 import io.holdfast.client.internal.Credentials;
 import io.holdfast.client.internal.LockCache;
+import io.holdfast.client.internal.files.Environment;
+import io.holdfast.client.internal.files.Reread;
+import io.holdfast.client.internal.files.TlsFiles;
+import io.holdfast.client.internal.files.TokenFile;
 import io.holdfast.client.internal.net.NioConnector;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.Connector;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +40,7 @@ public final class ClientBuilder {
   private static final int CACHED_LOCKS_DEFAULT = 1_024;
   private static final int ENDPOINTS_MAX = 64;
   private static final String CLIENT_NAME = "holdfast-java";
+  private static final String JACKSON = "com.fasterxml.jackson.core";
 
   private List<String> endpoints = List.of();
   private Duration sessionTtl = TTL_DEFAULT;
@@ -37,13 +48,18 @@ public final class ClientBuilder {
   private long cacheIdleMillis = CACHE_IDLE_MILLIS_DEFAULT;
   private int cachedLocksMax = CACHED_LOCKS_DEFAULT;
   private String ownerName = defaultOwnerName();
-  private @Nullable String bearerToken;
-  private @Nullable SSLContext tls;
+  private @Nullable Secret<String> bearerToken;
+  private @Nullable Secret<SSLContext> tls;
   private @Nullable Executor callbackExecutor;
   private @Nullable LockObserver observer;
   private ClientListener listener = ClientListener.logging();
   private @Nullable ClientRuntime runtime;
   private @Nullable Connector connector;
+
+  /** A token or a TLS context. Files are not read until a client is built. */
+  private interface Secret<T> {
+    Supplier<T> open() throws IOException;
+  }
 
   ClientBuilder() {}
 
@@ -73,6 +89,60 @@ public final class ClientBuilder {
     }
     endpoints = checked;
     return this;
+  }
+
+  /**
+   * Applies those of these variables that are set and not empty; later calls override them.
+   *
+   * <ul>
+   *   <li>{@code HOLDFAST_ENDPOINTS}: the {@link #endpoints}, separated by commas;
+   *   <li>{@code HOLDFAST_BEARER_TOKEN_FILE}, or else {@code HOLDFAST_BEARER_TOKEN}: the {@link
+   *       #bearerTokenFile} or the {@link #bearerToken};
+   *   <li>{@code HOLDFAST_TLS_CA}, alone or with {@code HOLDFAST_TLS_CERTIFICATE} and {@code
+   *       HOLDFAST_TLS_KEY}: the {@link #tlsFiles(Path, Path, Path) TLS files}.
+   * </ul>
+   *
+   * @param variables usually {@code System.getenv()}
+   * @throws IllegalArgumentException if one is invalid, or lacks another
+   */
+  public ClientBuilder environment(Map<String, String> variables) {
+    Environment environment = new Environment(variables);
+    environment.text(Environment.ENDPOINTS).ifPresent(this::endpointsFromVariable);
+    Optional<Path> tokenFile = environment.file(Environment.BEARER_TOKEN_FILE);
+    if (tokenFile.isPresent()) {
+      bearerTokenFile(tokenFile.get(), Environment.BEARER_TOKEN_FILE);
+    } else {
+      environment.text(Environment.BEARER_TOKEN).ifPresent(this::tokenFromVariable);
+    }
+    Optional<Path> ca = environment.file(Environment.TLS_CA);
+    Optional<Path> certificate = environment.file(Environment.TLS_CERTIFICATE);
+    Optional<Path> key = environment.file(Environment.TLS_KEY);
+    if (ca.isPresent() && certificate.isPresent() && key.isPresent()) {
+      return tlsFiles(ca.get(), certificate.get(), key.get());
+    }
+    if (certificate.isPresent() || key.isPresent()) {
+      throw new IllegalArgumentException(
+          "%s and %s must be set together, and with %s"
+              .formatted(Environment.TLS_CERTIFICATE, Environment.TLS_KEY, Environment.TLS_CA));
+    }
+    ca.ifPresent(this::tlsFiles);
+    return this;
+  }
+
+  private void endpointsFromVariable(String list) {
+    try {
+      endpoints(Environment.items(list).toArray(String[]::new));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(Environment.ENDPOINTS + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void tokenFromVariable(String text) {
+    try {
+      bearerToken(TokenFile.parse(text, Environment.BEARER_TOKEN));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   /**
@@ -115,7 +185,31 @@ public final class ClientBuilder {
    * later.
    */
   public ClientBuilder bearerToken(String token) {
-    bearerToken = requireBearerToken(token);
+    requireBearerToken(token);
+    return bearerTokenSupplier(() -> token);
+  }
+
+  /**
+   * Reads the token from a file, in {@link #build} and again for each connection, so that it can be
+   * rotated. If a later read fails, the client logs a warning and uses the previous token. A pipe
+   * is read once.
+   */
+  public ClientBuilder bearerTokenFile(Path file) {
+    return bearerTokenFile(Objects.requireNonNull(file, "file"), "bearerTokenFile");
+  }
+
+  private ClientBuilder bearerTokenFile(Path file, String setting) {
+    bearerToken = () -> withoutFlaw(TokenFile.open(file, setting, ClientBuilder::warn));
+    return this;
+  }
+
+  /**
+   * Asks for the token in {@link #build} and before each connection, then on a temporary thread. If
+   * the supplier throws there, that attempt to connect fails.
+   */
+  public ClientBuilder bearerTokenSupplier(Supplier<String> current) {
+    Objects.requireNonNull(current, "current");
+    bearerToken = () -> () -> requireBearerToken(current.get());
     return this;
   }
 
@@ -132,8 +226,65 @@ public final class ClientBuilder {
    * client's certificate. The peer's certificate must be valid for the host of the endpoint.
    */
   public ClientBuilder tls(SSLContext context) {
-    tls = context;
+    tls = context == null ? null : () -> () -> context;
     return this;
+  }
+
+  /**
+   * Connects by TLS, and trusts only the CA certificates in a PEM file. It is read as a {@link
+   * #bearerTokenFile} is.
+   */
+  public ClientBuilder tlsFiles(Path ca) {
+    return tlsFiles(ca, null);
+  }
+
+  /**
+   * As {@link #tlsFiles(Path)}, with a client certificate. While a renewed certificate and its key
+   * do not match, the previous pair stays in use.
+   *
+   * @param certificate PEM: the client's certificate, followed by any intermediate CAs
+   * @param key PEM: its private key, in PKCS #8 without a password; may be the same file
+   */
+  public ClientBuilder tlsFiles(Path ca, Path certificate, Path key) {
+    Objects.requireNonNull(certificate, "certificate");
+    Objects.requireNonNull(key, "key");
+    return tlsFiles(ca, new TlsFiles.Own(certificate, key));
+  }
+
+  private ClientBuilder tlsFiles(Path ca, TlsFiles.@Nullable Own own) {
+    Objects.requireNonNull(ca, "ca");
+    tls = () -> withoutFlaw(TlsFiles.open(ca, own, ClientBuilder::warn));
+    return this;
+  }
+
+  /**
+   * As {@link #tls}, but asks for the context before each connection, on a temporary thread. If the
+   * supplier throws, that attempt to connect fails.
+   */
+  public ClientBuilder tlsSupplier(Supplier<SSLContext> current) {
+    Objects.requireNonNull(current, "current");
+    tls = () -> current;
+    return this;
+  }
+
+  private static <T> Supplier<T> withoutFlaw(Reread<T> files) throws IOException {
+    Optional<String> flaw = files.firstFlaw();
+    if (flaw.isPresent()) {
+      throw new IOException(flaw.get());
+    }
+    return files;
+  }
+
+  private static void warn(String message) {
+    ClientLog.log(Level.WARNING, message, null);
+  }
+
+  private static <T> @Nullable Supplier<T> open(@Nullable Secret<T> secret) {
+    try {
+      return secret == null ? null : secret.open();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   /** Receives the events of the client. {@link ClientListener#logging()} if not set. */
@@ -182,7 +333,8 @@ public final class ClientBuilder {
   /**
    * Replaces time, threads and network, for simulators and tests. With a runtime that runs tasks
    * later, use only the asynchronous methods of the client. A {@link #callbackExecutor} then runs
-   * all code of the application, and must not run it at once.
+   * all code of the application, and must not run it at once. TLS is then up to the connector, and
+   * the token is read only once.
    */
   public ClientBuilder transport(ClientRuntime clientRuntime, Connector clientConnector) {
     runtime = clientRuntime;
@@ -194,16 +346,22 @@ public final class ClientBuilder {
    * Makes the client. It connects when it is first needed.
    *
    * @throws IllegalStateException if no endpoints are set
+   * @throws IllegalArgumentException if a token file or TLS file cannot be used
    */
   public HoldfastClient build() {
     if (endpoints.isEmpty()) {
-      throw new IllegalStateException("no endpoints; call endpoints(\"host:7070\")");
+      throw new IllegalStateException(
+          "no endpoints; call endpoints(\"host:7070\"), or set "
+              + Environment.ENDPOINTS
+              + " for a client from the environment");
     }
+    requireJackson();
+    Credentials credentials = new Credentials(open(bearerToken));
     CoreSettings settings =
         new CoreSettings(
             endpoints,
             CLIENT_NAME,
-            new Credentials(bearerToken),
+            credentials,
             sessionTtl.toMillis(),
             ownerName,
             requestTimeout.toNanos());
@@ -213,15 +371,32 @@ public final class ClientBuilder {
       Callbacks callbacks = executor == null ? Callbacks.onThreads(null) : Callbacks.on(executor);
       return new HoldfastClient(runtime, connector, settings, cache, listener, observer, callbacks);
     }
+    Supplier<SSLContext> context = open(tls);
     Preloading.begin();
     NioRuntime own = NioRuntime.start("holdfast-client");
     return new HoldfastClient(
         own,
-        new NioConnector(own, tls),
+        new NioConnector(own, credentials::refresh, context),
         settings,
         cache,
         listener,
         observer,
         Callbacks.onThreads(executor));
+  }
+
+  /** An automatic module cannot require another module, so the application has to. */
+  private static void requireJackson() {
+    Module own = ClientBuilder.class.getModule();
+    try {
+      if (own.isNamed()) {
+        Class.forName(JACKSON + ".JsonFactory", false, own.getClassLoader());
+      }
+    } catch (ClassNotFoundException missing) {
+      throw new IllegalStateException(
+          ("the client needs the module %1$s; add 'requires %1$s;' to your module-info.java, or"
+                  + " start Java with --add-modules %1$s")
+              .formatted(JACKSON),
+          missing);
+    }
   }
 }

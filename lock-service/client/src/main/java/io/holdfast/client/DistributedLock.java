@@ -39,27 +39,37 @@ public final class DistributedLock implements PlainLockSource {
   private final Context context;
   private final String name;
   private final HoldTerms terms;
+  private final Keep keep;
 
   DistributedLock(Context context, String name) {
-    this(context, name, HoldTerms.EXCLUSIVE);
+    this(context, name, HoldTerms.EXCLUSIVE, Keep.NONE);
   }
 
-  private DistributedLock(Context context, String name, HoldTerms terms) {
+  private DistributedLock(Context context, String name, HoldTerms terms, Keep keep) {
     this.context = context;
     this.name = name;
     this.terms = terms;
+    this.keep = keep;
   }
 
   private DistributedLock with(HoldTerms other) {
-    if (other.cached() && (other.mode().limit() != 0 || other.holdMillis() != 0)) {
-      throw new IllegalStateException(
-          "lock '"
-              + name
-              + "' cannot be both cached and "
-              + (other.holdMillis() != 0 ? "limited by maxHold" : "a semaphore")
-              + "; remove cached()");
+    return with(other, keep);
+  }
+
+  private DistributedLock with(HoldTerms other, Keep after) {
+    if (other.cached()) {
+      refuseCached(other.holdMillis() != 0, "limited by maxHold");
+      refuseCached(other.mode().limit() != 0, "a semaphore");
+      refuseCached(!after.time().isZero(), "kept by keepFor");
     }
-    return new DistributedLock(context, name, other);
+    return new DistributedLock(context, name, other, after);
+  }
+
+  private void refuseCached(boolean conflicts, String with) {
+    if (conflicts) {
+      throw new IllegalStateException(
+          "lock '" + name + "' cannot be both cached and " + with + "; remove cached()");
+    }
   }
 
   static String requireName(String name) {
@@ -103,8 +113,8 @@ public final class DistributedLock implements PlainLockSource {
    * <p>Futures are already complete if no message is needed. Holder lists show the owner of the
    * acquire that obtained the hold. A lease that is dropped without a release is not logged.
    *
-   * @throws IllegalStateException if it is a semaphore or has a {@link #maxHold}; these throw it
-   *     too if they come later
+   * @throws IllegalStateException if it is a semaphore or has a {@link #maxHold} or {@link
+   *     #keepFor}; these throw it too if they come later
    * @see ClientBuilder#cacheIdleTime
    * @see ClientBuilder#cachedLocksMax
    */
@@ -200,6 +210,47 @@ public final class DistributedLock implements PlainLockSource {
   }
 
   /**
+   * The same lock, which stays taken for a time after its work has succeeded, even if this process
+   * ends. With {@link #runIfFree}, a job that several hosts start runs once per period. If the work
+   * throws or its future fails, the lock is free at once, so that a retry can run.
+   *
+   * <p>It applies to {@link #run}, {@link #call}, {@link #callAsync} and {@link #runIfFree}, unless
+   * the work releases the lease itself. They wait for the release for up to the request timeout,
+   * and log a warning if the service has not confirmed it. The other ways to acquire cannot see how
+   * the work ends, and throw {@link IllegalStateException}; use {@link Lease#release(Duration)}.
+   *
+   * @param time from the end of the work; up to one day
+   */
+  public DistributedLock keepFor(Duration time) {
+    return with(terms, keep.lasting(time));
+  }
+
+  /** The same lock, whose {@link #keepFor} also applies after work that failed. */
+  public DistributedLock keepAfterFailure() {
+    return with(terms, keep.alsoAfterFailure());
+  }
+
+  /**
+   * As {@link #run}, but skips the work if the lock is not free, and logs that at level INFO. If
+   * the service does not answer, that is an exception and no skip.
+   *
+   * @return whether the work ran
+   */
+  public <E extends Exception> boolean runIfFree(LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    LockedFunction<? super Lease, Boolean, E> function = LockedWork.function(work);
+    Optional<Lease> lease = forWork(terms.onOneThread()).tryAcquire();
+    return lease.isPresent()
+        ? LockedWork.call(lease.get(), List.of(lease.get()), keep, function)
+        : LockedWork.skip(name);
+  }
+
+  /** For the methods that run the work, and so apply {@link #keep} themselves. */
+  private DistributedLock forWork(HoldTerms other) {
+    return with(other, Keep.NONE);
+  }
+
+  /**
    * Acquires the lock, runs the work on this thread, and releases the lock however the work ends.
    * During the work the lease is also the {@link CurrentLease}.
    *
@@ -231,8 +282,8 @@ public final class DistributedLock implements PlainLockSource {
   public <T extends @Nullable Object, E extends Exception> T call(
       Duration wait, LockedFunction<? super Lease, T, E> work) throws E, InterruptedException {
     Objects.requireNonNull(work, "work");
-    Lease lease = with(terms.onOneThread()).acquire(wait);
-    return LockedWork.call(lease, List.of(lease), work);
+    Lease lease = forWork(terms.onOneThread()).acquire(wait);
+    return LockedWork.call(lease, List.of(lease), keep, work);
   }
 
   /**
@@ -246,9 +297,9 @@ public final class DistributedLock implements PlainLockSource {
    */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Duration wait, Function<? super Lease, ? extends CompletionStage<T>> work) {
-    Competition<Lease> competition = competition(waitMillis(wait));
+    Competition<Lease> competition = forWork(terms).competition(waitMillis(wait));
     return LockedWork.<Lease, T>callAsync(
-        granted -> competition.start(this::required, granted), List::of, work);
+        granted -> competition.start(this::required, granted), List::of, keep, work);
   }
 
   /**
@@ -331,6 +382,7 @@ public final class DistributedLock implements PlainLockSource {
   /** This lock as a {@code java.util.concurrent} lock. */
   @Override
   public ThreadLock asLock() {
+    keep.requireNone();
     return new LockView(this, context.threadHolds());
   }
 
@@ -344,6 +396,7 @@ public final class DistributedLock implements PlainLockSource {
       throw new IllegalStateException(
           this + " already has a mode; start again from client.lock(name)");
     }
+    keep.requireNone();
     return LockView.halves(this, context.threadHolds());
   }
 
@@ -371,6 +424,7 @@ public final class DistributedLock implements PlainLockSource {
   }
 
   private Competition<Lease> competition(long waitMillis) {
+    keep.requireNone();
     return new Competition<>(
         context,
         new Wish(List.of(name), false, terms, waitMillis),

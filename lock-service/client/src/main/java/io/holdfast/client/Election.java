@@ -154,6 +154,11 @@ public final class Election {
     }
 
     @Override
+    public boolean handlesRefusal() {
+      return WatchDelivery.overridesRefused(listener, ElectionListener.class);
+    }
+
+    @Override
     public void refused(CallFailure failure) {
       stopped = true;
       lane.execute(() -> listener.refused(Failures.exception(failure)));

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.ClientLog;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,38 +13,76 @@ import org.jspecify.annotations.Nullable;
  * one was invalid at that moment, or if the service reports its hold as gone: it also knows of a
  * forced release whose event is still in flight. Without an answer in time, the client retries the
  * release in the background.
+ *
+ * <p>A release that keeps the locks gets the whole request timeout: the application may close the
+ * client next, which would free them.
  */
 final class FinalRelease {
   private final Calls calls;
   private final List<Part> parts;
+  private final boolean keeps;
 
   private record Part(Lease lease, boolean wasValid, CompletableFuture<?> answer) {}
 
   /**
    * @param leases at least one, of one client
+   * @param keepFor how long the locks stay taken, if the leases have covered the work
    */
-  FinalRelease(List<Lease> leases) {
+  FinalRelease(List<Lease> leases, Duration keepFor) {
     calls = leases.get(0).calls();
+    keeps = !keepFor.isZero() && leases.stream().allMatch(FinalRelease::covers);
     parts =
         leases.stream()
             .map(
                 lease ->
                     new Part(
                         lease,
-                        lease.isValid() || lease.isReleased(),
-                        lease.beginRelease(Duration.ZERO)))
+                        covers(lease),
+                        keeps ? keep(lease, keepFor) : lease.beginRelease(Duration.ZERO)))
             .toList();
+  }
+
+  private static boolean covers(Lease lease) {
+    return lease.isValid() || lease.isReleased();
+  }
+
+  /** Completes normally, with the failure if there is one. */
+  private static CompletableFuture<?> keep(Lease lease, Duration keepFor) {
+    return lease.beginLastRelease(keepFor).handle((reply, failure) -> failure);
   }
 
   /** Waits as {@link Lease#close} does, and returns the loss, if any. */
   @Nullable LeaseLostException await() {
-    calls.awaitBriefly(answers());
-    return loss();
+    if (keeps) {
+      Calls.join(answers());
+    } else {
+      calls.awaitBriefly(answers());
+    }
+    return outcome();
   }
 
   /** As {@link #await}, as a callback. */
   void then(Consumer<@Nullable LeaseLostException> next) {
-    calls.afterBriefly(answers(), () -> next.accept(loss()));
+    Runnable callback = () -> next.accept(outcome());
+    if (keeps) {
+      CompletableFuture<Void> unused =
+          answers().thenRun(() -> calls.callbacks().complete(callback));
+    } else {
+      calls.afterBriefly(answers(), callback);
+    }
+  }
+
+  private @Nullable LeaseLostException outcome() {
+    for (Part part : parts) {
+      if (keeps && part.answer.join() instanceof Throwable failure) {
+        ClientLog.log(
+            Level.WARNING,
+            "keepFor of lock '%s' is not confirmed, so the work may run again too soon: %s"
+                .formatted(part.lease.lock(), failure.getMessage()),
+            null);
+      }
+    }
+    return loss();
   }
 
   private CompletableFuture<Void> answers() {

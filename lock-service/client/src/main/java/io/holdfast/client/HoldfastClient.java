@@ -78,6 +78,17 @@ public final class HoldfastClient implements AutoCloseable {
     return builder().endpoints(endpoints.split(",", -1)).build();
   }
 
+  /**
+   * A client whose endpoints, token and TLS files come from the {@linkplain
+   * ClientBuilder#environment HOLDFAST_* variables} that the command line reads too.
+   *
+   * @throws IllegalStateException if {@code HOLDFAST_ENDPOINTS} is not set
+   * @throws IllegalArgumentException if a variable is invalid, or a file cannot be used
+   */
+  public static HoldfastClient fromEnvironment() {
+    return builder().environment(System.getenv()).build();
+  }
+
   /** Options, then a client. */
   public static ClientBuilder builder() {
     return new ClientBuilder();
@@ -95,7 +106,7 @@ public final class HoldfastClient implements AutoCloseable {
   /**
    * Several locks to be acquired together, all or nothing, by the client's shared session.
    *
-   * @param names distinct, 1 to 256
+   * @param names 1 to 256; a repeated name counts once
    */
   public LockSet locks(String... names) {
     return new LockSet(context, List.of(names));
@@ -180,7 +191,8 @@ public final class HoldfastClient implements AutoCloseable {
 
   /**
    * Replaces the credentials of {@link ClientBuilder#bearerToken} before they expire. The client
-   * makes a new connection with them, and keeps its sessions and leases.
+   * makes a new connection with them, and keeps its sessions and leases. A token file or supplier
+   * is no longer used.
    */
   public void renewBearerToken(String token) {
     credentials.renew(ClientBuilder.requireBearerToken(token));

@@ -229,6 +229,22 @@ public final class Lease implements AutoCloseable {
     return done;
   }
 
+  /**
+   * As {@link #beginRelease}, for a caller that will not come back to the lease. If the service
+   * refuses to keep the lock, this process keeps it for that time.
+   */
+  CompletableFuture<Reply> beginLastRelease(Duration keepFor) {
+    long millis = keepMillis(keepFor);
+    CompletableFuture<Reply> done = new CompletableFuture<>();
+    calls.<Reply>start(
+        Calls.completing(done, this::exception),
+        completion -> {
+          release(millis, completion);
+          core.releasedAgain();
+        });
+    return done;
+  }
+
   private long keepMillis(Duration keepFor) {
     long millis = Durations.millis("keepFor", keepFor, 0, Limits.KEEP_MILLIS_MAX);
     if (millis > 0) {

@@ -26,14 +26,11 @@ public final class LockSet {
   private final DistributedLock.Context context;
   private final List<String> names;
   private final HoldTerms terms;
+  private final Keep keep;
 
   LockSet(DistributedLock.Context context, Collection<String> names) {
     Set<String> distinct = new LinkedHashSet<>();
-    for (String name : names) {
-      if (!distinct.add(DistributedLock.requireName(name))) {
-        throw new IllegalArgumentException("lock '" + name + "' is listed twice");
-      }
-    }
+    names.forEach(name -> distinct.add(DistributedLock.requireName(name)));
     if (distinct.isEmpty() || distinct.size() > Limits.LOCKS_PER_ACQUIRE_MAX) {
       throw new IllegalArgumentException(
           "1 to "
@@ -44,31 +41,48 @@ public final class LockSet {
     this.context = context;
     this.names = List.copyOf(distinct);
     this.terms = HoldTerms.EXCLUSIVE;
+    this.keep = Keep.NONE;
   }
 
-  private LockSet(DistributedLock.Context context, List<String> names, HoldTerms terms) {
-    this.context = context;
-    this.names = names;
+  private LockSet(LockSet other, HoldTerms terms, Keep keep) {
+    this.context = other.context;
+    this.names = other.names;
     this.terms = terms;
+    this.keep = keep;
   }
 
   /** The same locks with a name for their holder; see {@link DistributedLock#owner}. */
   public LockSet owner(String ownerName) {
-    return new LockSet(context, names, terms.by(DistributedLock.requireOwner(ownerName)));
+    return new LockSet(this, terms.by(DistributedLock.requireOwner(ownerName)), keep);
   }
 
   /** The same locks with a longest hold; see {@link DistributedLock#maxHold}. */
   public LockSet maxHold(Duration time) {
     long millis = Durations.millis("maxHold", time, 1, Limits.HOLD_MILLIS_MAX);
-    return new LockSet(context, names, terms.forAtMost(millis));
+    return new LockSet(this, terms.forAtMost(millis), keep);
   }
 
   /** The same locks for another thread to release; see {@link DistributedLock#forAnotherThread}. */
   public LockSet forAnotherThread() {
-    return new LockSet(context, names, terms.releasedBy(HoldTerms.Releaser.OTHER_THREAD));
+    return new LockSet(this, terms.releasedBy(HoldTerms.Releaser.OTHER_THREAD), keep);
   }
 
-  /** The locks' names. */
+  /** The same locks, which all stay taken after the work; see {@link DistributedLock#keepFor}. */
+  public LockSet keepFor(Duration time) {
+    return new LockSet(this, terms, keep.lasting(time));
+  }
+
+  /** The same locks, whose {@link #keepFor} also applies after work that failed. */
+  public LockSet keepAfterFailure() {
+    return new LockSet(this, terms, keep.alsoAfterFailure());
+  }
+
+  /** For the methods that run the work, and so apply {@link #keep} themselves. */
+  private LockSet forWork() {
+    return new LockSet(this, terms, Keep.NONE);
+  }
+
+  /** The locks' names, each once. */
   public List<String> names() {
     return names;
   }
@@ -83,20 +97,34 @@ public final class LockSet {
     call(wait, LockedWork.function(work));
   }
 
+  /**
+   * As {@link #run}, but only if all locks are free; see {@link DistributedLock#runIfFree}.
+   *
+   * @return whether the work ran
+   */
+  public <E extends Exception> boolean runIfFree(LockedAction<? super LeaseGroup, E> work)
+      throws E, InterruptedException {
+    LockedFunction<? super LeaseGroup, Boolean, E> function = LockedWork.function(work);
+    Optional<LeaseGroup> group = forWork().tryAcquire(Duration.ZERO);
+    return group.isPresent()
+        ? LockedWork.call(group.get(), group.get().leases(), keep, function)
+        : LockedWork.skip(String.join("' or '", names));
+  }
+
   /** As {@link #run}, with a result; see {@link DistributedLock#call}. */
   public <T extends @Nullable Object, E extends Exception> T call(
       Duration wait, LockedFunction<? super LeaseGroup, T, E> work) throws E, InterruptedException {
     Objects.requireNonNull(work, "work");
-    LeaseGroup group = acquire(wait);
-    return LockedWork.call(group, group.leases(), work);
+    LeaseGroup group = forWork().acquire(wait);
+    return LockedWork.call(group, group.leases(), keep, work);
   }
 
   /** As {@link #call}, without blocking; see {@link DistributedLock#callAsync}. */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Duration wait, Function<? super LeaseGroup, ? extends CompletionStage<T>> work) {
-    Competition<LeaseGroup> competition = competition(DistributedLock.waitMillis(wait));
+    Competition<LeaseGroup> competition = forWork().competition(DistributedLock.waitMillis(wait));
     return LockedWork.<LeaseGroup, T>callAsync(
-        granted -> competition.start(this::required, granted), LeaseGroup::leases, work);
+        granted -> competition.start(this::required, granted), LeaseGroup::leases, keep, work);
   }
 
   /**
@@ -150,6 +178,7 @@ public final class LockSet {
   }
 
   private Competition<LeaseGroup> competition(long waitMillis) {
+    keep.requireNone();
     return new Competition<>(
         context, new Wish(names, true, terms, waitMillis), this::group, LeaseGroup::releaseUnheard);
   }

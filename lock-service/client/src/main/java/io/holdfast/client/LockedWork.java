@@ -1,6 +1,8 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.work.ReturnedWork;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -59,35 +61,49 @@ final class LockedWork {
     };
   }
 
+  /** Logs that work is skipped because its lock is not free, and returns false. */
+  static boolean skip(String lock) {
+    ClientLog.log(
+        Level.INFO,
+        "the work was skipped: lock '" + lock + "' is in use, or kept after an earlier run",
+        null);
+    return false;
+  }
+
   /**
    * Runs the work on this thread.
    *
    * @param held the leases as the work receives them
    */
   static <L, T extends @Nullable Object, E extends Exception> T call(
-      L held, List<Lease> leases, LockedFunction<? super L, T, E> work) throws E {
-    return call(held, leases, work, () -> {});
+      L held, List<Lease> leases, Keep keep, LockedFunction<? super L, T, E> work) throws E {
+    return call(held, leases, keep, work, () -> {});
   }
 
   private static <L, T extends @Nullable Object, E extends Exception> T call(
-      L held, List<Lease> leases, LockedFunction<? super L, T, E> work, Runnable beforeRelease)
+      L held,
+      List<Lease> leases,
+      Keep keep,
+      LockedFunction<? super L, T, E> work,
+      Runnable beforeRelease)
       throws E {
     T result;
+    boolean succeeded;
     try {
       try {
         result = begin(held, leases, work);
-        RETURNED.await(result);
+        succeeded = RETURNED.await(result);
       } finally {
         beforeRelease.run();
       }
     } catch (Throwable thrown) {
-      LeaseLostException lost = new FinalRelease(leases).await();
+      LeaseLostException lost = new FinalRelease(leases, keep.after(false)).await();
       if (lost != null) {
         thrown.addSuppressed(lost);
       }
       throw thrown;
     }
-    LeaseLostException lost = new FinalRelease(leases).await();
+    LeaseLostException lost = new FinalRelease(leases, keep.after(succeeded)).await();
     if (lost != null) {
       throw Failures.here(lost);
     }
@@ -110,7 +126,7 @@ final class LockedWork {
       unlock(lock);
       throw lost;
     }
-    return call(share, List.of(share), work, () -> unlock(lock));
+    return call(share, List.of(share), Keep.NONE, work, () -> unlock(lock));
   }
 
   private static void unlock(ThreadLock lock) {
@@ -141,6 +157,7 @@ final class LockedWork {
   static <L, T extends @Nullable Object> CompletableFuture<T> callAsync(
       Consumer<CompletableFuture<L>> acquire,
       Function<L, List<Lease>> leases,
+      Keep keep,
       Function<? super L, ? extends CompletionStage<T>> work) {
     Objects.requireNonNull(work, "work");
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -153,7 +170,7 @@ final class LockedWork {
               } else if (result.isDone()) {
                 leases.apply(held).forEach(Lease::releaseUnheard);
               } else {
-                start(held, leases.apply(held), work, result);
+                start(held, leases.apply(held), keep, work, result);
               }
             });
     // A cancellation is not passed on to the work: that would complete its future, not stop it.
@@ -166,6 +183,7 @@ final class LockedWork {
   private static <L, T extends @Nullable Object> void start(
       L held,
       List<Lease> leases,
+      Keep keep,
       Function<? super L, ? extends CompletionStage<T>> work,
       CompletableFuture<T> result) {
     CompletionStage<T> stage;
@@ -175,17 +193,24 @@ final class LockedWork {
     } catch (Throwable thrown) {
       stage = CompletableFuture.failedFuture(thrown);
     }
-    CompletionStage<T> unused =
+    CompletionStage<Ended<T>> unused =
         stage
-            .thenCompose(RETURNED::after)
+            .thenCompose(
+                value -> RETURNED.succeeds(value).thenApply(all -> new Ended<>(value, all)))
             .whenComplete(
-                (value, failure) ->
-                    new FinalRelease(leases).then(lost -> complete(result, value, failure, lost)));
+                (ended, failure) ->
+                    new FinalRelease(leases, keep.after(failure == null && ended.succeeded()))
+                        .then(lost -> complete(result, ended, failure, lost)));
   }
+
+  /**
+   * @param succeeded whether all futures inside the value succeeded too
+   */
+  private record Ended<T extends @Nullable Object>(T value, boolean succeeded) {}
 
   private static <T extends @Nullable Object> void complete(
       CompletableFuture<T> result,
-      T value,
+      Ended<T> ended,
       @Nullable Throwable failure,
       @Nullable LeaseLostException lost) {
     if (failure != null) {
@@ -198,7 +223,7 @@ final class LockedWork {
     } else if (lost != null) {
       result.completeExceptionally(lost);
     } else {
-      result.complete(value);
+      result.complete(ended.value());
     }
   }
 }

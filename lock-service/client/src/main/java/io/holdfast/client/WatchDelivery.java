@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.Event;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.WatchCore;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +50,21 @@ final class WatchDelivery implements WatchCore.Listener {
     } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
       return false;
     }
+  }
+
+  /** Whether a listener has its own {@code refused}, in place of the interface's default. */
+  static <L> boolean overridesRefused(L listener, Class<L> type) {
+    try {
+      Method refused = listener.getClass().getMethod("refused", HoldfastException.class);
+      return !refused.getDeclaringClass().equals(type);
+    } catch (NoSuchMethodException | LinkageError hiddenFromReflection) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean handlesRefusal() {
+    return overridesRefused(listener, WatchListener.class);
   }
 
   void begin(@Nullable String lock, @Nullable String prefix, long from) {

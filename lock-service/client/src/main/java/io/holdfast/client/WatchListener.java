@@ -34,6 +34,10 @@ public interface WatchListener {
   /**
    * The watch has ended, because it was refused or the client had to start anew. No more calls
    * follow. By default it logs a warning.
+   *
+   * <p>Refused credentials end the watch only if this method is overridden, and a running one only
+   * after the request timeout. Otherwise the watch logs a warning and resumes when they are
+   * accepted.
    */
   default void refused(HoldfastException why) {
     ClientLog.log(Level.WARNING, "a watch has ended: " + why.getMessage(), null);

@@ -87,7 +87,7 @@ class AcquireAllTest {
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(AcquireTimeoutException.class);
     assertThatThrownBy(() -> client.locks()).hasMessageContaining("1 to 256");
-    assertThatThrownBy(() -> client.locks("a", "a")).hasMessageContaining("twice");
+    assertThat(client.locks("b", "a", "b").names()).containsExactly("b", "a");
   }
 
   @Test

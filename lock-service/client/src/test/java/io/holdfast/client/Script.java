@@ -65,6 +65,9 @@ final class Script implements Connector {
   /** Answers every question for the cluster's state from now on, if set. */
   @Nullable Reply clusterAnswer;
 
+  /** Answers every acquire of one lock from now on, if set. */
+  @Nullable Reply acquireAnswer;
+
   /** Answers every publish from now on, if set. */
   @Nullable Reply publishAnswer;
 
@@ -178,6 +181,9 @@ final class Script implements Connector {
       }
       if (request instanceof Request.Check) {
         return checkAnswer;
+      }
+      if (request instanceof Request.Acquire) {
+        return acquireAnswer;
       }
       if (request instanceof Request.Cluster) {
         return clusterAnswer;

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that does nothing but watch. */
 class WatchTest {
@@ -127,20 +127,55 @@ class WatchTest {
     assertThat(notices).containsExactly("AccessDeniedException");
   }
 
-  @Test
-  void theEndOfAWatchOrObservationIsLoggedIfItsListenerIsALambda() {
-    List<String> logged = new CopyOnWriteArrayList<>();
-    Logger logger = Logger.getLogger("io.holdfast.client");
-    logger.setFilter(line -> !logged.add(line.getMessage()));
-    try {
-      Watch unused = client.election("x").observe(leader -> {});
-      refuseCredentials(script, 100);
-    } finally {
-      logger.setFilter(null);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLambdaOutlastsRefusedCredentialsWithOneWarning(boolean running) {
+    List<Optional<Leader>> leaders = new ArrayList<>();
+    Script other = new Script();
+    Watch unused = other.client("a:1").election("y").observe(leaders::add);
+    try (LoggedLines log = new LoggedLines()) {
+      for (Script peer : List.of(script, other)) {
+        if (running) {
+          peer.line().answer(Request.Watch.class, new Reply.Watching(1, 0, false));
+        }
+        refuseCredentials(peer, 60_000);
+        peer.answersGreetings = true;
+        peer.advanceMillis(3_500);
+        peer.line().answer(Request.Watch.class, new Reply.Watching(1, 0, false));
+      }
+      assertThat(log.lines)
+          .containsExactly(
+              "the watch of 'x' waits for valid credentials: who?",
+              "the watch of 'y' waits for valid credentials: who?");
     }
-    assertThat(logged)
-        .containsOnlyOnce(
-            "a watch has ended: who?", "an observation of an election has ended: who?");
+    script.line().tell(changed(5));
+    assertThat(seen).hasSize(1);
+    assertThat(other.line().all(Request.GetLock.class)).isNotEmpty();
+  }
+
+  @Test
+  void aMissingPermissionEndsALambdaWithAWarning() {
+    try (LoggedLines log = new LoggedLines()) {
+      script.line().answer(Request.Watch.class, Reply.Failed.of(ErrorCode.FORBIDDEN, "no read"));
+      assertThat(log.lines).containsExactly("a watch has ended: no read");
+    }
+  }
+
+  @Test
+  void anObserverThatHandlesRefusalsIsNotified() {
+    List<HoldfastException> refusals = new ArrayList<>();
+    class Handling implements ElectionListener {
+      @Override
+      public void leader(Optional<Leader> leader) {}
+
+      @Override
+      public void refused(HoldfastException why) {
+        refusals.add(why);
+      }
+    }
+    Watch unused = client.election("x").observe(new Handling() {});
+    refuseCredentials(script, 100);
+    assertThat(refusals).singleElement().isInstanceOf(AccessDeniedException.class);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.holdfast.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -33,14 +35,16 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /** The readers of text and PEM files are shared, so that both sides accept the same files. */
   @Test
   void onlyTheEmbeddedPeerUsesTheClient() {
     noClasses()
         .that()
         .resideOutsideOfPackage("io.holdfast.server.embedded")
         .should()
-        .dependOnClassesThat()
-        .resideInAPackage("io.holdfast.client..")
+        .dependOnClassesThat(
+            resideInAPackage("io.holdfast.client..")
+                .and(resideOutsideOfPackage("io.holdfast.client.internal.files")))
         .check(CLASSES);
   }
 }

@@ -41,10 +41,7 @@ class ClientPageTest {
       import static org.assertj.core.api.Assertions.assertThat;
       import io.holdfast.client.*;
       import io.holdfast.testing.*;
-      import java.io.InputStream;
       import java.nio.file.*;
-      import java.security.KeyStore;
-      import java.security.cert.CertificateFactory;
       import java.time.Duration;
       import java.util.concurrent.*;
       import javax.net.ssl.*;
@@ -185,6 +182,7 @@ class ClientPageTest {
         snippet
             .replaceAll("HoldfastClient\\.connect\\(\".*?\"\\)", "this.client")
             .replaceAll("(?s)(?<=client = )HoldfastClient\\.builder.*?build\\(\\)", "insteadOf($0)")
+            .replace("HoldfastClient.fromEnvironment()", "this.client")
             .replace("Path.of(", "file(");
     Files.writeString(source, AROUND.formatted(code));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

@@ -13,7 +13,7 @@ import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.RefusedException;
 import io.holdfast.client.SessionLostException;
 import io.holdfast.client.UnavailableException;
-import io.holdfast.server.security.PemFile;
+import io.holdfast.client.internal.files.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -54,10 +55,13 @@ public final class HttpApi {
 
   private final List<URI> endpoints;
   private final Duration timeout;
-  private final @Nullable String bearerToken;
+  private final Optional<Supplier<String>> bearerToken;
+  private final Optional<Supplier<SSLContext>> tls;
 
-  /** One for all requests, or each would need a connection of its own. */
-  private final Optional<SSLSocketFactory> tls;
+  /** One for all requests with a context, or each would need a connection of its own. */
+  private record Sockets(SSLContext context, SSLSocketFactory factory) {}
+
+  private volatile @Nullable Sockets sockets;
 
   /** The peer that answered last: the next request goes there at once. */
   private volatile @Nullable URI answering;
@@ -72,7 +76,28 @@ public final class HttpApi {
       Duration timeout,
       @Nullable String bearerToken,
       Optional<SSLContext> tls) {
-    this.tls = tls.map(SSLContext::getSocketFactory);
+    this(
+        Optional.ofNullable(bearerToken).map(token -> () -> token),
+        tls.map(context -> () -> context),
+        endpoints,
+        timeout);
+  }
+
+  /** As the constructor, but asks for the token and the TLS context before each request. */
+  public static HttpApi withCurrent(
+      Optional<Supplier<String>> bearerToken,
+      Optional<Supplier<SSLContext>> tls,
+      List<URI> endpoints,
+      Duration timeout) {
+    return new HttpApi(bearerToken, tls, endpoints, timeout);
+  }
+
+  private HttpApi(
+      Optional<Supplier<String>> bearerToken,
+      Optional<Supplier<SSLContext>> tls,
+      List<URI> endpoints,
+      Duration timeout) {
+    this.tls = tls;
     this.endpoints = List.copyOf(endpoints);
     this.timeout = timeout;
     this.bearerToken = bearerToken;
@@ -364,16 +389,24 @@ public final class HttpApi {
     HttpURLConnection request =
         (HttpURLConnection) endpoint.resolve(path).toURL().openConnection(Proxy.NO_PROXY);
     if (request instanceof HttpsURLConnection secured) {
-      tls.ifPresent(secured::setSSLSocketFactory);
+      tls.ifPresent(current -> secured.setSSLSocketFactory(socketsOf(current.get())));
     }
     request.setRequestMethod(method);
     request.setInstanceFollowRedirects(false);
     request.setConnectTimeout(millis(shorter(CONNECT_TIMEOUT, longest)));
     request.setReadTimeout(millis(longest));
-    if (bearerToken != null) {
-      request.setRequestProperty("authorization", "Bearer " + bearerToken);
-    }
+    bearerToken.ifPresent(
+        current -> request.setRequestProperty("authorization", "Bearer " + current.get()));
     return request;
+  }
+
+  private SSLSocketFactory socketsOf(SSLContext context) {
+    Sockets known = sockets;
+    if (known == null || !known.context().equals(context)) {
+      known = new Sockets(context, context.getSocketFactory());
+      sockets = known;
+    }
+    return known.factory();
   }
 
   /** As Java's sockets take it; there 0 means no limit. */

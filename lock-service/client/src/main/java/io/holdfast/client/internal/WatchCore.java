@@ -1,14 +1,17 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.spi.ClientRuntime;
+import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
 /** A watch that survives broken connections: it resumes after the last event on each new one. */
 public final class WatchCore {
   private static final long RETRY_NANOS = 100_000_000L;
+  private static final long REFUSED_RETRY_NANOS = 1_000_000_000L;
 
   /** Receives the events of a watch. Called inside tasks of the runtime; must not block. */
   public interface Listener {
@@ -20,6 +23,9 @@ public final class WatchCore {
 
     /** The watch was refused; the last call. */
     void refused(CallFailure failure);
+
+    /** Whether the application would learn of a refusal. Otherwise it cannot start a new watch. */
+    boolean handlesRefusal();
   }
 
   private final ClientRuntime runtime;
@@ -50,6 +56,9 @@ public final class WatchCore {
 
   /** Since when every connection has been refused for its credentials, or null. */
   private @Nullable Long refusedSinceNanos;
+
+  /** Whether the present refusal of the credentials has been logged. */
+  private boolean warned;
 
   private boolean suspended;
   private boolean closed;
@@ -117,13 +126,32 @@ public final class WatchCore {
     askedBefore |= asking;
   }
 
-  /** Ends the watch; one that has been running first waits for the credentials to be renewed. */
+  /**
+   * Ends the watch if the application handles that; one that has been running first waits for the
+   * credentials to be renewed. Any other watch waits for ever.
+   */
   void credentialsRefused(Reply.Failed refusal, long graceNanos) {
+    if (!listener.handlesRefusal()) {
+      outlast(refusal);
+      return;
+    }
     long now = runtime.nanoTime();
     long since = refusedSinceNanos == null ? now : refusedSinceNanos;
     refusedSinceNanos = since;
     if (!everStarted || now - since >= graceNanos) {
       abandon(CallFailure.of(refusal, false));
+    }
+  }
+
+  private void outlast(Reply.Failed refusal) {
+    askedBefore = true;
+    if (!warned && !closed) {
+      warned = true;
+      String watched = lock != null ? lock : prefix;
+      ClientLog.log(
+          Level.WARNING,
+          "the watch of '" + watched + "' waits for valid credentials: " + refusal.message(),
+          null);
     }
   }
 
@@ -140,6 +168,7 @@ public final class WatchCore {
     if (reply instanceof Reply.Watching watching) {
       number = watching.watch();
       everStarted = true;
+      warned = false;
       if (closed || suspended) {
         endAtPeer();
         return;
@@ -153,6 +182,9 @@ public final class WatchCore {
     } else if (reply instanceof Reply.Failed failed && !closed) {
       if (failed.error().retryable()) {
         runtime.schedule(RETRY_NANOS, this::startAgain);
+      } else if (failed.error() == ErrorCode.UNAUTHORIZED && !listener.handlesRefusal()) {
+        outlast(failed);
+        runtime.schedule(REFUSED_RETRY_NANOS, this::startAgain);
       } else {
         closed = true;
         listener.refused(CallFailure.of(failed, false));

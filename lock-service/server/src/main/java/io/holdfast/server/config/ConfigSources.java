@@ -1,5 +1,6 @@
 package io.holdfast.server.config;
 
+import io.holdfast.client.internal.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +40,8 @@ public record ConfigSources(
           "HOLDFAST_TLS_CERTIFICATE",
           "HOLDFAST_TLS_KEY",
           "HOLDFAST_TOKEN",
-          "HOLDFAST_BEARER_TOKEN");
+          "HOLDFAST_BEARER_TOKEN",
+          "HOLDFAST_BEARER_TOKEN_FILE");
 
   private static final int FILE_BYTES_MAX = 1024 * 1024;
 

@@ -1,8 +1,8 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.api.Limits;
+import io.holdfast.client.internal.files.PemFile;
 import io.holdfast.server.config.ClientCertificates;
-import io.holdfast.server.security.PemFile;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;

@@ -36,11 +36,11 @@ final class NioConnection implements Connector.Connection {
   private final NioRuntime runtime;
   private final String address;
   private final Connector.Listener listener;
-  private final @Nullable TlsSession tls;
   private final Inbound inbound = new Inbound();
   private final List<RequestMessage> unencoded = new ArrayList<>();
   private final FrameBuffer encoded = new FrameBuffer();
   private volatile @Nullable SocketChannel channel;
+  private volatile @Nullable TlsSession tls;
   private @Nullable SelectionKey key;
 
   /** The bytes that the socket did not take at once, the next one first. */
@@ -50,19 +50,18 @@ final class NioConnection implements Connector.Connection {
   private boolean flushPlanned;
   private volatile boolean closed;
 
-  NioConnection(
-      NioRuntime runtime, String address, Connector.Listener listener, @Nullable TlsSession tls) {
+  NioConnection(NioRuntime runtime, String address, Connector.Listener listener) {
     this.runtime = runtime;
     this.address = address;
     this.listener = listener;
-    this.tls = tls;
   }
 
   /** The address is known: connects. Inside a task. */
-  void connectTo(InetSocketAddress target) {
+  void connectTo(InetSocketAddress target, @Nullable TlsSession session) {
     if (closed) {
       return;
     }
+    tls = session;
     try {
       SocketChannel opened = SocketChannel.open();
       channel = opened;

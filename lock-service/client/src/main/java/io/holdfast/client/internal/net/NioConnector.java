@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +16,21 @@ public final class NioConnector implements Connector {
   private static final int ENDPOINTS_MAX = 1_024;
 
   private final NioRuntime runtime;
-  private final @Nullable SSLContext tls;
+  private final Runnable refreshCredentials;
+  private final @Nullable Supplier<SSLContext> tls;
 
   /** By endpoint, so that each address of each name gets its turn. */
   private final Map<String, Integer> attempts = new HashMap<>();
 
   public NioConnector(NioRuntime runtime, @Nullable SSLContext tls) {
+    this(runtime, () -> {}, tls == null ? null : () -> tls);
+  }
+
+  /** Calls {@code refreshCredentials} and {@code tls} before each connection; they may block. */
+  public NioConnector(
+      NioRuntime runtime, Runnable refreshCredentials, @Nullable Supplier<SSLContext> tls) {
     this.runtime = runtime;
+    this.refreshCredentials = refreshCredentials;
     this.tls = tls;
   }
 
@@ -33,9 +42,7 @@ public final class NioConnector implements Connector {
       host = host.substring(1, host.length() - 1);
     }
     int port = Integer.parseInt(address.substring(colon + 1));
-    NioConnection connection =
-        new NioConnection(
-            runtime, address, listener, tls == null ? null : new TlsSession(tls, host, port));
+    NioConnection connection = new NioConnection(runtime, address, listener);
     resolve(connection, host, port, nextAttempt(address));
     return connection;
   }
@@ -48,7 +55,7 @@ public final class NioConnector implements Connector {
     return attempts.merge(address, 1, Integer::sum) - 1;
   }
 
-  /** A temporary thread looks the name up, because that may take long. */
+  /** A temporary thread looks the name up and reads files, because that may take long. */
   private void resolve(NioConnection connection, String host, int port, int attempt) {
     Thread resolver =
         new Thread(
@@ -57,9 +64,13 @@ public final class NioConnector implements Connector {
                 InetAddress[] found = InetAddress.getAllByName(host);
                 InetAddress chosen = found[Math.floorMod(attempt, found.length)];
                 InetSocketAddress target = new InetSocketAddress(chosen, port);
-                runtime.execute(() -> connection.connectTo(target));
+                refreshCredentials.run();
+                TlsSession session = tls == null ? null : new TlsSession(tls.get(), host, port);
+                runtime.execute(() -> connection.connectTo(target, session));
               } catch (UnknownHostException unknown) {
                 runtime.execute(() -> connection.fail("host '" + host + "' is not known"));
+              } catch (RuntimeException failed) {
+                runtime.execute(() -> connection.fail("no token or TLS context: " + failed));
               }
             },
             "holdfast-resolver");

@@ -33,10 +33,14 @@ public record ReturnedWork(
     Consumer<Future<?>> awaited) {
   private static final int NESTING_MAX = 4;
 
-  /** Waits for all futures despite interrupts, then throws the refusal if there is one. */
-  public void await(@Nullable Object result) {
+  /**
+   * Waits for all futures despite interrupts, then throws the refusal if there is one.
+   *
+   * @return whether all of them succeeded
+   */
+  public boolean await(@Nullable Object result) {
     try {
-      end(result, 0, true).join();
+      return end(result, 0, true).join();
     } catch (CompletionException failed) {
       throw failed.getCause() instanceof RuntimeException refused ? refused : failed;
     }
@@ -47,33 +51,49 @@ public record ReturnedWork(
     return end(result, 0, false).thenApply(ended -> result);
   }
 
-  private CompletableFuture<Void> end(@Nullable Object result, int depth, boolean mayBlock) {
+  /** As {@link #after}, but completes with whether all futures succeeded. */
+  public CompletableFuture<Boolean> succeeds(@Nullable Object result) {
+    return end(result, 0, false);
+  }
+
+  private CompletableFuture<Boolean> end(@Nullable Object result, int depth, boolean mayBlock) {
     if (result == null || depth > NESTING_MAX) {
-      return CompletableFuture.allOf();
+      return CompletableFuture.completedFuture(true);
     }
     if (result instanceof CompletionStage<?> stage) {
       if (stage instanceof Future<?> future) {
         awaited.accept(future);
       }
-      CompletableFuture<@Nullable Object> ended = new CompletableFuture<>();
-      CompletionStage<?> unused = stage.whenComplete((value, failure) -> ended.complete(value));
-      return ended.thenCompose(value -> end(value, depth + 1, false));
+      CompletableFuture<Outcome> ended = new CompletableFuture<>();
+      CompletionStage<?> unused =
+          stage.whenComplete(
+              (value, failure) -> ended.complete(new Outcome(value, failure == null)));
+      return ended.thenCompose(outcome -> endInside(outcome, depth, false));
     }
     if (result instanceof Future<?> future && mayBlock) {
       awaited.accept(future);
-      return end(valueOf(future), depth + 1, true);
+      return endInside(outcomeOf(future), depth, true);
     }
     if (result instanceof Future<?> || lazy.test(result)) {
       return CompletableFuture.failedFuture(refusal.apply(result));
     }
-    List<CompletableFuture<Void>> open = new ArrayList<>();
+    List<CompletableFuture<Boolean>> open = new ArrayList<>();
     for (Object part : parts(result)) {
-      CompletableFuture<Void> end = end(part, depth + 1, mayBlock);
-      if (!end.isDone() || end.isCompletedExceptionally()) {
+      CompletableFuture<Boolean> end = end(part, depth + 1, mayBlock);
+      if (!end.isDone() || end.isCompletedExceptionally() || !end.join()) {
         open.add(end);
       }
     }
-    return CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new));
+    return CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> open.stream().allMatch(CompletableFuture::join));
+  }
+
+  private record Outcome(@Nullable Object value, boolean succeeded) {}
+
+  private CompletableFuture<Boolean> endInside(Outcome outcome, int depth, boolean mayBlock) {
+    return outcome.succeeded()
+        ? end(outcome.value(), depth + 1, mayBlock)
+        : CompletableFuture.completedFuture(false);
   }
 
   /** Containers of other libraries are left alone: reading one may query a database. */
@@ -107,17 +127,16 @@ public record ReturnedWork(
     return new Object[0];
   }
 
-  /** Null if the future failed. */
-  private static @Nullable Object valueOf(Future<?> future) {
+  private static Outcome outcomeOf(Future<?> future) {
     boolean interrupted = false;
     try {
       while (true) {
         try {
-          return future.get();
+          return new Outcome(future.get(), true);
         } catch (InterruptedException later) {
           interrupted = true;
         } catch (ExecutionException | CancellationException ended) {
-          return null;
+          return new Outcome(null, false);
         }
       }
     } finally {

@@ -1,4 +1,4 @@
-package io.holdfast.server.config;
+package io.holdfast.client.internal.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

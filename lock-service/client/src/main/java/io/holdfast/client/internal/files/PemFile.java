@@ -1,6 +1,5 @@
-package io.holdfast.server.security;
+package io.holdfast.client.internal.files;
 
-import io.holdfast.server.config.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;

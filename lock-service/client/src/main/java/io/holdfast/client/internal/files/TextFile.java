@@ -1,4 +1,4 @@
-package io.holdfast.server.config;
+package io.holdfast.client.internal.files;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
