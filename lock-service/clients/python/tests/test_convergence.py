@@ -47,22 +47,58 @@ class ConvergenceTest(ScriptedTest):
         self.peer.disconnect()
         self.assert_lost(lease, "revoked")
 
-    def test_a_hold_that_may_be_lost_and_cannot_be_checked_is_given_up(self):
+    def test_a_hold_that_cannot_be_checked_is_invalid_but_held_until_its_release(self):
         lease = self.lease()
         self.peer.manual = {"keepAlive"}
         self.peer.disconnect()
         self.peer.answer(self.peer.expect("keepAlive"), lostOmitted=1)
         self.peer.refuse(self.peer.expect("check"), "forbidden")
+        self.assertTrue(lease.wait_ended(TIMEOUT))
+        self.assert_nothing_is_released()
         self.assert_lost(lease, "revoked")
+        self.expect_release(1)
 
-    def test_a_hold_without_a_lease_is_released(self):
+    def assert_nothing_is_released(self):
+        self.lease("later", 8)
+        self.assertEqual(self.seen("release"), [])
+
+    def test_a_hold_that_somebody_else_took_in_the_session_is_left_alone(self):
         lease = self.lease()
         self.peer.holds = [{"lock": "a", "token": 1}, {"lock": "b", "token": 2}]
         self.peer.disconnect()
-        self.expect_release(2)
-        self.peer.event("granted", requestId=99, lock="c", token=3)
-        self.expect_release(3)
+        self.lease("c", 3)
+        self.peer.event("granted", requestId="theirs", lock="d", token=4)
+        self.lease("e", 5)
+        self.assert_nothing_is_released()
         self.assertTrue(lease.is_valid())
+
+    def test_an_acquire_is_not_forgotten_while_its_id_may_be_unused(self):
+        request = self.cancel_after(lambda: self.peer.expect("acquire"))
+        self.peer.refuse(self.peer.expect("release"), "forbidden")
+        self.peer.answer(self.peer.expect("cancelWait"), outcome="ended")
+        use_up = self.peer.expect("release")
+        self.assertEqual(use_up["acknowledged"], request["requestId"])
+        self.peer.refuse(use_up, "invalid-request")
+        grants = [{"lock": "a", "token": 3}]
+        self.peer.answer(self.peer.expect("cancelWait"), outcome="granted", grants=grants)
+        self.expect_release(3)
+
+    def test_closing_does_not_overtake_a_release_that_keeps_the_lock(self):
+        self.threads.submit(self.lease().release, keep_for=60)
+        self.peer.expect("release")
+        closing = self.threads.submit(self.client.close)
+        repeated = self.peer.expect("release")
+        self.assertEqual((repeated["keepMillis"], self.seen("closeSession")), (60_000, []))
+        self.peer.answer(repeated)
+        closing.result(TIMEOUT)
+        self.assertEqual(len(self.seen("closeSession")), 1)
+
+    def test_a_lock_that_the_service_will_not_keep_is_released_in_the_end(self):
+        releasing = self.threads.submit(self.lease().release, keep_for=0.01)
+        self.peer.refuse(self.peer.expect("release"), "limit-exceeded")
+        self.expect_release(1)
+        releasing.result(TIMEOUT)
+        self.assertEqual([it.get("keepMillis") for it in self.seen("release")], [10, None])
 
     def wait_beside_an_unknown_hold(self):
         acquiring = self.start()
@@ -78,10 +114,10 @@ class ConvergenceTest(ScriptedTest):
         self.lease("b", 5)
         self.assertEqual(self.seen("release"), [])
 
-    def test_a_wait_does_not_account_for_the_hold_that_blocks_it(self):
+    def test_a_wait_leaves_the_hold_that_blocks_it_alone(self):
         self.wait_beside_an_unknown_hold()
         self.peer.answer(self.peer.expect("acquire"), result="queued")
-        self.expect_release(4)
+        self.assert_nothing_is_released()
 
     def test_a_wait_that_is_reported_as_cancelled_may_have_been_granted(self):
         acquiring = self.start()

@@ -221,9 +221,12 @@ class GroupTest(WithService):
 
         self.assertEqual(sorted(asyncio.run(run())), list(range(1, 21)))
 
+    def test_a_repeated_name_counts_once(self):
+        with self.client.locks(self.name, self.name) as group:
+            self.assertEqual([it.lock for it in group], [self.name])
+
     def test_bad_arguments_are_named(self):
         self.assertRaisesRegex(ValueError, "number of names", self.client.locks)
-        self.assertRaisesRegex(ValueError, "'a' is repeated", self.client.locks, "a", "a")
         self.assertRaisesRegex(TypeError, "not list", self.client.locks, ["a", "b"])
         self.assertRaisesRegex(ValueError, "max_hold", self.client.locks, "a", max_hold=0)
 

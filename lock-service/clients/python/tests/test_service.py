@@ -20,8 +20,12 @@ TIMEOUT = 30
 class WithService(unittest.TestCase):
     def setUp(self):
         self.name = f"test/{uuid.uuid4()}/é"
-        self.client = holdfast.Client(ENDPOINTS, ttl=TIMEOUT, timeout=TIMEOUT)
-        self.addCleanup(self.client.close)
+        self.client = self.connect()
+
+    def connect(self):
+        client = holdfast.Client(ENDPOINTS, ttl=TIMEOUT, timeout=TIMEOUT)
+        self.addCleanup(client.close)
+        return client
 
     def await_waiting(self, count):
         deadline = time.monotonic() + TIMEOUT

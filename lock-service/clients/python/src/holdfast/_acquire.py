@@ -3,11 +3,11 @@
 import math
 import time
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ._connection import Message
 from ._errors import AcquireTimeoutError, HoldfastError
-from ._holds import Hold, Pending, grants_in
+from ._holds import Hold, Keep, Pending, grants_in
 from ._link import CREDENTIAL_ERRORS, Call, Moment, SessionEndedError, failure
 from ._loop import first
 from ._session import Session
@@ -26,6 +26,11 @@ class Terms:
     wait: float
     max_hold: float
     value: str | None = None
+    keep: Keep = field(default_factory=Keep)
+
+    @property
+    def locks(self) -> list[str]:
+        return list(self.fields.get("locks") or [self.fields["lock"]])
 
 
 class Acquisition:
@@ -33,7 +38,7 @@ class Acquisition:
         """`wait_end` is a reading of the monotonic clock, or None to try once."""
         self._session = session
         self._terms = terms
-        self._locks: list[str] = terms.fields.get("locks") or [terms.fields["lock"]]
+        self._locks = terms.locks
         self._wait_end = wait_end
         self._number = session.open_number()
         loop = session.link.loop
@@ -72,8 +77,9 @@ class Acquisition:
         finally:
             del session.holds.pending[self._number]
             if self._pending.outcome.done():
-                session.holds.found(grants_in(self._pending.outcome.result()))
-            session.holds.sweep()
+                for grant in grants_in(self._pending.outcome.result()):
+                    if grant not in session.holds.leases:
+                        session.holds.give_back(grant)
             if self._call.uncertain and not session.ended.done():
                 session.link.loop.spawn(self._withdraw())
             else:
@@ -117,7 +123,6 @@ class Acquisition:
                 return reply
             self._queued = self._call.uncertain = True
             pending.not_granted = self._sent
-            session.holds.sweep()
             until = self._wait_end or deadline
             await first(
                 pending.outcome, pending.doubted, connection.closed, session.ended, until=until
@@ -130,6 +135,7 @@ class Acquisition:
     async def _settle(self, deadline: float) -> Message | None:
         """Makes sure that no attempt waits or will run. Returns the grant if one has got it."""
         session, number = self._session, self._number
+        refusal = None
         if not self._queued:
             # An attempt may still be on its way. A request that changes nothing uses up its id.
             use_up = Call(
@@ -139,16 +145,19 @@ class Acquisition:
             reply, _ = await session.call(use_up, deadline)
             if reply.get("error") == "not-holder":
                 return None
+            if reply.get("error") in CREDENTIAL_ERRORS:
+                refusal = reply  # It has not reached the log, so the id may still be unused.
         cancel = {"op": "cancelWait", "session": session.id, "requestId": number}
         reply, _ = await session.call(Call(lambda: cancel, uncertain=True), deadline)
         if reply["ok"]:
+            if refusal and reply.get("outcome") == "ended":
+                raise failure(refusal, True)
             return {"held": False} | reply if grants_in(reply) else None
         if reply["error"] != "request-too-old" and (
             self._queued or reply["error"] in CREDENTIAL_ERRORS or not reply.get("definite")
         ):
             raise failure(reply, True)
-        session.audit()  # The refusal is the stored answer to the acquire, or hides a grant.
-        return None
+        return None  # The stored answer to the acquire; or its id is forgotten, so holds nothing.
 
     async def _withdraw(self) -> None:
         """The caller has gone: ends the wait, and gives back a grant."""

@@ -11,6 +11,7 @@ VALUE_BYTES_MAX = 64 << 10
 PERMITS_MAX = 2**31 - 1
 LOCKS_MAX = 256
 HOLD_SECONDS_MAX = 365 * 24 * 60 * 60
+KEEP_SECONDS_MAX = 24 * 60 * 60
 PORT_DEFAULT = 7070
 
 
@@ -44,10 +45,9 @@ def name(value: object) -> str:
 
 
 def names(values: Iterable[object]) -> list[str]:
-    checked = [name(value) for value in values]
+    """Without repetitions."""
+    checked = list(dict.fromkeys(map(name, values)))
     count("the number of names", len(checked), LOCKS_MAX)
-    if repeated := [it for it in checked if checked.count(it) > 1]:
-        raise ValueError(f"names must differ; {repeated[0]!r} is repeated")
     return checked
 
 
@@ -57,6 +57,10 @@ def seconds(field: str, value: object, least: float, most: float = math.inf) -> 
     if not least <= value <= most:
         raise ValueError(f"{field} must be from {least} to {most} seconds; it is {value}")
     return value
+
+
+def keep_for(value: object) -> float:
+    return seconds("keep_for", value, 0, KEEP_SECONDS_MAX)
 
 
 def count(field: str, value: object, most: int) -> int:

@@ -13,6 +13,7 @@ from ._acquire import Terms
 from ._connection import Message
 from ._engine import Engine
 from ._errors import ClientClosedError
+from ._holds import Keep
 from ._leader import LeaderLoop
 from ._link import Link, Settings
 from ._lock import Lock, LockGroup
@@ -77,15 +78,22 @@ class Client:
         shared: bool = False,
         owner: str | None = None,
         max_hold: float | None = None,
+        keep_for: float | None = None,
+        keep_after_failure: bool = False,
     ) -> Lock:
         """An exclusive lock, or one that `shared` holders have together.
 
         An acquire waits for `wait` seconds, then raises AcquireTimeoutError: 0 tries once, None
         has no bound. `owner` is a label for people. After `max_hold` seconds the lease is lost and
         the lock is released, even if the work or the process hangs.
+
+        After work that has succeeded, the lock stays taken for `keep_for` seconds, even if the
+        process exits; with `keep_after_failure`, also after work that has raised. With `wait=0`,
+        a job that every host starts then runs once per period.
         """
         fields = {"lock": _arguments.name(name), "mode": "shared" if shared else "exclusive"}
-        return Lock(self._engine, _terms(fields, wait, owner, max_hold))
+        keep = _keep(keep_for, keep_after_failure)
+        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep))
 
     def locks(
         self,
@@ -93,10 +101,13 @@ class Client:
         wait: float | None = None,
         owner: str | None = None,
         max_hold: float | None = None,
+        keep_for: float | None = None,
+        keep_after_failure: bool = False,
     ) -> LockGroup:
         """Several exclusive locks, all or nothing. None is held during the wait."""
         fields = {"locks": _arguments.names(names)}
-        return LockGroup(self._engine, _terms(fields, wait, owner, max_hold))
+        keep = _keep(keep_for, keep_after_failure)
+        return LockGroup(self._engine, _terms(fields, wait, owner, max_hold, keep))
 
     def semaphore(
         self,
@@ -107,6 +118,8 @@ class Client:
         wait: float | None = None,
         owner: str | None = None,
         max_hold: float | None = None,
+        keep_for: float | None = None,
+        keep_after_failure: bool = False,
     ) -> Lock:
         """`permits` of a semaphore's `limit`, which its first acquire sets. Otherwise as `lock`."""
         _arguments.count(
@@ -118,7 +131,8 @@ class Client:
             "limit": limit,
             "permits": permits,
         }
-        return Lock(self._engine, _terms(fields, wait, owner, max_hold))
+        keep = _keep(keep_for, keep_after_failure)
+        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep))
 
     def campaign(
         self, name: str, value: str, *, wait: float | None = None, max_hold: float | None = None
@@ -126,7 +140,7 @@ class Client:
         """The leadership of an election: an exclusive lock whose holder publishes `value`."""
         _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
         fields = {"lock": _arguments.name(name)}
-        return Lock(self._engine, _terms(fields, wait, None, max_hold, value))
+        return Lock(self._engine, _terms(fields, wait, None, max_hold, Keep(), value))
 
     def leader_loop(self, name: str, value: str) -> LeaderLoop:
         """A loop that runs work whenever this client wins the election."""
@@ -233,12 +247,17 @@ def _terms(
     wait: float | None,
     owner: str | None,
     max_hold: float | None,
+    keep: Keep,
     value: str | None = None,
 ) -> Terms:
     if max_hold is not None:
         _arguments.seconds("max_hold", max_hold, 0.001, _arguments.HOLD_SECONDS_MAX)
     seconds = math.inf if wait is None else _arguments.seconds("wait", wait, 0)
-    return Terms(fields | {"owner": _owner(owner)}, seconds, max_hold or math.inf, value)
+    return Terms(fields | {"owner": _owner(owner)}, seconds, max_hold or math.inf, value, keep)
+
+
+def _keep(seconds: float | None, after_failure: bool) -> Keep:
+    return Keep(0 if seconds is None else _arguments.keep_for(seconds), after_failure)
 
 
 def _owner(owner: str | None) -> str | None:

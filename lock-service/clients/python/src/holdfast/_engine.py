@@ -13,9 +13,10 @@ from ._acquire import Acquisition, Terms
 from ._connection import Connection, Message
 from ._errors import HoldfastError, LeaseLostError, OutcomeUnknownError, UnavailableError
 from ._holds import Hold
-from ._link import Call, Link, SessionEndedError, Settings, failure
+from ._link import Call, Link, Scope, SessionEndedError, Settings, failure
 from ._loop import Loop, first
 from ._session import Session
+from ._threads import log
 
 
 class Engine:
@@ -111,23 +112,39 @@ class Engine:
     def _end(self) -> Coroutine[Any, Any, None]:
         """Ends the leases at once, because a loop that has failed may not run again."""
         session = self._session if self._session and self._session.is_alive() else None
+        keeps = session.holds.unconfirmed_keeps() if session else []
         if session:
             session.end("closed")
-        return self._close(session)
+        return self._close(session, keeps)
 
-    async def _close(self, session: Session | None) -> None:
+    async def _close(self, session: Session | None, keeps: list[Message]) -> None:
         """Ends the session at the service if it answers soon."""
         try:
             await self.loop.cancel_tasks()
             if session:
-                deadline = time.monotonic() + self._settings.timeout / 3
                 with suppress(HoldfastError, SessionEndedError):
+                    farewell = _Farewell(session)
+                    await self._confirm(keeps, session, farewell)
+                    deadline = time.monotonic() + self._settings.timeout / 3
                     call = Call(lambda: {"op": "closeSession", "session": session.id})
-                    await self.link.call(call, deadline, _Farewell(session))
+                    await self.link.call(call, deadline, farewell)
         finally:
             await self.loop.cancel_tasks()
             self.link.close()
             await asyncio.sleep(0)  # The transport closes its socket in a callback.
+
+    async def _confirm(self, keeps: list[Message], session: Session, scope: Scope) -> None:
+        """Repeats releases that keep their locks. If one fails, the session is left to expire."""
+        deadline = time.monotonic() + self._settings.timeout
+        for fields in keeps:
+            try:
+                with session.numbered_call("release", **fields) as call:
+                    reply, _ = await self.link.call(call, deadline, scope)
+                if reply.get("error") not in (None, "not-holder"):
+                    raise failure(reply, False)
+            except HoldfastError as error:
+                log.warning("%r may not be kept, so its job may run again: %s", fields["lock"], error)
+                raise
 
 
 class _Farewell:

@@ -1,13 +1,15 @@
 """The holds of one session, and the rule that makes them converge with the service's.
 
-Every hold that the client knows of is a lease, may be the grant of a pending acquire, or is being
-released. A release is repeated until the service reports that the hold or the session is gone.
+The client releases only what the service granted to one of its own requests: when the application
+gives the lease back, when no lease was made of the grant, or when the maximum hold time is over.
+Any other hold of the session is somebody else's. A release is repeated until the service reports
+that the hold or the session is gone.
 """
 
 import asyncio
 import math
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
@@ -32,6 +34,16 @@ class Grant(NamedTuple):
     token: int
 
 
+class Keep(NamedTuple):
+    """For how long a lock stays taken after its release."""
+
+    seconds: float = 0
+    after_failure: bool = False
+
+    def after(self, failed: bool) -> float:
+        return self.seconds if self.after_failure or not failed else 0
+
+
 def grants_in(message: Message) -> list[Grant]:
     """The grants that a response or an event reports."""
     listed = message.get("grants", [message] if "token" in message else [])
@@ -46,7 +58,12 @@ class Hold:
     grant: Grant
     seconds_max: float
     began: Moment = field(default_factory=Moment.now)
+    keep: Keep = field(default_factory=Keep)
     released: bool = False
+    kept_for: float = 0
+    """The seconds that the application has asked for with its release."""
+    gone: bool = False
+    """Whether the service has confirmed its end."""
     at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
     ended: Outcome[LossReason | None] = field(default_factory=Outcome)
     """The reason of the loss, or None after a release."""
@@ -72,6 +89,11 @@ class Hold:
         if not self.session.remaining():
             return self.session.loss
         return None if self.allowed() else "hold-expired"
+
+    def release_fields(self) -> Message:
+        """A lost lease keeps nothing."""
+        millis = 0 if self.loss() else math.ceil(self.kept_for * 1000)
+        return self.grant._asdict() | ({"keepMillis": millis} if millis else {})
 
     def on_at_risk(self, callback: Callable[[], object]) -> None:
         self.at_risk_callbacks.append(callback)
@@ -101,8 +123,7 @@ class Holds:
         self._session = session
         self.leases: dict[Grant, Hold] = {}
         self.pending: dict[int, Pending] = {}
-        self._unexplained: dict[Grant, float] = {}
-        """Holds that the service has reported, with the monotonic time of the report."""
+        self._releasing: dict[Grant, Hold] = {}
         self._releases: dict[Grant, asyncio.Task[HoldfastError | None]] = {}
         self._lost_during_release: dict[Grant, LossReason] = {}
 
@@ -120,6 +141,11 @@ class Holds:
             else:
                 self.give_back(grant, "hold-expired")
 
+    def unconfirmed_keeps(self) -> list[Message]:
+        """The releases that the end of the session must not overtake."""
+        holds = [*self.leases.values(), *self._releasing.values()]
+        return [fields for hold in holds if "keepMillis" in (fields := hold.release_fields())]
+
     def end_all(self, reason: LossReason) -> None:
         while self.leases:
             self.leases.popitem()[1].ended.set(reason)
@@ -133,49 +159,36 @@ class Holds:
         if grant in self._releases:
             self._lost_during_release.setdefault(grant, reason)
 
-    def found(self, grants: Iterable[Grant]) -> None:
-        """The service reports these holds."""
-        unknown = {it for it in grants if it not in self.leases and it not in self._releases}
-        self._unexplained |= dict.fromkeys(unknown, time.monotonic())
-        locks = {grant.lock for grant in unknown}
-        for pending in self.pending.values():
-            if not locks.isdisjoint(pending.locks):
-                pending.doubt()
-        self.sweep()
-
-    def sweep(self) -> None:
-        """Releases the reported holds that no lease or pending acquire accounts for."""
-        for grant, reported in list(self._unexplained.items()):
-            if grant in self.leases:
-                del self._unexplained[grant]
-            elif not any(
-                grant.lock in it.locks and it.not_granted.monotonic <= reported
-                for it in self.pending.values()
-            ):
-                del self._unexplained[grant]
-                self.give_back(grant)
-
     def compare(self, believed: list[Grant], held: list[Grant]) -> None:
         """`held` is the service's complete list, requested when the leases were `believed`."""
         for grant in set(believed).difference(held):
             if grant in self.leases:
                 self.lose(grant)
-        self.found(held)
+        locks = {it.lock for it in held if it not in self.leases and it not in self._releases}
+        for pending in self.pending.values():
+            if not locks.isdisjoint(pending.locks):
+                pending.doubt()
 
     async def check_each(self, believed: list[Grant]) -> None:
         """For a session with too many holds for `attach` and too many losses for `keepAlive`."""
         with suppress(SessionEndedError):
             for grant in believed:
-                if grant in self.leases and not await self._is_current(grant):
+                if grant not in self.leases:
+                    continue
+                current = await self._is_current(grant)
+                if current is None and grant in self.leases:
+                    # The hold may stand, and its work may run: only the application releases it.
+                    self.leases[grant].ended.set("revoked")
+                elif current is False:
                     self.lose(grant)
 
-    async def _is_current(self, grant: Grant) -> bool:
-        """False also if the service will not say, for instance without the `read` permission."""
+    async def _is_current(self, grant: Grant) -> bool | None:
+        """None if the service will not say, for instance without the `read` permission."""
         while True:
             try:
                 check = Call(partial(dict, op="check", **grant._asdict()))
                 reply, _ = await self._session.call(check, math.inf)
-                return bool(reply.get("current"))
+                return bool(reply.get("current")) if reply["ok"] else None
             except HoldfastError:
                 await self._session.pause()
 
@@ -184,6 +197,8 @@ class Holds:
         if hold := self.leases.pop(grant, None):
             hold.ended.set(reason)
         if grant not in self._releases and not self._session.ended.done():
+            if hold:
+                self._releasing[grant] = hold
             self._releases[grant] = self._session.link.loop.spawn(self._release(grant))
 
     async def release(self, holds: list[Hold]) -> None:
@@ -216,6 +231,8 @@ class Holds:
             error = await self._release_until_gone(grant)
         finally:
             del self._releases[grant]
+            if hold := self._releasing.pop(grant, None):
+                hold.gone = True
             reason = self._lost_during_release.pop(grant, None)
         return LeaseLostError(grant.lock, reason) if error and reason else error
 
@@ -224,8 +241,11 @@ class Holds:
         session = self._session
         uncertain = False
         report = log.warning
+        hold = self._releasing.get(grant)
+        fields = hold.release_fields() if hold else grant._asdict()
+        keep_end = time.monotonic() + fields.get("keepMillis", 0) / 1000
         while True:
-            with session.numbered_call("release", **grant._asdict()) as call:
+            with session.numbered_call("release", **fields) as call:
                 try:
                     reply, _ = await session.call(call, math.inf)
                     if reply["ok"]:
@@ -245,6 +265,8 @@ class Holds:
             report("the release of %r failed and is retried: %s", grant.lock, why)
             report = log.debug
             await session.pause()
+            if time.monotonic() >= keep_end:  # The refusals have kept the lock for long enough.
+                fields = grant._asdict()
 
     async def publish(self, hold: Hold, value: str) -> None:
         if reason := hold.loss():

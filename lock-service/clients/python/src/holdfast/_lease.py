@@ -27,6 +27,7 @@ class Holding:
         self._holds = holds
         self._session = holds[0].session
         self._loop = self._session.link.loop
+        self._keep = holds[0].keep
 
     def is_valid(self) -> bool:
         """Whether the lock is certainly held now, by the clock. Once false, always false."""
@@ -74,33 +75,35 @@ class Holding:
             await wait_async(*self._ends(), timeout=math.inf if timeout is None else timeout)
         return not self.is_valid()
 
-    def release(self) -> None:
+    def release(self, *, keep_for: float | None = None) -> None:
         """Gives the lock back and waits for the confirmation. A second call does nothing.
+
+        The lock stays taken for `keep_for` more seconds; by default, for those of its `Lock`.
 
         Raises LeaseLostError if the lease was lost before, and OutcomeUnknownError if there is no
         confirmation in time; the client then keeps trying.
         """
-        with self._releasing() as job:
+        with self._releasing(keep_for) as job:
             job.run()
 
-    async def release_async(self) -> None:
+    async def release_async(self, *, keep_for: float | None = None) -> None:
         """As `release`. A cancellation does not stop the release."""
-        with self._releasing() as job:
+        with self._releasing(keep_for) as job:
             await job.run_async()
 
     def __enter__(self: Self) -> Self:
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+    def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            self.release()
+            self.release(keep_for=self._keep.after(is_failure(kind, *details)))
 
     async def __aenter__(self: Self) -> Self:
         return self
 
-    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+    async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            await self.release_async()
+            await self.release_async(keep_for=self._keep.after(is_failure(kind, *details)))
 
     def _ends(self) -> list[Outcome[LossReason | None]]:
         return [hold.ended for hold in self._holds]
@@ -123,13 +126,19 @@ class Holding:
         for ended in self._ends():
             ended.set(None)
 
+    def _mark_released(self, keep_for: float) -> None:
+        for hold in self._holds:
+            if not hold.released:
+                hold.kept_for = keep_for
+                hold.released = True
+
     @contextmanager
-    def _releasing(self) -> Iterator[Job[None]]:
+    def _releasing(self, keep_for: float | None) -> Iterator[Job[None]]:
+        seconds = self._keep.seconds if keep_for is None else _arguments.keep_for(keep_for)
         self._refuse_if_inherited()
         holds = self._holds
         repeated = all(hold.released for hold in holds)
-        for hold in holds:
-            hold.released = True
+        self._mark_released(seconds)
         try:
             yield Job(self._loop, partial(self._session.holds.release, holds), lasting=True)
         except ClientClosedError as error:
@@ -198,6 +207,13 @@ class LeaseGroup(Holding):
 
     def __iter__(self) -> Iterator[Lease]:
         return iter(self._leases.values())
+
+
+def is_failure(kind: type[BaseException] | None, error: object = None, *_: object) -> bool:
+    """Takes the arguments of `__exit__`. Neither `sys.exit(0)` nor closing a generator fails."""
+    if isinstance(error, SystemExit):
+        return error.code not in (None, 0)
+    return kind not in (None, GeneratorExit)
 
 
 @contextmanager

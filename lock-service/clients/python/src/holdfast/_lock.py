@@ -48,13 +48,13 @@ class Acquirable(Generic[H]):
         self._blocks.begin(place, lease)
         return lease
 
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+    def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if sys.is_finalizing():  # The client is closed, and a stopped thread may hold any lock.
             return
         due, possible = self._blocks.end(Place(sys._getframe().f_back))
         with ExitStack() as releases:
             for lease in due:
-                releases.callback(lease.__exit__, kind)
+                releases.callback(lease.__exit__, kind, *details)
             _report_loss(possible, kind)
 
     async def __aenter__(self) -> H:
@@ -63,13 +63,13 @@ class Acquirable(Generic[H]):
         self._blocks.begin(place, lease)
         return lease
 
-    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+    async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if sys.is_finalizing():
             return
         due, possible = self._blocks.end(Place(sys._getframe().f_back))
         async with AsyncExitStack() as releases:
             for lease in due:
-                releases.push_async_callback(lease.__aexit__, kind)
+                releases.push_async_callback(lease.__aexit__, kind, *details)
             _report_loss(possible, kind)
 
     def __call__(self, function: F) -> F:
@@ -112,6 +112,7 @@ class Acquirable(Generic[H]):
     def _granted(self, holds: list[Hold]) -> H:
         for hold in holds:
             hold.client = self._engine
+            hold.keep = self._terms.keep
         return self._holding(holds)
 
 

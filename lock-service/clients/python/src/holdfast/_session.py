@@ -92,7 +92,7 @@ class Session:
         if not self.at_risk:
             self.at_risk = True
             for hold in self.holds.leases.values():
-                for callback in hold.at_risk_callbacks:
+                for callback in () if hold.ended.done() else hold.at_risk_callbacks:
                     callback()
 
     async def _watch_clock(self) -> None:
@@ -204,8 +204,8 @@ class Session:
         elif kind in ("granted", "grantedAll", "waitEnded"):
             pending = self.holds.pending.get(event["requestId"])
             if pending is None:
-                self.holds.found(grants_in(event))
-            elif event.get("reason") == "cancelled":
+                return  # Somebody else's request, or one whose withdrawal will find the grant.
+            if event.get("reason") == "cancelled":
                 pending.doubt()  # Its result may be a grant that the peer no longer stores.
             elif not pending.outcome.done():
                 pending.outcome.set_result(event)
