@@ -9,9 +9,9 @@ class ObserveTest(ScriptedTest):
         holders = [{"token": token, "owner": "main"}]
         self.peer.answer(self.peer.expect("getLock"), holders=holders, waiting=0)
 
-    def observe(self):
+    def observe(self, **options):
         """Returns the future second report of an observation whose first is token 1."""
-        self.leaders = self.client.observe("a")
+        self.leaders = self.client.observe("a", **options)
         first = self.threads.submit(next, self.leaders)
         self.answer_read(1)
         self.assertEqual(first.result(TIMEOUT).token, 1)
@@ -44,15 +44,19 @@ class ObserveTest(ScriptedTest):
 
     def test_an_observation_outlasts_a_token_that_is_replaced_too_late(self):
         change = self.observe()
-        self.refuse_credentials()
-        eventually(lambda: len(self.seen("hello")) > 2)
+        self.client._settings.timeout = 0.1
+        with self.assertLogs("holdfast") as logs:
+            self.refuse_credentials()
+            eventually(lambda: len(self.seen("hello")) > 4)
+        self.assertEqual(len(logs.output), 1)
+        self.client._settings.timeout = TIMEOUT
         self.client.set_token("new")
         self.peer.answer(self.peer.expect("watch"), watch=5)
         self.answer_read(2)
         self.assertEqual(change.result(TIMEOUT).token, 2)
 
-    def test_credentials_that_stay_refused_end_an_observation(self):
-        change = self.observe()
+    def test_credentials_that_stay_refused_end_an_observation_that_asks_for_it(self):
+        change = self.observe(raise_refused=True)
         self.client._settings.timeout = 0.1
         self.refuse_credentials()
         self.assertEqual(change.exception(TIMEOUT).code, "unauthorized")

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 from . import _arguments, _reads
 from ._acquire import Terms
 from ._connection import Message
+from ._credentials import Credentials, Path, with_environment
 from ._engine import Engine
 from ._errors import ClientClosedError
 from ._holds import Keep
@@ -19,7 +20,7 @@ from ._link import Link, Settings
 from ._lock import Lock, LockGroup
 from ._loop import Job
 from ._reads import Leader, LockInfo, Observation
-from ._threads import Callback, Process, closed, wait_async
+from ._threads import Callback, Process, closed, refuse_eventlet, wait_async
 
 T = TypeVar("T")
 TTL_SECONDS_MIN = 0.2
@@ -38,8 +39,13 @@ class Client:
         timeout: seconds for which a request is retried.
         owner: how operators see this client; by default the process id and the host.
         tls: True to trust the system's CAs, or a context with your CA and client certificate.
+        tls_ca: a PEM file with the CAs to trust. It turns TLS on.
+        tls_certificate, tls_key: PEM files with the client's certificate chain and its key.
         token: a bearer token.
+        token_file: a file with the bearer token.
         on_session_lost: called when the session, and so every lease, is lost.
+
+    The files are read now, and again for each connection, so they may be renewed in place.
     """
 
     _current: Engine | None = None
@@ -53,11 +59,13 @@ class Client:
         timeout: float = 10,
         owner: str | None = None,
         tls: ssl.SSLContext | bool = False,
+        tls_ca: Path | None = None,
+        tls_certificate: Path | None = None,
+        tls_key: Path | None = None,
         token: str | None = None,
+        token_file: Path | None = None,
         on_session_lost: Callable[[], object] | None = None,
     ) -> None:
-        if not isinstance(tls, ssl.SSLContext | bool):
-            raise TypeError(f"tls must be an ssl.SSLContext or a bool, not {type(tls).__name__}")
         if on_session_lost is not None:
             _arguments.callback("on_session_lost", on_session_lost)
         self._settings = Settings(
@@ -65,10 +73,18 @@ class Client:
             ttl=_arguments.seconds("ttl", ttl, TTL_SECONDS_MIN, SECONDS_MAX),
             timeout=_arguments.seconds("timeout", timeout, 0.001, SECONDS_MAX),
             owner=_owner(owner),
-            tls=ssl.create_default_context() if tls is True else tls or None,
-            token=_arguments.token(token),
+            credentials=Credentials(token, token_file, tls, tls_ca, tls_certificate, tls_key),
             on_session_lost=None if on_session_lost is None else Callback(on_session_lost),
         )
+
+    @classmethod
+    def from_environment(cls, **options: Any) -> "Client":
+        """A client from the variables that the command line reads. `options` override them.
+
+        They are `HOLDFAST_ENDPOINTS`, `HOLDFAST_BEARER_TOKEN_FILE` or `HOLDFAST_BEARER_TOKEN`,
+        `HOLDFAST_TLS_CA`, `HOLDFAST_TLS_CERTIFICATE` and `HOLDFAST_TLS_KEY`.
+        """
+        return cls(**with_environment(options))
 
     def lock(
         self,
@@ -154,16 +170,22 @@ class Client:
         """As `leader`."""
         return await self._reading(_reads.leader, name).run_async()
 
-    def observe(self, name: str) -> Iterator[Leader | None]:
-        """Yields the leader now and after each change. A slow consumer gets the latest state."""
-        observation = Observation(name, self.leader(name))
+    def observe(self, name: str, *, raise_refused: bool = False) -> Iterator[Leader | None]:
+        """Yields the leader now and after each change. A slow consumer gets the latest state.
+
+        Once it has yielded, it outlasts refused credentials. With `raise_refused`, it raises
+        RefusedError when they have been refused for one `timeout`.
+        """
+        observation = Observation(name, self.leader(name), raise_refused)
         yield observation.known
         while True:
             yield self._change(observation).run()
 
-    async def observe_async(self, name: str) -> AsyncIterator[Leader | None]:
+    async def observe_async(
+        self, name: str, *, raise_refused: bool = False
+    ) -> AsyncIterator[Leader | None]:
         """As `observe`."""
-        observation = Observation(name, await self.leader_async(name))
+        observation = Observation(name, await self.leader_async(name), raise_refused)
         yield observation.known
         while True:
             yield await self._change(observation).run_async()
@@ -177,8 +199,8 @@ class Client:
         return await self._reading(_reads.read, name).run_async()
 
     def set_token(self, token: str | None) -> None:
-        """Replaces the bearer token. The client reconnects, and keeps its leases and waits."""
-        self._settings.token = _arguments.token(token)
+        """Replaces the bearer token or its file. The client reconnects; leases and waits stay."""
+        self._settings.credentials.set_token(token)
         if engine := self._current:
             engine.loop.post(engine.link.token_changed)
 
@@ -230,6 +252,7 @@ class Client:
             if self._closed:
                 raise ClientClosedError("the client is closed")
             if self._current is None or not self._current.loop.is_usable():
+                refuse_eventlet()
                 self._current = Engine(self._settings)
             return self._current
 

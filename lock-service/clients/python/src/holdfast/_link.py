@@ -2,18 +2,19 @@
 
 import asyncio
 import random
-import ssl
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple, Protocol
 
 from ._connection import Connection, Message
+from ._credentials import Credentials
 from ._dial import Resolver, Target, dial
 from ._errors import HoldfastError, OutcomeUnknownError, RefusedError, UnavailableError
 from ._loop import Loop, first
 from ._probe import probe
-from ._threads import Callback, log
+from ._threads import Callback, log, start_thread
 
 DOUBLINGS_MAX = 4
 RETRY_SECONDS_FIRST = 0.02
@@ -23,14 +24,11 @@ CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
 @dataclass
 class Settings:
-    """Only `token` changes, in any thread."""
-
     endpoints: list[str]
     ttl: float
     timeout: float
     owner: str | None
-    tls: ssl.SSLContext | None
-    token: str | None = field(repr=False)
+    credentials: Credentials
     on_session_lost: Callback | None
 
 
@@ -88,6 +86,7 @@ class Link:
         self._rounds = 0
         self._troubles: dict[str, str] = {}
         self._connecting: asyncio.Task[Message | None] | None = None
+        self._rereading: asyncio.Future[None] | None = None
         self._following: dict[str, asyncio.Task[None]] = {}
         # For a connection or a leader: short, so that a bad peer costs little of a session's life.
         self._step = max(0.2, min(settings.ttl / 8, settings.timeout / 4, 2.0))
@@ -119,11 +118,16 @@ class Link:
             backoff = 2 ** min(attempt, DOUBLINGS_MAX)
             attempt += 1
             reply = await self._attempt(call, connection, ended, deadline, backoff)
-            if reply and (reply["ok"] or not reply.get("retry")):
+            if reply and self._may_be_renewed(reply):
+                connection.close(reply["message"])  # Only the refusal of the next `hello` counts.
+            elif reply and (reply["ok"] or not reply.get("retry")):
                 return reply, connection
             if reply:
                 pause = RETRY_SECONDS_FIRST * backoff * random.uniform(0.5, 1)
                 await first(ended, connection.closed, until=min(deadline, time.monotonic() + pause))
+
+    def _may_be_renewed(self, reply: Message) -> bool:
+        return reply.get("error") == "unauthorized" and self.settings.credentials.has_files()
 
     async def _attempt(
         self,
@@ -200,7 +204,7 @@ class Link:
 
     def token_changed(self) -> None:
         """A token is valid for a connection, so a new token needs a new connection."""
-        if self._connection and self._connection.token != self.settings.token:
+        if self._connection and self._connection.token != self.settings.credentials.token:
             self._connection.close("the token was replaced")
 
     def _is_connected(self) -> bool:
@@ -260,7 +264,9 @@ class Link:
         except (OSError, ValueError) as error:
             self._troubles[address] = f"{type(error).__name__}: {error}"
             return None
-        connection = Connection(address, self.settings.token, self._event)
+        if self.settings.credentials.has_files():
+            await first(self._reread_files(), until=time.monotonic() + timeout)
+        connection = Connection(address, self.settings.credentials.token, self._event)
         greeting = self.loop.spawn(self._greet(connection, targets))
         try:
             await first(greeting, until=time.monotonic() + timeout)
@@ -270,7 +276,7 @@ class Link:
         finally:
             if greeting.cancel() or greeting.cancelled():
                 connection.close("the connection timed out; check the port and the TLS settings")
-        if connection.token != self.settings.token:
+        if connection.token != self.settings.credentials.token:
             connection.close("the token was replaced")
             return None
         if not connection.closed.done():
@@ -278,9 +284,28 @@ class Link:
         self._troubles[address] = connection.closed.result()
         return greeting.result() if greeting.done() else None
 
+    def _reread_files(self) -> "asyncio.Future[None]":
+        """On a thread of its own: a file system that hangs must not stop the keep-alives."""
+        if self._rereading and not self._rereading.done():
+            return self._rereading
+        done = self._rereading = self.loop.create_future()
+
+        def reread() -> None:
+            try:
+                self.settings.credentials.reread()
+            finally:
+                with suppress(RuntimeError):  # The loop is closed.
+                    self.loop.call_soon_threadsafe(done.set_result, None)
+
+        try:
+            start_thread("holdfast-files", reread)
+        except RuntimeError:  # No thread can be started, as during the exit.
+            reread()
+        return done
+
     async def _greet(self, connection: Connection, targets: list[Target]) -> Message | None:
         try:
-            await dial(connection, targets, self.settings.tls)
+            await dial(connection, targets, self.settings.credentials.tls)
         except (OSError, ValueError) as error:
             connection.close(f"{type(error).__name__}: {error}")
         await first(connection.upgraded, connection.closed)

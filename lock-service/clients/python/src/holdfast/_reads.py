@@ -10,8 +10,11 @@ from ._connection import Message
 from ._errors import RefusedError, UnavailableError
 from ._link import Link
 from ._loop import first
+from ._threads import log
 
 POLL_SECONDS = 0.5
+REFUSED_SECONDS_MAX = 5.0
+"""The longest pause between attempts with refused credentials."""
 
 
 @dataclass(frozen=True)
@@ -54,24 +57,29 @@ async def leader(link: Link, name: str) -> Leader | None:
 class Observation:
     """The changes of an election's leader after `known`."""
 
-    def __init__(self, name: str, known: Leader | None) -> None:
+    def __init__(self, name: str, known: Leader | None, raise_refused: bool) -> None:
         self.name = name
         self.known = known
+        self._raise_refused = raise_refused
         self._has_watched = False
         self._refused_since = math.inf
 
     async def next_leader(self, link: Link) -> Leader | None:
-        """Waits for a change. Refused credentials get one timeout for their replacement."""
+        """Waits for a change. Refused credentials may be replaced, or accepted again."""
         while True:
             try:
                 if await self._watch(link):
                     return self.known
             except RefusedError as refusal:
-                self._refused_since = min(self._refused_since, time.monotonic())
-                refused_for = time.monotonic() - self._refused_since
-                if refusal.code != "unauthorized" or refused_for >= link.settings.timeout:
+                if refusal.code != "unauthorized":
                     raise
-                await asyncio.sleep(POLL_SECONDS)
+                if self._refused_since == math.inf:
+                    self._refused_since = time.monotonic()
+                    log.warning("the observer of %r is refused and retries: %s", self.name, refusal)
+                refused_for = time.monotonic() - self._refused_since
+                if self._raise_refused and refused_for >= link.settings.timeout:
+                    raise
+                await asyncio.sleep(min(POLL_SECONDS + refused_for / 10, REFUSED_SECONDS_MAX))
 
     async def _watch(self, link: Link) -> bool:
         """Whether the leader changed while a watch lasted. Reads after each event, so misses none.

@@ -20,7 +20,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from typing import Any, Generic, TypeVar
 
-from ._errors import ClientClosedError
+from ._errors import ClientClosedError, RefusedError
 
 T = TypeVar("T")
 log = logging.getLogger("holdfast")
@@ -33,6 +33,15 @@ def _gevent() -> Any:
     """The gevent package if it has patched this process, or None."""
     monkey = sys.modules.get("gevent.monkey")
     return sys.modules["gevent"] if monkey and monkey.is_anything_patched() else None
+
+
+def refuse_eventlet() -> None:
+    """Its threads are greenlets, on which the client's loop cannot run."""
+    patcher = sys.modules.get("eventlet.patcher")
+    if patcher and patcher.is_monkey_patched("thread"):
+        raise RefusedError(
+            "unsupported", "eventlet has patched this process; use gevent, threads or asyncio"
+        )
 
 
 def native(module: str, name: str) -> Any:
