@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"runtime"
-	"slices"
 	"time"
 )
 
@@ -14,6 +13,7 @@ import (
 const (
 	waitMax = 24 * time.Hour // of a bounded wait
 	holdMax = 365 * 24 * time.Hour
+	keepMax = 24 * time.Hour
 )
 
 // An Option changes what [Client.Acquire] asks for.
@@ -24,8 +24,12 @@ type terms struct {
 	owner, mode            string
 	limit, permits         int
 	shared, bounded, timed bool
-	wait, maxHold          time.Duration
+	keepsAfterFailure      bool
+	wait, maxHold, keep    time.Duration
 	waitEnd                time.Time
+	hasDeadline            bool // of the caller's context
+	scoped                 bool // the client runs the work, and releases when it ends
+	waiter                 *waiter
 }
 
 // Wait bounds the wait at the service, after which the acquire fails with [ErrBusy]. 0 tries once.
@@ -46,9 +50,33 @@ func Owner(label string) Option { return func(t *terms) { t.owner = label } }
 
 // MaxHold ends the lease after this time with [HoldExpired] and releases the lock, so that a hung
 // worker cannot keep it. The service enforces the limit too, one TTL later.
+//
+// That moment is the deadline of the lease's context. As after any loss, its Err is then
+// [context.Canceled] and its cause a [*LostError].
 func MaxHold(limit time.Duration) Option {
 	return func(t *terms) { t.timed, t.maxHold = true, limit }
 }
+
+// KeepFor keeps the lock taken for this time, at most a day, after the function of [Client.Run],
+// [Client.RunAll] or [Client.Lead] has returned nil, even if the process exits. With Wait(0), a job
+// that several hosts start runs once. After an error or a panic the lock is released immediately, so
+// that a retry can run.
+//
+// [Client.Acquire] cannot know the outcome and refuses this option; see [Lease.ReleaseAndKeep].
+func KeepFor(keep time.Duration) Option { return func(t *terms) { t.keep = keep } }
+
+// KeepAfterFailure makes [KeepFor] apply after an error or a panic too.
+func KeepAfterFailure() Option { return func(t *terms) { t.keepsAfterFailure = true } }
+
+func checkKeep(keep time.Duration) error {
+	if keep < 0 || keep > keepMax {
+		return invalid("the time to keep the lock must be from 0 to 24h; it is %v", keep)
+	}
+	return nil
+}
+
+// millis rounds up, so that a short time does not become 0, which means none.
+func millis(duration time.Duration) int64 { return (duration + time.Millisecond - 1).Milliseconds() }
 
 func newTerms(locks []string, options []Option) *terms {
 	t := &terms{locks: locks, mode: "exclusive"}
@@ -73,12 +101,15 @@ func (t *terms) check() error {
 	if t.mode == "semaphore" && (t.permits < 1 || t.permits > t.limit || t.limit > math.MaxInt32) {
 		return invalid("a semaphore needs 1 <= permits <= limit < 2^31; permits is %d, limit %d", t.permits, t.limit)
 	}
-	for i, lock := range t.locks {
+	if t.keep != 0 && !t.scoped {
+		return invalid("KeepFor needs the outcome of the work; use Run or RunAll, or release with ReleaseAndKeep")
+	}
+	if err := checkKeep(t.keep); err != nil {
+		return err
+	}
+	for _, lock := range t.locks {
 		if err := checkName(lock); err != nil {
 			return err
-		}
-		if slices.Contains(t.locks[:i], lock) {
-			return invalid("the lock %q is named twice", lock)
 		}
 	}
 	return checkText("the owner", t.owner, 0, ownerBytesMax)
@@ -90,7 +121,7 @@ func (t *terms) request() fields {
 		request = fields{"op": "acquireAll", "locks": t.locks}
 	}
 	if t.timed {
-		request["holdMillis"] = (t.maxHold + time.Millisecond - 1).Milliseconds()
+		request["holdMillis"] = millis(t.maxHold)
 	}
 	if t.shared {
 		request["mode"] = "shared"
@@ -98,7 +129,7 @@ func (t *terms) request() fields {
 	if left := time.Until(t.waitEnd); !t.bounded || left > waitMax {
 		request["waitMillis"] = -1
 	} else if t.wait > 0 {
-		request["waitMillis"] = max(1, (left + time.Millisecond - 1).Milliseconds())
+		request["waitMillis"] = max(1, millis(left))
 	}
 	if t.owner != "" {
 		request["owner"] = t.owner
@@ -123,7 +154,11 @@ func (t *terms) quoted() string {
 // If ctx ends first, the error wraps ctx.Err(), the wait is withdrawn and a late grant is given
 // back. After the grant, ctx has no effect on the lease.
 func (c *Client) Acquire(ctx context.Context, name string, options ...Option) (*Lease, error) {
-	leases, err := c.acquire(ctx, newTerms([]string{name}, options))
+	return c.acquireOne(ctx, newTerms([]string{name}, options))
+}
+
+func (c *Client) acquireOne(ctx context.Context, t *terms) (*Lease, error) {
+	leases, err := c.acquire(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -136,6 +171,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 	if err := t.check(); err != nil {
 		return nil, err
 	}
+	_, t.hasDeadline = ctx.Deadline()
 	if t.bounded {
 		t.wait = min(t.wait, math.MaxInt64/2)
 		t.waitEnd = time.Now().Add(t.wait)

@@ -16,6 +16,7 @@ type acquisition struct {
 	session    *session
 	number     int64
 	call       call
+	named      *waiter // of this request; nil if it names none
 	queued     bool
 	notGranted time.Time // the latest moment at which it was certainly not granted
 	// Events may overtake the answers that they belong to.
@@ -24,15 +25,21 @@ type acquisition struct {
 
 	// Guarded by session.mu.
 	dropped []grant // holds of its locks that must not become leases
-	claims  []grant // holds of its locks that may be its grant
 }
 
 // run returns nil and no error if the acquire must be repeated, because its grant or session has ended.
 func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	s := a.session
+	a.named = a.waiter.settled(ctx, s.link.config.Timeout/10)
 	a.number, a.notGranted = s.openNumber(), time.Now()
 	a.outcome, a.recheck = make(chan *message, 1), make(chan struct{}, 1)
-	a.call.build = func() fields { return s.numbered(a.number, a.request()) }
+	a.call.build = func() fields {
+		request := s.numbered(a.number, a.request())
+		if a.named != nil {
+			request["waiter"] = a.named.name
+		}
+		return request
+	}
 	s.mu.Lock()
 	s.pending[a.number] = a
 	omitted := s.lostOmitted
@@ -40,7 +47,9 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 
 	granted, err := a.ask(ctx)
 	if a.call.uncertain {
-		go a.withdraw()
+		withdrawn := make(chan struct{})
+		a.named.addLeftover(withdrawn)
+		go a.withdraw(withdrawn)
 	} else {
 		s.closeNumber(a.number)
 	}
@@ -51,7 +60,6 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.pending, a.number)
-	defer s.disclaimLocked(a, len(a.claims))
 	if granted == nil || s.remainingLocked() == 0 {
 		return nil, err
 	}
@@ -71,17 +79,24 @@ func (a *acquisition) takeLocked(base context.Context, granted *message) []*Leas
 	spent := a.spentLocked(granted.Index)
 	isDropped := func(g grant) bool { return slices.Contains(a.dropped, g) }
 	if !stands || a.timed && spent >= a.maxHold || slices.ContainsFunc(grants, isDropped) {
-		for _, g := range grants {
-			s.dropLocked(g, "")
-		}
+		a.giveBackLocked(grants)
 		return nil
 	}
 	slices.SortFunc(grants, func(x, y grant) int { return slices.Index(a.locks, x.Lock) - slices.Index(a.locks, y.Lock) })
 	leases, since := make([]*Lease, len(grants)), time.Now().Add(-spent)
 	for i, g := range grants {
-		leases[i] = newLeaseLocked(base, a.client, &hold{grant: g, session: s, maxHold: a.maxHold, since: since})
+		leases[i] = newLeaseLocked(base, a.client, &hold{grant: g, session: s, waiter: a.named, maxHold: a.maxHold, since: since})
 	}
 	return leases
+}
+
+// giveBackLocked releases holds of this request that have not become leases.
+func (a *acquisition) giveBackLocked(grants []grant) {
+	for _, g := range grants {
+		if r := a.session.dropLocked(g, ""); r != nil {
+			a.named.addLeftover(r.done)
+		}
+	}
 }
 
 // spentLocked is how much of the maximum hold time a late grant has used up. The service ends the
@@ -118,8 +133,9 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 	case a.isGrant(reply):
 		return reply, nil
 	case tooOld:
-		a.compareHolds()
 		return nil, nil
+	case reply.Error == "deadlock":
+		return nil, a.deadlock(reply.Message)
 	case reply.Error != "":
 		return nil, failure(reply, false)
 	}
@@ -138,9 +154,6 @@ func (a *acquisition) await(ctx context.Context) (*message, error) {
 		over = timer.C
 	}
 	for {
-		s.mu.Lock()
-		claimed := len(a.claims)
-		s.mu.Unlock()
 		reply, err := s.do(ctx, &a.call)
 		if a.queued && errors.Is(err, ErrOutcomeUnknown) && ctx.Err() != nil {
 			return nil, s.link.interruption(ctx, ErrOutcomeUnknown, "the wait for "+a.quoted()+" is being withdrawn")
@@ -149,9 +162,6 @@ func (a *acquisition) await(ctx context.Context) (*message, error) {
 			return reply, err
 		}
 		a.queued, a.call.uncertain, a.notGranted = true, true, a.call.lastSent
-		s.mu.Lock()
-		s.disclaimLocked(a, claimed) // It still waits, so no hold that is older than the attempt is its own.
-		s.mu.Unlock()
 		select {
 		case event := <-a.outcome:
 			return event, nil
@@ -181,10 +191,8 @@ func (a *acquisition) settle(ctx context.Context) (*message, error) {
 		return nil, err
 	case reply.Outcome == "granted" && len(reply.Grants) > 0:
 		return &message{Grants: reply.Grants, Index: reply.Index, Held: reply.Held, Repeated: true}, nil
-	case !reply.OK: // It should be the stored answer to the acquire.
-		a.compareHolds()
 	}
-	return nil, nil
+	return nil, nil // A refusal is the stored answer to the acquire.
 }
 
 // resolve sends a request of settle. It fails if the answer says nothing about the acquire.
@@ -196,24 +204,17 @@ func (a *acquisition) resolve(ctx context.Context, request fields) (*message, er
 	return reply, err
 }
 
-// compareHolds finds a grant that the service did not report in its answer.
-func (a *acquisition) compareHolds() {
-	a.session.mu.Lock()
-	defer a.session.mu.Unlock()
-	a.session.compareSoonLocked(false)
-}
-
-// withdraw ends the wait of a caller that has gone, and gives back a grant.
-func (a *acquisition) withdraw() {
+// withdraw ends the wait of a caller that has gone, and gives back a grant. Until then the request
+// id stays open, so the service keeps the answer, which is the only proof that a hold is this client's.
+func (a *acquisition) withdraw(done chan<- struct{}) {
 	s := a.session
+	defer close(done)
 	defer s.closeNumber(a.number)
 	for !isClosed(s.ended) {
 		granted, err := a.settle(context.Background())
 		if granted != nil {
 			s.mu.Lock()
-			for _, g := range granted.Grants {
-				s.dropLocked(g, "")
-			}
+			a.giveBackLocked(granted.Grants)
 			s.mu.Unlock()
 		}
 		if err == nil {

@@ -22,6 +22,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -55,9 +56,11 @@ type Client struct {
 // The core is what the client's goroutines refer to, so that a dropped Client can be collected. A
 // method of Client keeps its receiver alive for as long as it uses the core.
 type core struct {
-	config  Config
-	link    *link
-	closing sync.Once
+	config     Config
+	link       *link
+	closing    sync.Once
+	waiters    sync.Map // from the id of a goroutine that is in a block to its *waiter
+	lastWaiter atomic.Int64
 
 	mu      sync.Mutex
 	closed  bool
@@ -66,7 +69,11 @@ type core struct {
 }
 
 // New checks the configuration and returns a client, which connects when it is first needed.
-func New(config Config) (*Client, error) {
+func New(config Config) (*Client, error) { return NewWithFiles(config, Files{}) }
+
+// NewWithFiles is [New] with credentials from files, and fails if one of them is invalid. Config.TLS
+// may add other TLS settings.
+func NewWithFiles(config Config, files Files) (*Client, error) {
 	host, _ := os.Hostname()
 	config.TTL = cmp.Or(config.TTL, 10*time.Second)
 	config.Timeout = cmp.Or(config.Timeout, 10*time.Second)
@@ -79,12 +86,18 @@ func New(config Config) (*Client, error) {
 		checkDuration("Timeout", config.Timeout, time.Millisecond),
 		checkText("Owner", config.Owner, 0, ownerBytesMax),
 		checkText("Token", config.Token, 0, tokenBytesMax),
+		files.check(&config),
 	); err != nil {
 		return nil, err
 	}
 	config.Endpoints = endpoints
+	log := &logger{target: config.Logger}
+	loaded, err := files.load(log)
+	if err != nil {
+		return nil, err
+	}
 	c := &Client{core: &core{config: config}}
-	c.link = newLink(&c.config, c.core.event)
+	c.link = newLink(&c.config, log, loaded, c.core.event)
 	runtime.SetFinalizer(c, (*Client).dropped)
 	return c, nil
 }
@@ -101,7 +114,7 @@ func (c *Client) dropped() {
 	c.warned.Do(func() {
 		c.link.log.warn("a client was garbage collected without Close; it is closed once it holds no lock")
 	})
-	if s != nil && s.hasLeases() {
+	if s != nil && s.hasHolds() {
 		runtime.SetFinalizer(c, (*Client).dropped)
 	} else {
 		go c.Close()
@@ -111,7 +124,7 @@ func (c *Client) dropped() {
 // SetToken replaces the bearer token, which must belong to the same principal. The client
 // reconnects with it, and keeps its session, leases and waits. If peers refuse the token, calls
 // fail, and the leases are lost unless a valid token follows within the TTL. A token that [New]
-// would refuse is logged and ignored.
+// would refuse is logged and ignored. After SetToken, a token file is no longer read.
 func (c *Client) SetToken(token string) {
 	token = strings.TrimSpace(token)
 	if err := checkText("the token", token, 0, tokenBytesMax); err != nil {
@@ -149,6 +162,7 @@ func parseEndpoints(endpoints []string) ([]string, error) {
 
 // Close ends all leases and pending calls, and then the session at the service. If that is not
 // confirmed within a third of the timeout, it returns the cause; the session then expires.
+// Before that, it waits up to one timeout for releases that keep their lock.
 func (c *Client) Close() (err error) {
 	c.closing.Do(func() {
 		defer c.link.stop()
@@ -156,8 +170,7 @@ func (c *Client) Close() (err error) {
 		c.closed = true
 		s := c.session
 		c.mu.Unlock()
-		if s != nil && s.remaining() > 0 {
-			s.end(Closed)
+		if s != nil && s.endAfterKeeps(c.config.Timeout) {
 			err = c.closeSession(s)
 		}
 	})

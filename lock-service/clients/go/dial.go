@@ -21,6 +21,7 @@ const (
 // began it, so a slow name server delays only the first connection.
 type dialer struct {
 	tls    *tls.Config
+	files  credentials
 	lookUp func(ctx context.Context, host string) ([]string, error)
 
 	mu    sync.Mutex
@@ -85,6 +86,10 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	if err != nil {
 		return nil, err
 	}
+	config := d.files.tlsConfig(d.tls)
+	if config != nil && config.ServerName == "" {
+		config.ServerName = host
+	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	type result struct {
@@ -98,7 +103,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 		var next <-chan time.Time
 		if len(ips) > 0 {
 			go func(ip string) {
-				c, err := d.connect(ctx, address, net.JoinHostPort(ip, port), token)
+				c, err := connectTo(ctx, config, address, net.JoinHostPort(ip, port), token)
 				select {
 				case results <- result{c, err}:
 				case <-returned:
@@ -122,14 +127,10 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	return nil, err
 }
 
-// connect connects to target, which is one of the IP addresses of address, and greets.
-func (d *dialer) connect(ctx context.Context, address, target, token string) (*conn, error) {
+// connectTo connects to target, which is one of the IP addresses of address, and greets.
+func connectTo(ctx context.Context, config *tls.Config, address, target, token string) (*conn, error) {
 	connect := new(net.Dialer).DialContext
-	if d.tls != nil {
-		config := d.tls.Clone()
-		if config.ServerName == "" {
-			config.ServerName, _, _ = net.SplitHostPort(address)
-		}
+	if config != nil {
 		connect = (&tls.Dialer{Config: config}).DialContext
 	}
 	socket, err := connect(ctx, "tcp", target)

@@ -53,21 +53,21 @@ func (c *Client) Read(ctx context.Context, name string) (LockInfo, error) {
 // Campaign waits to lead an election, and publishes value. The leader holds the exclusive lock of
 // that name; it resigns by releasing the lease. Otherwise as [Client.Acquire].
 func (c *Client) Campaign(ctx context.Context, name, value string) (*Lease, error) {
-	return c.campaign(ctx, name, value, nil)
+	return c.campaign(ctx, newTerms([]string{name}, nil), value)
 }
 
-func (c *Client) campaign(ctx context.Context, name, value string, options []Option) (*Lease, error) {
+func (c *Client) campaign(ctx context.Context, t *terms, value string) (*Lease, error) {
 	if err := checkText("the value", value, 0, valueBytesMax); err != nil {
 		return nil, err
 	}
-	lease, err := c.Acquire(ctx, name, options...)
+	lease, err := c.acquireOne(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	if err = lease.Publish(ctx, value); err == nil {
 		return lease, nil
 	}
-	_, _ = lease.beginRelease()
+	_, _ = lease.beginRelease(0)
 	if errors.Is(err, ErrLeaseLost) {
 		return nil, err
 	}
@@ -85,20 +85,20 @@ func (c *Client) Leader(ctx context.Context, name string) (Leader, error) {
 
 // Observe calls report with the leader, now and after each change; a slow report gets the latest
 // state. It outlasts outages, and returns when ctx ends, the client is closed or a peer refuses.
-// Once it has reported, it allows one Timeout for the replacement of refused credentials, and
-// polls while the connection is at its limit of watches.
+// Once it has reported, it also outlasts refused credentials, with a warning, and polls while the
+// connection is at its limit of watches.
 func (c *Client) Observe(ctx context.Context, name string, report func(Leader)) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
 	defer runtime.KeepAlive(c)
 	known := Leader{Token: -1}
-	var refusedSince time.Time
+	refusals := 0 // since the last read
 	for ctx.Err() == nil {
 		conn, err := c.link.connect(ctx, nil)
 		if err == nil {
 			err = c.observeOn(ctx, conn, name, known.Token >= 0, func(leader Leader) {
-				refusedSince = time.Time{}
+				refusals = 0
 				if leader != known {
 					known = leader
 					report(leader)
@@ -108,15 +108,15 @@ func (c *Client) Observe(ctx context.Context, name string, report func(Leader)) 
 		if err == nil {
 			continue
 		}
-		if refusedSince.IsZero() {
-			refusedSince = time.Now()
-		}
 		var refusal *RefusedError
-		if !errors.As(err, &refusal) || refusal.Code != "unauthorized" || known.Token < 0 ||
-			time.Since(refusedSince) >= c.config.Timeout {
+		if !errors.As(err, &refusal) || refusal.Code != "unauthorized" || known.Token < 0 {
 			return err
 		}
-		sleep(c.link.step, ctx.Done(), c.link.ctx.Done())
+		if refusals == 0 {
+			c.link.log.warn("the observer's credentials are refused; retrying", "election", name, "error", err)
+		}
+		sleep(jitter(min(retryFirst<<min(refusals, 10), c.link.step)), ctx.Done(), c.link.ctx.Done())
+		refusals++
 	}
 	return ctx.Err()
 }

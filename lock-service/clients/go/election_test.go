@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 )
@@ -65,23 +66,42 @@ func TestARunningObservationPollsAtTheLimitOfWatches(t *testing.T) {
 	must(t, o.serve(3, "limit-exceeded"))
 }
 
-func TestAnObservationOutlastsATokenThatIsReplacedTooLate(t *testing.T) {
-	o := newObserver(t, longTTL)
+func TestARunningObservationOutlastsRefusedCredentialsWithOneWarning(t *testing.T) {
+	o := newObserver(t, time.Second)
 	o.takeOver("hello")
 	o.disconnect()
-	for refused := 0; refused < 2; {
+	for end := time.Now().Add(2 * o.client.config.Timeout); time.Now().Before(end); {
 		if request := await(t, o.requests); request.Op == "hello" {
 			request.refuse("unauthorized")
-			refused++
 		}
+	}
+	o.log.expect(t, "the observer's credentials are refused")
+	for len(o.log) > 0 {
+		equal(t, strings.Contains(<-o.log, "observer"), false)
 	}
 	o.takeOver()
 	must(t, o.serve(2, ""))
 }
 
-func TestCredentialsThatStayRefusedEndAnObservation(t *testing.T) {
-	o := newObserver(t, time.Second)
-	o.takeOver("hello")
+func TestRefusedCredentialsEndAnObservationThatNeverReported(t *testing.T) {
+	s := newScript(t)
+	s.takeOver("hello")
+	ended := inBackground(func() error { return s.client.Observe(background, "a", func(Leader) {}) })
+	refusedWith(t, observer{s, nil, ended}.serve(1, "unauthorized"), "unauthorized")
+}
+
+func TestAWithdrawnPermissionEndsARunningObservation(t *testing.T) {
+	o := newObserver(t, longTTL)
 	o.disconnect()
-	refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+	for {
+		select {
+		case request := <-o.requests:
+			request.refuse("forbidden")
+		case err := <-o.ended:
+			refusedWith(t, err, "forbidden")
+			return
+		case <-time.After(testTimeout):
+			t.Fatal("timed out")
+		}
+	}
 }

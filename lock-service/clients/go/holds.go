@@ -7,15 +7,17 @@ import (
 	"time"
 )
 
-// This file makes a session's leases and the service's holds converge. Every hold that the client
-// learns of belongs to a lease, to a pending acquire or to a release. dropLocked is the only way
-// from the first two to the third, and a release ends only with its hold or its session.
+// This file makes a session's leases and the service's holds converge. The client releases a hold
+// only if the service named it in the answer to one of the client's requests, or reported it as
+// lost. Any other hold of the session belongs to someone who shares the session. dropLocked is the
+// way from a lease or a grant to a release, which ends only with its hold or its session.
 
 // A hold is the session's side of a [Lease]. It does not refer to the Lease, which the garbage
 // collector can therefore report as dropped.
 type hold struct {
 	grant
 	session *session
+	waiter  *waiter // or nil
 	// With a maximum hold time: how long, from when, and the timer that ends it.
 	maxHold time.Duration
 	since   time.Time
@@ -24,13 +26,14 @@ type hold struct {
 	// Guarded by session.mu.
 	cancels []context.CancelCauseFunc // of the contexts that end with the lease
 	lost    error
-	release *release // set when the lease ends, unless its session has ended
+	release *release // set when the lease ends, unless its session has ended or it is unconfirmed
 }
 
 // A release is repeated until its hold is gone.
 type release struct {
 	task
-	loss LossReason // why the hold ended otherwise, if that is known; guarded by session.mu
+	keep time.Duration // for which the lock stays taken
+	loss LossReason    // why the hold ended otherwise, if that is known; guarded by session.mu
 }
 
 // remainingLocked is the time for which the lease is certain. It acts on the time that has passed.
@@ -71,16 +74,13 @@ func (h *hold) endLocked(reason LossReason) {
 
 // dropLocked ends the lease of a hold, prevents a new one, and releases the hold. It does so even
 // if the service has reported the loss, because keep-alives list a loss until it is released.
-func (s *session) dropLocked(g grant, reason LossReason) {
+// It returns the release, or nil if the session has ended.
+func (s *session) dropLocked(g grant, reason LossReason) *release {
 	if s.loss != "" {
-		return
+		return nil
 	}
-	r := s.releases[g]
-	if r == nil {
-		r = &release{task: task{done: make(chan struct{})}}
-		s.releases[g] = r
-		go s.finishRelease(g, r)
-	}
+	r := s.startReleaseLocked(g, 0)
+	delete(s.unconfirmed, g)
 	if reason != "" {
 		r.loss = reason
 	}
@@ -89,18 +89,60 @@ func (s *session) dropLocked(g grant, reason LossReason) {
 			s.link.log.warn("lease lost", "lock", g.Lock, "token", g.Token, "reason", reason)
 		}
 		h.release = r
+		h.waiter.addLeftover(r.done)
 		h.endLocked(reason)
-		return
+		return r
 	}
 	for _, a := range s.pending {
 		if slices.Contains(a.locks, g.Lock) {
 			a.dropped = append(a.dropped, g)
 		}
 	}
+	return r
+}
+
+// startReleaseLocked returns the release of a hold, which it starts if there is none.
+func (s *session) startReleaseLocked(g grant, keep time.Duration) *release {
+	r := s.releases[g]
+	if r == nil {
+		r = &release{task: task{done: make(chan struct{})}, keep: keep}
+		s.releases[g] = r
+		go s.finishRelease(g, r)
+	}
+	return r
+}
+
+// endAfterKeeps ends the session for Close, and reports whether it was alive. It first waits for the
+// releases that keep their lock, which the service would otherwise free with the session.
+func (s *session) endAfterKeeps(timeout time.Duration) bool {
+	end := time.Now().Add(timeout)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for g, r := s.nextKeepLocked(); r != nil && s.remainingLocked() > 0; g, r = s.nextKeepLocked() {
+		if time.Until(end) <= 0 {
+			s.link.log.warn("closing although keeping a lock is not confirmed; its work may run again", "lock", g.Lock)
+			break
+		}
+		s.mu.Unlock()
+		sleep(time.Until(end), r.done, nil)
+		s.mu.Lock()
+	}
+	alive := s.remainingLocked() > 0
+	s.endLocked(Closed)
+	return alive
+}
+
+func (s *session) nextKeepLocked() (grant, *release) {
+	for g, r := range s.releases {
+		if r.keep > 0 {
+			return g, r
+		}
+	}
+	return grant{}, nil
 }
 
 func (s *session) finishRelease(g grant, r *release) {
-	err := s.repeatRelease(g)
+	err := s.repeatRelease(g, r.keep)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r.err = err; err != nil && r.loss != "" {
@@ -111,9 +153,14 @@ func (s *session) finishRelease(g grant, r *release) {
 }
 
 // repeatRelease tries until the hold or the session is gone. The token makes a new request id safe.
-func (s *session) repeatRelease(g grant) error {
-	for uncertain, logged := false, false; ; sleep(s.retryAfter(), s.ended, nil) {
+// The time spent on refusals counts towards keep, so a refusal to keep the lock ends in a plain release.
+func (s *session) repeatRelease(g grant, keep time.Duration) error {
+	keepEnd := time.Now().Add(keep)
+	for uncertain, logged := false, false; ; keep = time.Until(keepEnd) {
 		request := fields{"op": "release", "lock": g.Lock, "token": g.Token}
+		if keep > 0 {
+			request["keepMillis"] = millis(keep)
+		}
 		reply, unanswered, err := s.doNumbered(context.Background(), request)
 		switch {
 		case err == errSessionEnded && s.loss == SessionEnded && !uncertain && !unanswered:
@@ -135,41 +182,20 @@ func (s *session) repeatRelease(g grant) error {
 			s.link.log.warn("release failed; retrying", "lock", g.Lock, "token", g.Token, "error", err)
 		}
 		uncertain, logged = uncertain || unanswered, true
+		sleep(s.retryAfter(), s.ended, nil)
 	}
 }
 
-// foundLocked accounts for a hold that the service has reported. The service does not say which
-// request got it, so each pending acquire of that lock claims it until its own outcome is known.
+// foundLocked handles a hold that attach has listed. If it has no lease, it may be the grant of a
+// pending acquire whose event was lost, so those ask again.
 func (s *session) foundLocked(g grant) {
 	if s.leases[g] != nil || s.releases[g] != nil {
 		return
 	}
 	for _, a := range s.pending {
 		if slices.Contains(a.locks, g.Lock) {
-			a.claims = append(a.claims, g)
 			signal(a.recheck)
 		}
-	}
-	s.dropIfUnclaimedLocked(g)
-}
-
-// disclaimLocked gives up the oldest claims of an acquire.
-func (s *session) disclaimLocked(a *acquisition, count int) {
-	given := a.claims[:count]
-	a.claims = a.claims[count:]
-	for _, g := range given {
-		s.dropIfUnclaimedLocked(g)
-	}
-}
-
-func (s *session) dropIfUnclaimedLocked(g grant) {
-	for _, a := range s.pending {
-		if slices.Contains(a.claims, g) {
-			return
-		}
-	}
-	if s.leases[g] == nil {
-		s.dropLocked(g, "")
 	}
 }
 
@@ -216,11 +242,24 @@ func (s *session) attachLocked(c *conn) {
 func (s *session) checkEach(believed map[grant]bool) {
 	for g := range believed {
 		check := &call{build: fixed(fields{"op": "check", "lock": g.Lock, "token": g.Token})}
-		if reply, err := s.do(context.Background(), check); err != nil || !reply.Current {
-			s.mu.Lock()
+		reply, err := s.do(context.Background(), check)
+		s.mu.Lock()
+		if err != nil || !reply.OK {
+			s.doubtLocked(g)
+		} else if !reply.Current {
 			s.revokeLeaseLocked(g)
-			s.mu.Unlock()
 		}
+		s.mu.Unlock()
+	}
+}
+
+// doubtLocked ends a lease that may be lost. If its hold still exists, it goes on protecting the
+// work until the application releases the lease.
+func (s *session) doubtLocked(g grant) {
+	if h := s.leases[g]; h != nil {
+		s.link.log.warn("lease lost: the service does not confirm it", "lock", g.Lock, "token", g.Token, "reason", Revoked)
+		s.unconfirmed[g] = true
+		h.endLocked(Revoked)
 	}
 }
 

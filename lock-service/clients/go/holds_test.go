@@ -2,7 +2,6 @@ package holdfast
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"runtime"
 	"strings"
@@ -120,52 +119,69 @@ func TestAnEmptyListOfHoldsEndsEveryLease(t *testing.T) {
 	s.assertLost(lease, Revoked)
 }
 
-func TestALeaseThatCannotBeCheckedAfterOmittedLossesIsGivenUp(t *testing.T) {
-	s := newScript(t)
-	kept, refused := s.lease("a", 1), s.lease("b", 2)
-	s.keepAlive().answer(fields{"lostOmitted": 1})
-	for range 3 {
-		switch request := await(t, s.requests); request.Op + " " + request.Lock {
-		case "check a":
-			request.answer(fields{"current": true})
-		case "check b":
-			request.refuse("forbidden")
-		default:
-			equal(t, request.Op+" "+request.Lock, "release b")
-		}
-	}
-	s.assertLost(refused, Revoked)
-	must(t, kept.Context().Err())
+// assertNoRelease fails if the client has begun a release, or sends anything before an acquire.
+func (s script) assertNoRelease(of *Lease) {
+	s.t.Helper()
+	session := of.hold.session
+	session.mu.Lock()
+	releases := len(session.releases)
+	session.mu.Unlock()
+	equal(s.t, releases, 0)
+	s.lease("next", 99)
 }
 
-func TestAHoldThatNothingAccountsForIsReleased(t *testing.T) {
+func TestALeaseThatCannotBeCheckedIsLostButHeldUntilItsWorkEnds(t *testing.T) {
 	s := newScript(t)
 	kept := s.lease("a", 1)
-	s.reportHolds(fields{"lock": "a", "token": 1}, fields{"lock": "b", "token": 2})
-	equal(t, s.expect("release").Token, 2)
-	s.event(fields{"event": "granted", "requestId": 99, "lock": "c", "token": 3})
-	equal(t, s.expect("release").Token, 3)
+	work, done := s.run(background, "b", 2, KeepFor(time.Minute))
+	s.keepAlive().answer(fields{"lostOmitted": 1})
+	for range 2 {
+		if check := s.expect("check"); check.Lock == "a" {
+			check.answer(fields{"current": true})
+		} else {
+			check.refuse("forbidden")
+		}
+	}
+	await(t, work.ctx.Done())
+	s.assertNoRelease(kept)
+	work.result <- nil
+	is(t, await(t, done), ErrLeaseLost)
+	release := s.expect("release")
+	equal(t, release.Token, 2)
+	equal(t, release.KeepMillis, 0)
 	must(t, kept.Context().Err())
 }
 
-func TestAPendingAcquireAccountsForAHoldUntilItIsKnownToWait(t *testing.T) {
-	for _, answer := range []fields{{"result": "queued"}, {"token": 2, "repeated": true, "held": true}} {
-		t.Run(fmt.Sprint(answer), func(t *testing.T) {
-			s := newScript(t)
-			s.lease("b", 1)
-			acquiring := s.start(background, "a")
-			first := s.expect("acquire")
-			first.answer(fields{"result": "queued"})
-			s.reportHolds(fields{"lock": "b", "token": 1}, fields{"lock": "a", "token": 2})
-			again := s.expect("acquire")
-			equal(t, again.RequestID, first.RequestID)
-			if again.answer(answer); answer["token"] == nil {
-				equal(t, s.expect("release").Token, 2)
-			} else {
-				must(t, s.granted(acquiring).Context().Err())
-			}
-		})
-	}
+func TestHoldsThatOthersTookInTheSessionAreLeftAlone(t *testing.T) {
+	s := newScript(t)
+	kept := s.lease("a", 1)
+	acquiring := s.start(background, "b", Shared())
+	first := s.expect("acquire")
+	first.answer(fields{"result": "queued"})
+	s.event(fields{"event": "granted", "requestId": 99, "lock": "c", "token": 3})
+	s.event(fields{"event": "granted", "requestId": "text", "lock": "b", "token": 4})
+	s.reportHolds(fields{"lock": "a", "token": 1}, fields{"lock": "b", "token": 4}, fields{"lock": "c", "token": 3})
+	again := s.expect("acquire")
+	equal(t, again.RequestID, first.RequestID)
+	again.answer(fields{"token": 5, "repeated": true, "held": true})
+	equal(t, s.granted(acquiring).Token(), 5)
+	s.assertNoRelease(kept)
+	must(t, kept.Context().Err())
+}
+
+func TestAnUnknownOutcomeIsNotAcknowledgedUntilItsGrantIsKnown(t *testing.T) {
+	s := newScript(t)
+	ctx, cancel := context.WithCancel(background)
+	acquiring := s.start(ctx, "a")
+	abandoned := s.expect("acquire")
+	cancel()
+	is(t, await(t, acquiring).err, ErrOutcomeUnknown)
+	s.expect("release").refuse("invalid-request")
+	withdrawal := s.expect("cancelWait")
+	acquiring = s.start(background, "b")
+	equal(t, s.expect("acquire").Acknowledged, abandoned.RequestID)
+	withdrawal.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 5}}, "held": false})
+	equal(t, s.expect("release").Token, 5)
 }
 
 func TestAWaitThatIsReportedAsCancelledMayHaveBeenGranted(t *testing.T) {

@@ -8,9 +8,10 @@ import (
 
 // A Lease is one hold of a lock. It is safe for concurrent use.
 type Lease struct {
-	hold   *hold
-	client *Client // which is not dropped while its lease is in use
-	ctx    context.Context
+	hold     *hold
+	client   *Client // which is not dropped while its lease is in use
+	ctx      context.Context
+	deadline time.Time // the end of the maximum hold time, if there is one
 }
 
 // newLeaseLocked makes a lease of a hold. Its context has the values of base.
@@ -18,17 +19,21 @@ func newLeaseLocked(base context.Context, client *Client, h *hold) *Lease {
 	ctx, cancel := context.WithCancelCause(base)
 	h.cancels = append(h.cancels, cancel)
 	h.session.leases[h.grant] = h
+	lease := &Lease{hold: h, client: client, ctx: ctx}
 	if h.maxHold > 0 {
+		lease.deadline = h.since.Add(h.maxHold)
 		h.timer = time.AfterFunc(h.maxHold-age(h.since), func() { h.remaining() })
 	}
-	lease := &Lease{h, client, ctx}
 	runtime.SetFinalizer(lease, (*Lease).dropped)
 	return lease
 }
 
 // dropped only warns: a program may hold a lock until it exits without keeping the lease.
 func (l *Lease) dropped() {
-	if h := l.hold; h.remaining() > 0 {
+	h := l.hold
+	h.session.mu.Lock()
+	defer h.session.mu.Unlock()
+	if h.remainingLocked() > 0 || h.session.unconfirmed[h.grant] {
 		h.session.link.log.warn("a lease was garbage collected without Release; its lock stays held until Close",
 			"lock", h.Lock, "token", h.Token)
 	}
@@ -43,14 +48,22 @@ func (l *Lease) Token() int64 { return l.hold.Token }
 // Context returns a context that is cancelled when the lease is released or lost: before the
 // service can let the session expire, whatever the network does. After a loss, [context.Cause]
 // returns a [*LostError]. The context has the values of the one that acquired the lease, but is not
-// cancelled with it; [Client.Run] combines the two.
-func (l *Lease) Context() context.Context { return leaseContext{l.ctx, l} }
+// cancelled with it; [Client.Run] combines the two. With [MaxHold] it has a deadline.
+func (l *Lease) Context() context.Context { return leaseContext{l.ctx, l, l.deadline} }
 
 // A leaseContext reads the clock when it is asked. After a pause of the process, the application
 // may run before the timer that ends the lease.
 type leaseContext struct {
 	context.Context
-	held interface{ Remaining() time.Duration }
+	held     interface{ Remaining() time.Duration }
+	deadline time.Time
+}
+
+func (c leaseContext) Deadline() (time.Time, bool) {
+	if outer, ok := c.Context.Deadline(); c.deadline.IsZero() || ok && outer.Before(c.deadline) {
+		return outer, ok
+	}
+	return c.deadline, true
 }
 
 func (c leaseContext) Done() <-chan struct{} {
@@ -80,10 +93,17 @@ func (l *Lease) AtRisk() <-chan struct{} {
 //
 // It returns a [*LostError] if the lease was lost before, and [ErrOutcomeUnknown] if ctx or the
 // request timeout ends first. Either way, the client repeats the release until the hold is gone. A
-// second call waits for the same release.
-func (l *Lease) Release(ctx context.Context) error {
+// second call waits for the same release. Release a lost lease too: its hold may still exist.
+func (l *Lease) Release(ctx context.Context) error { return l.ReleaseAndKeep(ctx, 0) }
+
+// ReleaseAndKeep is [Lease.Release], but the lock stays taken for the time keep, at most a day, even
+// if the process exits. It fails if the lease was released before without being kept.
+func (l *Lease) ReleaseAndKeep(ctx context.Context, keep time.Duration) error {
 	defer runtime.KeepAlive(l)
-	r, lost := l.beginRelease()
+	if err := checkKeep(keep); err != nil {
+		return err
+	}
+	r, lost := l.beginRelease(keep)
 	if lost != nil {
 		return lost
 	}
@@ -95,21 +115,27 @@ func (l *Lease) Release(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	if isClosed(r.done) {
+		if r.err == nil && keep > 0 && r.keep == 0 {
+			return invalid("%q cannot be kept, because it has already been released", l.Lock())
+		}
 		return r.err
 	}
-	if _, lost := l.beginRelease(); lost != nil {
+	if _, lost := l.beginRelease(keep); lost != nil {
 		return lost
 	}
 	return link.interruption(ctx, ErrOutcomeUnknown, "the release is not confirmed yet and continues in the background")
 }
 
 // beginRelease returns the release of the lease, or its loss.
-func (l *Lease) beginRelease() (*release, error) {
+func (l *Lease) beginRelease(keep time.Duration) (*release, error) {
 	h := l.hold
 	h.session.mu.Lock()
 	defer h.session.mu.Unlock()
 	if h.remainingLocked() > 0 {
+		h.session.startReleaseLocked(h.grant, keep)
 		h.session.dropLocked(h.grant, "")
+	} else if h.session.unconfirmed[h.grant] {
+		h.waiter.addLeftover(h.session.dropLocked(h.grant, "").done)
 	}
 	if r := h.release; h.lost == nil && r.loss != "" { // reported after the release began
 		return r, &LostError{h.Lock, r.loss}

@@ -14,11 +14,25 @@ type Leases struct {
 }
 
 // AcquireAll waits for several exclusive locks and gets all of them or none, so calls that name
-// them in different orders cannot deadlock. The service allows 64. Otherwise as [Client.Acquire].
+// them in different orders cannot deadlock. A repeated name counts once, and the service allows 64.
+// Otherwise as [Client.Acquire].
 func (c *Client) AcquireAll(ctx context.Context, names []string, options ...Option) (*Leases, error) {
-	t := newTerms(slices.Clone(names), options)
-	if len(names) < 1 || len(names) > locksMax {
-		return nil, invalid("there must be 1 to %d names; there are %d", locksMax, len(names))
+	return c.acquireAll(ctx, newTerms(distinct(names), options))
+}
+
+// distinct returns the names in the order of their first appearance.
+func distinct(names []string) []string {
+	seen := make(map[string]bool, len(names))
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		repeated := seen[name]
+		seen[name] = true
+		return repeated
+	})
+}
+
+func (c *Client) acquireAll(ctx context.Context, t *terms) (*Leases, error) {
+	if len(t.locks) < 1 || len(t.locks) > locksMax {
+		return nil, invalid("there must be 1 to %d distinct names; there are %d", locksMax, len(t.locks))
 	}
 	if !t.isExclusive() {
 		return nil, invalid("several locks at once must be exclusive; remove Shared or Semaphore")
@@ -63,7 +77,7 @@ func (l *Leases) Lease(name string) *Lease {
 
 // Context is as [Lease.Context], and is cancelled when any of the leases ends. The other locks stay
 // held until they are released.
-func (l *Leases) Context() context.Context { return leaseContext{l.ctx, l} }
+func (l *Leases) Context() context.Context { return leaseContext{l.ctx, l, l.leases[0].deadline} }
 
 // Remaining returns the least [Lease.Remaining].
 func (l *Leases) Remaining() time.Duration {
@@ -78,15 +92,21 @@ func (l *Leases) Remaining() time.Duration {
 func (l *Leases) AtRisk() <-chan struct{} { return l.leases[0].AtRisk() }
 
 // Release releases all the locks as [Lease.Release] does, and joins the distinct errors.
-func (l *Leases) Release(ctx context.Context) error {
+func (l *Leases) Release(ctx context.Context) error { return l.ReleaseAndKeep(ctx, 0) }
+
+// ReleaseAndKeep is [Lease.ReleaseAndKeep] for all the locks.
+func (l *Leases) ReleaseAndKeep(ctx context.Context, keep time.Duration) error {
+	if err := checkKeep(keep); err != nil {
+		return err
+	}
 	for _, lease := range l.leases {
-		_, _ = lease.beginRelease()
+		_, _ = lease.beginRelease(keep)
 	}
 	ctx, cancel := withTimeout(ctx, l.leases[0].client.config.Timeout)
 	defer cancel()
 	var errs []error
 	for _, lease := range l.leases {
-		err := lease.Release(ctx)
+		err := lease.ReleaseAndKeep(ctx, keep)
 		if err != nil && !slices.ContainsFunc(errs, func(it error) bool { return it.Error() == err.Error() }) {
 			errs = append(errs, err)
 		}

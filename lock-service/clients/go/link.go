@@ -32,6 +32,7 @@ type link struct {
 
 	mu         sync.Mutex
 	token      string
+	tokenFile  *reloaded[string] // the source of token, if any
 	conn       *conn
 	cluster    string
 	members    []string
@@ -74,9 +75,9 @@ type call struct {
 
 func fixed(request fields) func() fields { return func() fields { return request } }
 
-func newLink(config *Config, onEvent func(*conn, *message)) *link {
-	l := &link{config: config, log: &logger{target: config.Logger}, token: config.Token, onEvent: onEvent, troubles: map[string]string{}}
-	l.dialer = &dialer{tls: config.TLS, lookUp: net.DefaultResolver.LookupHost, names: map[string]*resolvedName{}}
+func newLink(config *Config, log *logger, files credentials, onEvent func(*conn, *message)) *link {
+	l := &link{config: config, log: log, token: config.Token, tokenFile: files.token, onEvent: onEvent, troubles: map[string]string{}}
+	l.dialer = &dialer{tls: config.TLS, files: files, lookUp: net.DefaultResolver.LookupHost, names: map[string]*resolvedName{}}
 	l.ctx, l.stop = context.WithCancel(context.Background())
 	l.step = max(200*time.Millisecond, min(config.TTL/8, config.Timeout/4, 2*time.Second))
 	return l
@@ -183,16 +184,24 @@ func (l *link) interruption(ctx context.Context, kind error, what string) error 
 func (l *link) setToken(token string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.token = token
+	l.token, l.tokenFile = token, nil
 	if l.isConnected() && l.conn.token != token {
 		l.conn.close(errTokenReplaced)
 		l.rounds, l.untried = 0, []string{l.conn.address}
 	}
 }
 
+// currentToken reads the token file, if there is one. An open connection keeps its token.
 func (l *link) currentToken() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if file := l.tokenFile; file != nil {
+		l.mu.Unlock()
+		token := file.get()
+		if l.mu.Lock(); l.tokenFile != nil {
+			l.token = token
+		}
+	}
 	return l.token
 }
 

@@ -21,12 +21,12 @@ const (
 )
 
 type received struct {
-	ID, RequestID, Acknowledged, Session, TTLMillis, HoldMillis, Watch int64
-	Op, Nonce, Lock                                                    string
-	Token                                                              int64           `json:"-"`
-	AnyToken                                                           json.RawMessage `json:"token"` // a fencing token, or the bearer token of hello
-	cluster                                                            string
-	socket                                                             net.Conn
+	ID, RequestID, Acknowledged, Session, TTLMillis, HoldMillis, KeepMillis, Watch int64
+	Op, Nonce, Lock, Waiter                                                        string
+	Token                                                                          int64           `json:"-"`
+	AnyToken                                                                       json.RawMessage `json:"token"` // a fencing token, or the bearer token of hello
+	cluster                                                                        string
+	socket                                                                         net.Conn
 }
 
 // A scriptedPeer lets the test choose answers, in orders that real peers rarely produce. It answers

@@ -67,7 +67,7 @@ func (l *link) addressesExcept(excluded string) []string {
 // askForLeader waits until the peer at address names a leader other than the silent peer, and returns
 // the leader's address. That is empty if ctx or the connection ends first.
 func (l *link) askForLeader(ctx context.Context, address string, silent *conn) (leader string) {
-	c, err := l.dialer.dial(l.ctx, address, silent.token, probeConnectTimeout)
+	c, err := l.dialer.dial(l.ctx, address, l.currentToken(), probeConnectTimeout)
 	if err != nil {
 		return ""
 	}

@@ -386,8 +386,7 @@ func TestBadArgumentsAreNamed(t *testing.T) {
 	_, lead := worker()
 	for text, err := range map[string]error{
 		"from 1ms to 365 days":      acquire("a", MaxHold(0)),
-		"1 to 256 names":            acquireAll(nil),
-		`"a" is named twice`:        acquireAll([]string{"a", "b", "a"}),
+		"1 to 256 distinct names":   acquireAll(nil),
 		"at once must be exclusive": acquireAll([]string{"a", "b"}, Shared()),
 		"lock must be exclusive":    s.client.Lead(background, "a", "", lead, Shared()),
 		"must not be nil":           s.client.Run(background, "a", nil),

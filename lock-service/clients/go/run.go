@@ -3,6 +3,7 @@ package holdfast
 import (
 	"context"
 	"errors"
+	"time"
 )
 
 // Run acquires a lock as [Client.Acquire] does, calls work, and releases the lock when work returns
@@ -10,17 +11,23 @@ import (
 // alone does not release the lock.
 //
 // Run returns the error of work, joined with a [*LostError] if the lease was lost, even if work
-// returned nil. A release that is not confirmed within a third of the timeout is no error: the lease
-// was valid to the end of the work, and the release continues in the background.
+// returned nil. A release that is not confirmed within a third of the timeout, or all of it with
+// [KeepFor], is only logged: the lease was valid to the end of the work, and the release continues
+// in the background.
+//
+// If calls of Run, RunAll and Lead that are nested in one goroutine would wait for ever, for
+// themselves or for those of other goroutines or processes, the last one fails with [ErrDeadlock].
 func (c *Client) Run(ctx context.Context, name string, work func(context.Context, *Lease) error, options ...Option) error {
 	if work == nil {
 		return errNoWork
 	}
-	lease, err := c.Acquire(ctx, name, options...)
+	t := newTerms([]string{name}, options)
+	defer c.enterBlock(t)()
+	lease, err := c.acquireOne(ctx, t)
 	if err != nil {
 		return err
 	}
-	return joinLoss(c.runUnder(ctx, []*Lease{lease}, func(ctx context.Context) error { return work(ctx, lease) }))
+	return joinLoss(c.runUnder(ctx, t, []*Lease{lease}, func(ctx context.Context) error { return work(ctx, lease) }))
 }
 
 // RunAll is [Client.Run] for the locks of [Client.AcquireAll].
@@ -28,32 +35,51 @@ func (c *Client) RunAll(ctx context.Context, names []string, work func(context.C
 	if work == nil {
 		return errNoWork
 	}
-	all, err := c.AcquireAll(ctx, names, options...)
+	t := newTerms(distinct(names), options)
+	defer c.enterBlock(t)()
+	all, err := c.acquireAll(ctx, t)
 	if err != nil {
 		return err
 	}
-	return joinLoss(c.runUnder(ctx, all.leases, func(ctx context.Context) error { return work(ctx, all) }))
+	return joinLoss(c.runUnder(ctx, t, all.leases, func(ctx context.Context) error { return work(ctx, all) }))
 }
 
 var errNoWork = invalid("the function must not be nil")
 
 // runUnder calls work under ctx and the leases, and releases them. It returns a loss separately,
 // because the error of work may be the loss of another lease.
-func (c *Client) runUnder(ctx context.Context, leases []*Lease, work func(context.Context) error) (err, lost error) {
+func (c *Client) runUnder(ctx context.Context, t *terms, leases []*Lease, work func(context.Context) error) (err, lost error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	held := newLeases(ctx, leases...)
+	succeeded := false // also after a panic or runtime.Goexit
 	defer func() {
-		ctx, cancel := withTimeout(context.Background(), c.config.Timeout/3)
-		defer cancel()
-		var loss *LostError
-		if unreleased := held.Release(ctx); errors.As(unreleased, &loss) {
-			lost = loss
-		} else if unreleased != nil {
-			c.link.log.warn("the work has ended, but its release is not confirmed", "lock", leases[0].Lock(), "error", unreleased)
+		if succeeded || t.keepsAfterFailure {
+			lost = c.releaseAfterWork(held, t.keep)
+		} else {
+			lost = c.releaseAfterWork(held, 0)
 		}
 	}()
-	return work(held.Context()), nil
+	err = work(held.Context())
+	succeeded = err == nil
+	return err, nil
+}
+
+// releaseAfterWork returns a loss, and logs any other failure.
+func (c *Client) releaseAfterWork(held *Leases, keep time.Duration) error {
+	timeout, failed := c.config.Timeout/3, "its release is not confirmed"
+	if keep > 0 {
+		timeout, failed = c.config.Timeout, "may run again: keeping its lock is not confirmed"
+	}
+	ctx, cancel := withTimeout(context.Background(), timeout)
+	defer cancel()
+	var loss *LostError
+	if err := held.ReleaseAndKeep(ctx, keep); errors.As(err, &loss) {
+		return loss
+	} else if err != nil {
+		c.link.log.warn("the work has ended, but "+failed, "lock", held.leases[0].Lock(), "error", err)
+	}
+	return nil
 }
 
 func joinLoss(err, lost error) error {
@@ -74,14 +100,16 @@ func (c *Client) Lead(ctx context.Context, name, value string, lead func(context
 	if lead == nil {
 		return errNoWork
 	}
-	if !newTerms(nil, options).isExclusive() {
+	t := newTerms([]string{name}, options)
+	defer c.enterBlock(t)()
+	if !t.isExclusive() {
 		return invalid("a leader's lock must be exclusive; remove Shared or Semaphore")
 	}
 	for ; ctx.Err() == nil; sleep(jitter(c.link.step), ctx.Done(), c.link.ctx.Done()) {
-		lease, err := c.campaign(ctx, name, value, options)
+		lease, err := c.campaign(ctx, t, value)
 		switch {
 		case err == nil:
-			err, lost := c.runUnder(ctx, []*Lease{lease}, func(ctx context.Context) error { return lead(ctx, lease) })
+			err, lost := c.runUnder(ctx, t, []*Lease{lease}, func(ctx context.Context) error { return lead(ctx, lease) })
 			if lost == nil && (err != nil || ctx.Err() == nil) {
 				return err
 			} else if lost != nil {

@@ -180,3 +180,23 @@ func TestALeaderLoopEndsAtALastingRefusal(t *testing.T) {
 	must(t, s.client.Close())
 	is(t, s.client.Lead(background, "a", "", lead), ErrClosed)
 }
+
+func TestTheMaximumHoldIsTheDeadlineUnlessTheCallersIsEarlier(t *testing.T) {
+	s := newScript(t)
+	deadline := func(ctx context.Context) time.Time { at, _ := ctx.Deadline(); return at }
+	unbounded, _ := s.run(background, "a", 1)
+	_, bounded := unbounded.ctx.Deadline()
+	equal(t, bounded, false)
+
+	before := time.Now()
+	outer, _ := s.run(background, "b", 2, MaxHold(time.Hour))
+	end := deadline(outer.ctx)
+	equal(t, !end.Before(before.Add(time.Hour)) && time.Until(end) <= time.Hour, true)
+	equal(t, deadline(outer.lease.Context()), end)
+
+	longer, _ := s.run(outer.ctx, "c", 3, MaxHold(2*time.Hour))
+	equal(t, deadline(longer.ctx), end)
+	equal(t, deadline(longer.lease.Context()).After(end), true)
+	shorter, _ := s.run(outer.ctx, "d", 4, MaxHold(time.Minute))
+	equal(t, deadline(shorter.ctx).Before(end), true)
+}

@@ -148,3 +148,15 @@ func TestAnObserverSeesEachLeader(t *testing.T) {
 	cancel()
 	is(t, await(t, ended), context.Canceled)
 }
+
+func TestARepeatedNameCountsOnce(t *testing.T) {
+	client, name := realClient(t)
+	a, b := name+"a", name+"b"
+	for _, names := range [][]string{{a, a}, {b, a, b}, strings.Fields(strings.Repeat(a+" ", locksMax+1))} {
+		given := fmt.Sprint(names)
+		must(t, client.RunAll(background, names, func(ctx context.Context, all *Leases) error {
+			return all.Lease(a).Publish(ctx, "held")
+		}, Wait(0)))
+		equal(t, fmt.Sprint(names), given)
+	}
+}

@@ -32,6 +32,7 @@ type session struct {
 	lostOmitted      int64
 	lossesUnreported bool // the next attach must find losses that no keep-alive lists
 	leases           map[grant]*hold
+	unconfirmed      map[grant]bool // holds of lost leases that the application has yet to release
 	pending          map[int64]*acquisition
 	releases         map[grant]*release
 	lastNumber       int64
@@ -49,6 +50,7 @@ func startSession(l *link, opened *message, cluster string, sent time.Time) *ses
 		renewed:     sent,
 		atRisk:      make(chan struct{}),
 		leases:      map[grant]*hold{},
+		unconfirmed: map[grant]bool{},
 		pending:     map[int64]*acquisition{},
 		releases:    map[grant]*release{},
 		openNumbers: map[int64]bool{},
@@ -94,10 +96,12 @@ func (s *session) remainingLocked() time.Duration {
 	return left
 }
 
-func (s *session) hasLeases() bool {
+// hasHolds reports whether the end of the session would free a lock that should stay taken.
+func (s *session) hasHolds() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.leases) > 0
+	_, keeping := s.nextKeepLocked()
+	return len(s.leases)+len(s.unconfirmed) > 0 || keeping != nil
 }
 
 func (s *session) end(reason LossReason) {
@@ -117,6 +121,7 @@ func (s *session) endLocked(reason LossReason) {
 	for _, h := range s.leases {
 		h.endLocked(reason)
 	}
+	clear(s.unconfirmed)
 	close(s.ended)
 	if lost := s.link.config.OnSessionLost; lost != nil && reason != Closed {
 		go lost()
@@ -242,9 +247,7 @@ func (s *session) event(c *conn, event *message) {
 		s.attachLocked(c)
 	case event.Event == "granted" || event.Event == "grantedAll" || event.Event == "waitEnded":
 		if a := s.pending[event.RequestID]; a == nil {
-			for _, g := range event.grants(event.Lock) {
-				s.dropIfUnclaimedLocked(g)
-			}
+			return // The withdrawal finds the grant of a caller that has gone.
 		} else if event.Reason == "cancelled" { // Its result may be a grant that is no longer stored.
 			signal(a.recheck)
 		} else if len(a.outcome) == 0 {
