@@ -166,6 +166,7 @@ public final class HtmlReport {
     if (evidence instanceof Evidence.Witness witness) {
       writeIds(json, "order", shownOf(witness.order(), shown));
     } else if (evidence instanceof Evidence.Counterexample counterexample) {
+      writeIds(json, "order", shownOf(counterexample.prefix().order(), shown));
       writeCounterexample(json, counterexample);
     } else if (evidence instanceof Evidence.Undecided undecided) {
       json.writeStringField("undecided", undecided.explanation());

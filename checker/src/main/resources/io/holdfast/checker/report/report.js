@@ -101,7 +101,7 @@ function story(partition) {
   return element("ol", { className: "story" }, ...partition.story.map(([id, caption, text]) => {
     const o = byId.get(id);
     if (!o) return element("li", { textContent: text });
-    const role = id === accused(partition) ? " accused" : id === partition.decisive ? " decisive" : "";
+    const role = id === accused(partition) ? " accused" : id === partition.decisive ? " decisive" : o.outcome === "fail" || o.outcome === "not_done" ? " refused" : "";
     const bar = element("button", { className: "bar" + role, type: "button", textContent: caption, title: "Show in the timeline" });
     const from = place(o.invoked);
     bar.style.marginLeft = from + "%";
@@ -230,9 +230,7 @@ function select(partition) {
   document.getElementById("key-select").value = String(data.partitions.indexOf(partition));
   const whole = data.partitionCount === 1;
   const shown = operations.filter((o) => whole || o.key === partition.key);
-  const order = partition.order || partition.prefix || [];
-  const base = partition.prefixLength ? partition.prefixLength - order.length : 0;
-  timeline.show(shown, contradicting(partition), order, base + 1, bands);
+  timeline.show(shown, contradicting(partition), partition.order || [], partition.story && accused(partition), bands);
   writeWhy(partition);
   writeEvidence(partition);
   showDetails(null);

@@ -93,6 +93,25 @@ function floorIndex(values, value) {
   return low;
 }
 
+/** Pixels between two linearization points, and between a point and the ends of its bar, where they fit. */
+const POINT_GAP = 5;
+
+/**
+ * For bars in linearization order, a point in each, never left of the one before. They lie as far right
+ * as possible, where no label is. A bar without a completion ends at Infinity.
+ */
+function linearizationPoints(bars) {
+  const points = [];
+  for (const { start } of bars) points.push(Math.max(start, points.length ? points[points.length - 1] : -Infinity));
+  let next = Infinity;
+  for (let i = bars.length - 1; i >= 0; i--) {
+    const latest = Math.min(bars[i].end, next);
+    const gap = Math.min(POINT_GAP, (latest - points[i]) / 2);
+    next = points[i] = latest === Infinity ? points[i] + POINT_GAP : Math.max(points[i], latest - gap);
+  }
+  return points;
+}
+
 /** The axis on which a position is a time. */
 const TRUE_TIME = { position: (time) => time, start: (o) => o.invoked, end: (o) => o.returned };
 
@@ -160,17 +179,23 @@ class Timeline {
     this.matches = new Set();
     this.contradicting = new Set();
     this.places = new Map();
+    this.order = [];
     this.laneHeight = 30;
     this.left = 92;
     this.top = 50;
     this.listen();
   }
 
-  /** Shows other operations; they must be sorted by invocation. Places count from firstPlace. */
-  show(operations, contradicting, order, firstPlace, bands) {
+  /**
+   * Shows other operations; they must be sorted by invocation. The order has the ids of those that were
+   * linearized, and the accused one, if there is one, cannot follow them.
+   */
+  show(operations, contradicting, order, accused, bands) {
     this.operations = operations;
     this.contradicting = new Set(contradicting);
-    this.places = new Map(order.map((id, index) => [id, firstPlace + index]));
+    this.places = new Map(order.map((id, index) => [id, index + 1]));
+    this.order = operations.filter((o) => this.places.has(o.id)).sort((a, b) => this.places.get(a.id) - this.places.get(b.id));
+    this.accused = operations.find((o) => o.id === accused && !this.places.has(o.id));
     this.bands = bands;
     this.picked = null;
     this.stackRows();
@@ -189,7 +214,7 @@ class Timeline {
   layOut() {
     if (this.compressed) {
       const context = prepareCanvas(this.canvas, this.height || 120);
-      const labelWidth = (o) => Math.min(LABEL_MAX, Math.max(28, context.measureText(this.label(o)).width + 10));
+      const labelWidth = (o) => Math.min(LABEL_MAX, Math.max(28, context.measureText(o.text).width + 18));
       this.axis = new CompressedAxis(this.operations, labelWidth);
       this.first = 0;
       this.last = this.axis.length;
@@ -199,11 +224,6 @@ class Timeline {
     this.first = this.operations.length ? this.operations[0].invoked : 0;
     this.last = this.operations.reduce((last, o) => Math.max(last, this.reach(o)), this.first + 1);
     this.last += (this.last - this.first) * 0.01;
-  }
-
-  label(o) {
-    const place = this.places.get(o.id);
-    return (place ? place + "  " : "") + o.text;
   }
 
   /** The position of the completion, or of the invocation if there is none. */
@@ -343,6 +363,7 @@ class Timeline {
     context.clip();
     this.drawn = [];
     for (const o of visible) this.drawOperation(context, width, o);
+    this.drawOrder(context);
     context.restore();
     this.canvas.dataset.from = String(this.from);
     this.canvas.dataset.to = String(this.to);
@@ -471,6 +492,38 @@ class Timeline {
     this.drawn.push({ o, x, end: x + wide, y, bottom: y + high });
   }
 
+  /** The order that was found, as a line through the bars; dashed to the operation that cannot follow it. */
+  drawOrder(context) {
+    const all = this.accused ? this.order.concat(this.accused) : this.order;
+    const xs = linearizationPoints(all.map((o) => (
+      { start: this.x(this.axis.start(o)), end: o.returned === null ? Infinity : this.x(this.axis.end(o)) })));
+    const boxes = new Map(this.drawn.map((box) => [box.o, box]));
+    this.points = all.map((o, i) => ({ o, x: xs[i], box: boxes.get(o) })).filter((point) => point.box);
+    // Where the points are closer than their strokes are wide, a thick line would hide the bars.
+    const dense = this.points.length > this.width() / POINT_GAP;
+    context.lineWidth = dense ? 0.5 : 1.5;
+    this.points.forEach(({ o, x, box }, i) => {
+      const before = this.points[i - 1];
+      context.strokeStyle = colour(o === this.accused ? "bad" : "ink");
+      context.beginPath();
+      context.moveTo(x, box.y - 2);
+      context.lineTo(x, box.bottom + 2);
+      context.stroke();
+      if (!before) return;
+      const [from, to] = before.box.y < box.y ? [before.box.bottom + 2, box.y - 2]
+        : before.box.y > box.y ? [before.box.y - 2, box.bottom + 2] : [box.bottom + 2, box.bottom + 2];
+      context.globalAlpha = o === this.accused ? 1 : 0.55;
+      context.setLineDash(o === this.accused ? [4, 3] : []);
+      context.beginPath();
+      context.moveTo(before.x, from);
+      context.lineTo(x, to);
+      context.stroke();
+      context.setLineDash([]);
+      context.globalAlpha = 1;
+    });
+    context.lineWidth = 1;
+  }
+
   drawText(context, o, x, y, wide, high) {
     const visible = Math.max(x, this.left);
     const room = x + wide - visible;
@@ -481,7 +534,7 @@ class Timeline {
     context.beginPath();
     context.rect(visible, y, room - 3, high);
     context.clip();
-    context.fillText(this.label(o), visible + 4, y + high / 2 + 4);
+    context.fillText(o.text, visible + 4, y + high / 2 + 4);
     context.restore();
   }
 

@@ -94,6 +94,7 @@ class HtmlReportTest {
   List<DynamicTest> inARealBrowser() {
     return Browser.ifInstalled(
         dynamicTest("the contradiction is readable at once", this::contradictionIsReadable),
+        dynamicTest("the order is a line through the bars", this::orderIsALine),
         dynamicTest("keyboard, wheel and search move the timeline", this::timelineIsUsable),
         dynamicTest("every bar of a sparse run has its label", this::sparseRunIsLabelled),
         dynamicTest("no size of window makes the page scroll sideways", this::everySizeFits));
@@ -112,6 +113,31 @@ class HtmlReportTest {
         .contains("Minimal counterexample", "Longest linearizable prefix", "held by process 1");
     assertThat(browser.evaluate("timeline.contradicting.size")).isEqualTo("2");
     assertThat(browser.evaluate("timeline.bands.map((b) => b.name).join()")).contains("partition");
+    assertThat(browser.complaints()).isEmpty();
+  }
+
+  private void orderIsALine() throws Exception {
+    Browser browser = browse();
+    assertThat(browser.evaluate("timeline.points.slice(-3).map((point) => point.o.id).join()"))
+        .isEqualTo("37,40,41");
+    HistoryBuilder builder = new HistoryBuilder();
+    for (int process = 0; process < 4; process++) {
+      builder.invoke(process, "write", "", process, 1_000 * process);
+    }
+    for (int process = 0; process < 3; process++) {
+      builder.ok(process, null, 4_000 + 1_000 * process);
+    }
+    browser.visit(write(builder.build(), valid("", 2, 0, 3, 1)).toUri(), 1280, 900);
+    for (int axis = 0; axis < 2; axis++) {
+      assertThat(browser.evaluate("timeline.points.map((point) => point.o.id).join()"))
+          .isEqualTo("2,0,3,1");
+      String insideAndAscending =
+          """
+          timeline.points.every(({x, box}, i, all) =>
+            box.x < x && x < box.end && (i === 0 || all[i - 1].x < x))""";
+      assertThat(browser.evaluate(insideAndAscending)).isEqualTo("true");
+      browser.evaluate("document.getElementById('true-time').click()");
+    }
     assertThat(browser.complaints()).isEmpty();
   }
 
@@ -159,7 +185,7 @@ class HtmlReportTest {
     String unlabelled =
         """
         timeline.drawn.filter((bar) => bar.end - bar.x
-          < timeline.canvas.getContext('2d').measureText(timeline.label(bar.o)).width).length""";
+          < timeline.canvas.getContext('2d').measureText(bar.o.text).width).length""";
     String emptyLanes =
         "timeline.lanes.size - new Set(timeline.drawn.map((bar) => bar.o.process)).size";
     assertThat(browser.evaluate("timeline.drawn.length > 10 && timeline.lanes.size < 12"))
