@@ -5,9 +5,10 @@ import java.time.Duration;
 /**
  * The budgets and options of a check.
  *
- * @param timeLimit the time after which undecided partitions stay unknown
- * @param explanationLimit time for the explanation of an invalid verdict; the best one found by
- *     then is used. Zero for the verdict alone
+ * @param timeLimit bounds the whole check, explanations included, except for a call of the model
+ *     that is in progress. Partitions that are undecided by then stay unknown
+ * @param explanationLimit time for shortening the explanations of invalid partitions, within the
+ *     time limit; the best one found by then is used. Zero for the verdict alone
  * @param memoryLimitBytes heap that the searches may hold together, besides the history
  * @param threads how many partitions are checked in parallel, at least 1
  * @param failFast whether the first invalid partition ends the check of the others

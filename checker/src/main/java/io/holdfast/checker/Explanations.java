@@ -6,6 +6,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.search.MemoryBudget;
 import io.holdfast.checker.search.PartitionSearch;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import java.util.Optional;
@@ -21,29 +22,38 @@ final class Explanations {
 
   /** A minimal counterexample if the search soon refutes the history too, else the finding. */
   static <S> Counterexample of(
-      Finding finding,
-      Supplier<Replay.Route> goodPrefix,
-      Partition<S> partition,
-      long deadlineNanos) {
+      Finding finding, Supplier<Replay.Route> goodPrefix, Partition<S> partition, Deadline soon) {
     Model<S> model = partition.model();
     History history = partition.history();
     int[] ids = partition.ids();
-    return bySearch(model, history, ids, partition.budget(), deadlineNanos)
+    return refuted(model, history, ids, partition.budget())
+        .map(search -> search.counterexample(soon))
         .filter(Counterexample::minimalProven)
         .orElseGet(() -> finding.counterexample(model, history, ids, goodPrefix.get()));
   }
 
-  /** The counterexample of a short search; empty if that does not refute the operations. */
-  static <S> Optional<Counterexample> bySearch(
-      Model<S> model, History history, int[] ids, MemoryBudget budget, long deadlineNanos) {
+  /** A short search that has refuted the operations, if it could. */
+  static <S> Optional<PartitionSearch<S>> refuted(
+      Model<S> model, History history, int[] ids, MemoryBudget budget) {
     if (ids.length > SEARCHED_MAX) {
       return Optional.empty();
     }
     PartitionSearch<S> search = new PartitionSearch<>(model, history, ids, budget);
-    Optional<Conclusion> found = search.run(STEPS_MAX + STEPS_PER_OPERATION_MAX * ids.length);
+    Optional<Conclusion> found = search.run(stepsMax(ids));
     search.abandon();
-    return found
-        .filter(conclusion -> conclusion == Conclusion.INVALID)
-        .map(invalid -> search.counterexample(deadlineNanos));
+    return found.filter(conclusion -> conclusion == Conclusion.INVALID).map(invalid -> search);
+  }
+
+  /** As much of an order of the partition as a short search finds. */
+  static <S> int[] longestOrder(Partition<S> partition) {
+    int[] ids = partition.ids();
+    return ids.length > SEARCHED_MAX
+        ? new int[0]
+        : new PartitionSearch<>(partition.model(), partition.history(), ids, partition.budget())
+            .longestOrder(stepsMax(ids));
+  }
+
+  private static long stepsMax(int[] ids) {
+    return STEPS_MAX + STEPS_PER_OPERATION_MAX * ids.length;
   }
 }

@@ -10,13 +10,15 @@ import io.holdfast.checker.model.LockForm;
 import io.holdfast.checker.model.LockRules;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.search.MemoryBudget;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +32,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinearizabilityChecker {
   private final CheckOptions options;
+  private final LongSupplier clock;
+
+  /** The deadline of all its checks; {@code null} if each has its own. */
+  private final @Nullable Deadline shared;
 
   /** A checker with these budgets. */
   public LinearizabilityChecker(CheckOptions options) {
+    this(options, System::nanoTime, null);
+  }
+
+  LinearizabilityChecker(CheckOptions options, LongSupplier clock, @Nullable Deadline shared) {
     this.options = options;
+    this.clock = clock;
+    this.shared = shared;
+  }
+
+  /** A checker whose checks share one time limit, which starts now. */
+  public LinearizabilityChecker withSharedTimeLimit() {
+    return new LinearizabilityChecker(options, clock, Deadline.after(options.timeLimit(), clock));
   }
 
   /**
@@ -43,49 +60,40 @@ public final class LinearizabilityChecker {
    * @throws HistoryException if the model does not understand one of its operations
    */
   public <S> Verdict check(Model<S> model, History recorded) {
-    long began = System.nanoTime();
-    History history = Review.of(model, recorded).history();
-    LockRules rules = model instanceof ForcedOrderModel lock ? lock.forcedOrder() : null;
-    demandTimes(model, rules, history);
-    boolean hasForm = demandKnownOperations(model, rules, history);
+    long began = clock.getAsLong();
+    Deadline deadline = shared != null ? shared : Deadline.after(options.timeLimit(), clock);
+    // Once the deadline has passed, the schedule begins no partition.
+    Reviewed reviewed =
+        deadline.run(() -> review(model, recorded)).orElse(new Reviewed(recorded, false));
+    History history = reviewed.history();
     MemoryBudget budget = new MemoryBudget(options.memoryLimitBytes());
     Function<Partition<S>, List<Procedure>> choice =
         options.forcedOrder()
-            ? partition -> Procedures.withShortcuts(partition, hasForm)
+            ? partition -> Procedures.withShortcuts(partition, reviewed.hasForm())
             : Procedures::searchOnly;
-    List<PartitionTask<S>> tasks = tasks(model, history, budget, choice);
-    new Schedule<>(model.name(), tasks, options, began).run();
-    boolean explain = !options.explanationLimit().isZero();
-    long deadline = System.nanoTime() + options.explanationLimit().toNanos();
-    List<PartitionVerdict> verdicts = new ArrayList<>();
+    Partitions partitions = new Partitions(history, model.isPartitionedByKey());
+    IntFunction<PartitionTask<S>> tasks =
+        number ->
+            new PartitionTask<>(
+                new Partition<>(model, history, partitions.ids(number), budget), choice);
+    List<PartitionVerdict> verdicts =
+        new Schedule<>(model.name(), partitions, tasks, options, deadline).run();
     Conclusion overall = Conclusion.VALID;
-    for (PartitionTask<S> task : tasks) {
-      PartitionVerdict verdict = task.verdict(explain, deadline);
-      verdicts.add(verdict);
+    for (PartitionVerdict verdict : verdicts) {
       overall = overall.and(verdict.conclusion());
     }
     return new Verdict(
-        overall, model.name(), verdicts, Duration.ofNanos(System.nanoTime() - began));
+        overall, model.name(), verdicts, Duration.ofNanos(clock.getAsLong() - began));
   }
 
-  private static <S> List<PartitionTask<S>> tasks(
-      Model<S> model,
-      History history,
-      MemoryBudget budget,
-      Function<Partition<S>, List<Procedure>> choice) {
-    List<PartitionTask<S>> tasks = new ArrayList<>();
-    if (!model.isPartitionedByKey() && history.keys().size() > 1) {
-      int[] all = new int[history.size()];
-      java.util.Arrays.setAll(all, id -> id);
-      tasks.add(new PartitionTask<>(new Partition<>(model, history, all, budget), "", choice));
-      return tasks;
-    }
-    for (int key = 0; key < history.keys().size(); key++) {
-      int[] ids = history.operationsOfKey(key);
-      Partition<S> partition = new Partition<>(model, history, ids, budget);
-      tasks.add(new PartitionTask<>(partition, history.keys().get(key), choice));
-    }
-    return tasks;
+  /** A history that the model understands, and whether it has the form of a lock's rules. */
+  private record Reviewed(History history, boolean hasForm) {}
+
+  private static Reviewed review(Model<?> model, History recorded) {
+    History history = Review.of(model, recorded).history();
+    LockRules rules = model instanceof ForcedOrderModel lock ? lock.forcedOrder() : null;
+    demandTimes(model, rules, history);
+    return new Reviewed(history, demandKnownOperations(model, rules, history));
   }
 
   private static void demandTimes(Model<?> model, @Nullable LockRules rules, History history) {
@@ -118,6 +126,7 @@ public final class LinearizabilityChecker {
     @Nullable LockForm form = rules == null ? null : new LockForm(history, rules);
     boolean haveForm = form != null;
     for (int id = 0; id < history.size(); id++) {
+      Deadline.tick();
       if (history.outcome(id) == Outcome.NOT_DONE || (form != null && form.isGood(id))) {
         continue;
       }

@@ -12,6 +12,7 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.search.PartitionSearch;
 import io.holdfast.checker.sweep.Contradictions;
 import io.holdfast.checker.sweep.LockSweep;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Method;
@@ -103,8 +104,8 @@ interface OnePass extends Procedure {
     }
 
     @Override
-    public Evidence counterexample(long deadlineNanos) {
-      return Explanations.of(finding, this::goodPrefix, partition, deadlineNanos);
+    public Evidence counterexample(Deadline soon) {
+      return Explanations.of(finding, this::goodPrefix, partition, soon);
     }
   }
 
@@ -127,8 +128,8 @@ interface OnePass extends Procedure {
     }
 
     @Override
-    public Evidence counterexample(long deadlineNanos) {
-      return new LockExplanation<>(model, history, ids, found).counterexample(deadlineNanos);
+    public Evidence counterexample(Deadline soon) {
+      return new LockExplanation<>(model, history, ids, found).counterexample(soon);
     }
   }
 
@@ -153,7 +154,7 @@ interface OnePass extends Procedure {
 
     /** A search among the few operations that contradict each other. */
     @Override
-    public Evidence counterexample(long deadlineNanos) {
+    public Evidence counterexample(Deadline soon) {
       Decidable.Conflict<S> conflict = (Decidable.Conflict<S>) decision;
       History history = partition.history();
       PartitionSearch<S> search =
@@ -163,15 +164,11 @@ interface OnePass extends Procedure {
       if (!conclusion.equals(Optional.of(Conclusion.INVALID))) {
         return new Evidence.Unexplained();
       }
-      Evidence.Counterexample why = search.counterexample(deadlineNanos);
       int[] prefix = conflict.prefix();
       if (prefix.length == 0) {
-        return why;
+        prefix = Explanations.longestOrder(partition);
       }
-      Replay<S> replay = Replay.of(partition.model(), history, prefix);
-      return why.after(
-          new Evidence.GoodPrefix(prefix, replay.describe()),
-          replay.refusals(history, partition.ids(), prefix, history.returnedAt(why.accused())));
+      return search.counterexample(partition.model(), partition.ids(), prefix, soon);
     }
   }
 }

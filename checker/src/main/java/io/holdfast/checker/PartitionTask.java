@@ -1,6 +1,7 @@
 package io.holdfast.checker;
 
 import io.holdfast.checker.explain.Replay;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Evidence.Cause;
@@ -23,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param <S> type of the model's states
  */
 final class PartitionTask<S> {
-  /** Steps between two checks of the clock. */
-  private static final long STEPS_PER_LOOK = 1024;
+  /** Steps of a procedure before the next one gets a turn. */
+  private static final long STEPS_PER_TURN = 1024;
 
-  private static final String FULL_HEAP = Undecided.ofFullHeap().explanation();
+  /** Made in advance, because a full heap may not have the space. */
+  private static final Undecided FULL_HEAP = Undecided.ofFullHeap();
 
   private final Partition<S> partition;
-  private final String key;
   private final Function<Partition<S>, List<Procedure>> choice;
 
   /** Empty until the task first runs. */
@@ -40,19 +41,13 @@ final class PartitionTask<S> {
 
   private @Nullable Procedure decider;
   private @Nullable Conclusion conclusion;
-  private @Nullable Undecided undecided;
+  private Evidence evidence = new Evidence.Unexplained();
   private long nanos;
 
   /** The chosen procedures must include one that gives up only for lack of memory. */
-  PartitionTask(
-      Partition<S> partition, String key, Function<Partition<S>, List<Procedure>> choice) {
+  PartitionTask(Partition<S> partition, Function<Partition<S>, List<Procedure>> choice) {
     this.partition = partition;
-    this.key = key;
     this.choice = choice;
-  }
-
-  int size() {
-    return partition.ids().length;
   }
 
   @Nullable Conclusion conclusion() {
@@ -64,46 +59,60 @@ final class PartitionTask<S> {
    *
    * @return steps done
    */
-  long run(long stepsMax, long deadlineNanos, BooleanSupplier stop) {
+  long run(long stepsMax, Deadline deadline, BooleanSupplier stop) {
     long began = System.nanoTime();
     long before = steps();
     try {
-      if (procedures.isEmpty()) {
-        procedures = choice.apply(partition);
-        running.addAll(procedures);
-      }
-      do {
-        takeTurn();
-      } while (conclusion == null
-          && steps() - before < stepsMax
-          && System.nanoTime() - deadlineNanos < 0
-          && !stop.getAsBoolean());
+      deadline.run(() -> takeTurns(before + stepsMax, stop));
     } catch (OutOfMemoryError e) {
       // The budget is only an estimate. If it was too high, the other partitions must still be
       // checked.
-      giveUp(Cause.MEMORY, FULL_HEAP);
+      giveUp(FULL_HEAP);
     }
     nanos += System.nanoTime() - began;
     return steps() - before;
   }
 
+  /** Whether there is a conclusion afterwards. */
+  private boolean takeTurns(long untilSteps, BooleanSupplier stop) {
+    if (procedures.isEmpty()) {
+      procedures = choice.apply(partition);
+      running.addAll(procedures);
+    }
+    while (conclusion == null) {
+      Deadline.poll();
+      takeTurn();
+      if (steps() >= untilSteps || stop.getAsBoolean()) {
+        break;
+      }
+    }
+    return conclusion != null;
+  }
+
   private void takeTurn() {
     Procedure next = Collections.min(running, Comparator.comparingLong(Procedure::cost));
-    Conclusion found = next.run(STEPS_PER_LOOK).orElse(null);
+    Conclusion found = next.run(STEPS_PER_TURN).orElse(null);
     if (found == Conclusion.UNKNOWN) {
       next.releaseMemory();
       running.remove(next);
     } else if (found != null) {
       decider = next;
-      conclusion = found;
       releaseMemory();
+      if (found == Conclusion.VALID) {
+        // A witness counts only once it is replayed.
+        Replay.Route route = next.witness();
+        Replay.verify(partition.model(), partition.history(), partition.ids(), route);
+        evidence = new Evidence.Witness(route.order());
+      }
+      conclusion = found;
     }
     if (conclusion == null && running.isEmpty()) {
       giveUp(
-          Cause.MEMORY,
-          ("The search reached the memory limit (%s MiB for all keys) after %s steps on this key;"
-                  + " raise the memory limit.")
-              .formatted(partition.budget().limitBytes() >> 20, steps()));
+          new Undecided(
+              Cause.MEMORY,
+              ("The search reached the memory limit (%s MiB for all keys) after %s steps on this"
+                      + " key; raise the memory limit.")
+                  .formatted(partition.budget().limitBytes() >> 20, steps())));
     }
   }
 
@@ -114,10 +123,10 @@ final class PartitionTask<S> {
   }
 
   /** Ends the task undecided. */
-  void giveUp(Cause cause, String explanation) {
+  void giveUp(Undecided why) {
     releaseMemory();
     conclusion = Conclusion.UNKNOWN;
-    undecided = new Undecided(cause, explanation);
+    evidence = why;
   }
 
   long steps() {
@@ -129,47 +138,28 @@ final class PartitionTask<S> {
   }
 
   /**
-   * The verdict, with evidence; only once there is a conclusion.
+   * Finds out why the partition is invalid. Without the time or memory for that, it stays invalid.
    *
-   * @param explain whether to say why it is invalid
-   * @param deadlineNanos when to stop and use the best explanation so far
+   * @param soon when to use the shortest explanation so far
    */
-  PartitionVerdict verdict(boolean explain, long deadlineNanos) {
-    Conclusion found = conclusion == null ? Conclusion.UNKNOWN : conclusion;
-    Evidence evidence;
+  void explain(Deadline soon, Deadline deadline) {
+    Procedure refuter = Objects.requireNonNull(decider);
     try {
-      evidence =
-          switch (found) {
-            case VALID -> witness();
-            case INVALID -> explain ? counterexample(deadlineNanos) : new Evidence.Unexplained();
-            case UNKNOWN ->
-                undecided != null ? undecided : new Undecided(Cause.STOPPED, "Not checked.");
-          };
+      evidence = deadline.run(() -> refuter.counterexample(soon)).orElse(evidence);
     } catch (OutOfMemoryError e) {
-      // A refutation stands without its explanation, but a witness counts only once replayed.
-      found = found == Conclusion.INVALID ? found : Conclusion.UNKNOWN;
-      evidence =
-          found == Conclusion.INVALID
-              ? new Evidence.Unexplained()
-              : new Undecided(Cause.MEMORY, FULL_HEAP);
+      evidence = new Evidence.Unexplained();
     }
+  }
+
+  /** The verdict; only once there is a conclusion. */
+  PartitionVerdict verdict(String key) {
     return new PartitionVerdict(
         key,
-        found,
-        size(),
+        Objects.requireNonNull(conclusion),
+        partition.ids().length,
         decider == null ? Method.SEARCH : decider.method(),
         steps(),
         Duration.ofNanos(nanos),
         evidence);
-  }
-
-  private Evidence witness() {
-    Replay.Route route = Objects.requireNonNull(decider).witness();
-    Replay.verify(partition.model(), partition.history(), partition.ids(), route);
-    return new Evidence.Witness(route.order());
-  }
-
-  private Evidence counterexample(long deadlineNanos) {
-    return Objects.requireNonNull(decider).counterexample(deadlineNanos);
   }
 }

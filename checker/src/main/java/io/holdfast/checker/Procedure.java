@@ -1,6 +1,7 @@
 package io.holdfast.checker;
 
 import io.holdfast.checker.explain.Replay;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Method;
@@ -32,9 +33,9 @@ interface Procedure {
   /**
    * After an invalid conclusion: why.
    *
-   * @param deadlineNanos when to use the best explanation so far, by {@link System#nanoTime}
+   * @param soon when to use the best explanation so far
    */
-  Evidence counterexample(long deadlineNanos);
+  Evidence counterexample(Deadline soon);
 
   /** Returns its share of the memory budget. The evidence remains available. */
   default void releaseMemory() {}

@@ -6,6 +6,7 @@ import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.search.PartitionSearch;
 import io.holdfast.checker.sweep.LockSweep;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.Method;
@@ -88,8 +89,8 @@ final class Procedures {
     }
 
     @Override
-    public Evidence counterexample(long deadlineNanos) {
-      return search.counterexample(deadlineNanos);
+    public Evidence counterexample(Deadline soon) {
+      return search.counterexample(soon);
     }
 
     @Override
@@ -199,9 +200,8 @@ final class Procedures {
     }
 
     @Override
-    public Evidence counterexample(long deadlineNanos) {
-      return Explanations.of(
-          Objects.requireNonNull(finding), this::witness, partition, deadlineNanos);
+    public Evidence counterexample(Deadline soon) {
+      return Explanations.of(Objects.requireNonNull(finding), this::witness, partition, soon);
     }
 
     @Override

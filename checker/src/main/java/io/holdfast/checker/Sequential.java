@@ -1,5 +1,7 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.explain.Cause;
+import io.holdfast.checker.explain.Causes;
 import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
@@ -7,13 +9,11 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.search.MemoryBudget;
+import io.holdfast.checker.search.PartitionSearch;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence;
-import io.holdfast.checker.verdict.Evidence.Counterexample;
-import io.holdfast.checker.verdict.Evidence.GoodPrefix;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -108,31 +108,32 @@ final class Sequential<S> implements OnePass {
   }
 
   @Override
-  public Evidence counterexample(long deadlineNanos) {
+  public Evidence counterexample(Deadline soon) {
     int[] good = Arrays.copyOf(order, order.length - 1);
-    Optional<Counterexample> minimal =
+    Optional<PartitionSearch<S>> search =
         order.length <= SEARCHED_MAX
-            ? Explanations.bySearch(model, history, order, budget, deadlineNanos)
-            : amongTheLast(good, deadlineNanos);
-    if (minimal.isPresent()) {
-      return minimal.get();
+            ? Explanations.refuted(model, history, order, budget)
+            : amongTheLast();
+    if (search.isPresent() && order.length <= SEARCHED_MAX) {
+      return search.get().counterexample(model, ids, good, soon);
     }
-    Step.Refused<S> why = Objects.requireNonNull(refusal);
-    int decisive = Replay.lastChange(model, history, good);
-    return new Finding(why.violation(), why.reason(), order[good.length], decisive, order)
-        .counterexample(model, history, ids, new Replay.Route(good, Replay.Guide.NONE));
+    Replay.Route route = new Replay.Route(good, Replay.Guide.NONE);
+    int accused = order[good.length];
+    Cause cause = Causes.after(model, history, ids, route, accused).orElse(Cause.NO_ORDER);
+    return search
+        .map(last -> last.finding(soon).withCause(cause))
+        .orElse(new Finding(cause, accused, order, false))
+        .counterexample(model, history, ids, route);
   }
 
-  private Optional<Counterexample> amongTheLast(int[] good, long deadlineNanos) {
+  private Optional<PartitionSearch<S>> amongTheLast() {
     int from = order.length - WINDOW;
-    List<S> states = Replay.of(model, history, Arrays.copyOf(order, from)).states();
-    if (states.size() > 1) {
+    Replay<S> before = Replay.of(model, history, Arrays.copyOf(order, from));
+    if (before.stateCount() > 1) {
       return Optional.empty();
     }
     int[] last = Arrays.copyOfRange(order, from, order.length);
-    Model<S> resumed = new Resumed<>(model, states.get(0));
-    return Explanations.bySearch(resumed, history, last, budget, deadlineNanos)
-        .map(why -> why.after(new GoodPrefix(good, why.prefix().state()), why.refusals()));
+    return Explanations.refuted(new Resumed<>(model, before.state()), history, last, budget);
   }
 
   /** The model, beginning in another state. */
@@ -155,6 +156,11 @@ final class Sequential<S> implements OnePass {
     @Override
     public boolean isRelevant(Operation operation) {
       return model.isRelevant(operation);
+    }
+
+    @Override
+    public boolean isPartitionedByKey() {
+      return model.isPartitionedByKey();
     }
 
     @Override

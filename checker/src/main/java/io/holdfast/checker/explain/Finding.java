@@ -8,29 +8,47 @@ import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** A contradiction that was found without the general search. Operations are given by their ids. */
+/** A contradiction, before it is put into words. Operations are given by their ids. */
 public final class Finding {
-  /** Of a larger core only the accused and the decisive operation are described. */
+  /** Of a larger core only the accused operation and its cause are described. */
   private static final int STORY_MAX = 32;
 
-  private final Violation violation;
-  private final String reason;
+  private final Cause cause;
   private final int accused;
-  private final int decisive;
   private final int[] core;
+  private final boolean isMinimal;
 
   /**
-   * Makes it.
+   * A contradiction whose core need not be minimal.
    *
    * @param decisive the operation that the accused one contradicts most plainly, or -1
-   * @param core operations that contradict each other, ascending; not necessarily a minimal set
+   * @param core operations that contradict each other, ascending
    */
   public Finding(Violation violation, String reason, int accused, int decisive, int[] core) {
-    this.violation = violation;
-    this.reason = reason;
+    this(new Cause(violation, reason, decisive, -1), accused, core, false);
+  }
+
+  /** A contradiction among the operations of the core, which are ascending. */
+  public Finding(Cause cause, int accused, int[] core, boolean isMinimal) {
+    this.cause = cause;
     this.accused = accused;
-    this.decisive = decisive;
     this.core = core;
+    this.isMinimal = isMinimal;
+  }
+
+  /** The operation that is impossible. */
+  public int accused() {
+    return accused;
+  }
+
+  /** How many operations the core has. */
+  public int size() {
+    return core.length;
+  }
+
+  /** The same contradiction, with a cause that was found among more operations. */
+  public Finding withCause(Cause other) {
+    return new Finding(other, accused, core, isMinimal);
   }
 
   /**
@@ -41,23 +59,30 @@ public final class Finding {
    */
   public <S> Counterexample counterexample(
       Model<S> model, History history, int[] ids, Replay.Route route) {
+    return counterexample(model, model, history, ids, route);
+  }
+
+  /** The same, where the operations are described by the model of a part of the object. */
+  public <S> Counterexample counterexample(
+      Model<S> model, Model<S> part, History history, int[] ids, Replay.Route route) {
     int[] prefix = route.order();
     Replay<S> replay = Replay.of(model, history, route);
-    Narrator narrator = new Narrator(model, history);
-    IntStream told = core.length <= STORY_MAX ? Arrays.stream(core) : IntStream.empty();
+    Narrator narrator = new Narrator(part, history);
+    IntStream told =
+        isMinimal || core.length <= STORY_MAX ? Arrays.stream(core) : IntStream.empty();
     int[] story =
-        IntStream.concat(told, IntStream.of(accused, decisive))
+        IntStream.concat(told, IntStream.of(accused, cause.decisive(), cause.source()))
             .filter(id -> id >= 0)
             .sorted()
             .distinct()
             .toArray();
     return new Counterexample(
-        violation,
-        narrator.summary(accused, reason, decisive),
-        narrator.steps(story, accused, reason, decisive),
-        decisive,
+        cause.violation(),
+        narrator.summary(accused, cause.reason(), cause.decisive()),
+        narrator.steps(story, accused, cause.reason(), cause.decisive(), cause.source()),
+        cause.decisive(),
         core,
-        false,
+        isMinimal,
         new GoodPrefix(prefix, replay.describe()),
         replay.refusals(history, ids, prefix, history.returnedAt(accused)));
   }

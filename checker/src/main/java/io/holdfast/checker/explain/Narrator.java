@@ -7,8 +7,9 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence.Moment;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Describes a history's operations in sentences. Safe for use by many threads. */
 public final class Narrator {
@@ -126,16 +127,18 @@ public final class Narrator {
    * operation last.
    *
    * @param ids the operations that take part
-   * @param decisive one of them that must appear, or -1
+   * @param essential those of them that must appear; -1 is ignored
    */
-  public List<Moment> steps(int[] ids, int accused, String reason, int decisive) {
-    List<Integer> told = new ArrayList<>();
-    for (int i = ids.length - 1; i >= 0; i--) {
-      boolean fits = told.size() < STEPS_MAX - 2 || ids.length <= STEPS_MAX;
-      if (ids[i] != accused && (fits || ids[i] == decisive)) {
-        if (!fits && !told.contains(decisive)) {
-          told.remove(told.size() - 1);
-        }
+  public List<Moment> steps(int[] ids, int accused, String reason, int... essential) {
+    SortedSet<Integer> told = new TreeSet<>();
+    for (int id : essential) {
+      if (id >= 0 && id != accused) {
+        told.add(id);
+      }
+    }
+    int most = ids.length <= STEPS_MAX ? STEPS_MAX - 1 : STEPS_MAX - 2;
+    for (int i = ids.length - 1; i >= 0 && told.size() < most; i--) {
+      if (ids[i] != accused) {
         told.add(ids[i]);
       }
     }
@@ -145,7 +148,6 @@ public final class Narrator {
       String more = others + " other operations are involved";
       steps.add(new Moment(-1, more, more + "; they are marked in the report's timeline."));
     }
-    Collections.sort(told);
     int before = -1;
     for (int id : told) {
       String caption = model.describe(history.operation(id));

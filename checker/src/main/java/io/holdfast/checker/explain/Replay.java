@@ -5,8 +5,11 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Evidence.Refusal;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -71,27 +74,25 @@ public final class Replay<S> {
   public static <S> Replay<S> of(Model<S> model, History history, Route route) {
     Replay<S> replay = new Replay<>(model);
     for (int id : route.order) {
-      replay.apply(history.operation(id));
-      replay.follow(route.guide, id);
+      replay.apply(history.operation(id), route);
     }
     return replay;
   }
 
   /** Whether the operation may have had an effect, or has observed something. */
   public static boolean counts(Model<?> model, Operation operation) {
+    Deadline.tick();
     return operation.outcome() != Outcome.NOT_DONE
         && model.isRelevant(operation)
         && !(operation.isPending() && model.isReadOnly(operation));
   }
 
-  /** The operation that last changed the object, in this order; else the first; -1 for none. */
-  public static int lastChange(Model<?> model, History history, int[] order) {
-    for (int i = order.length - 1; i >= 0; i--) {
-      if (!model.isReadOnly(history.operation(order[i]))) {
-        return order[i];
-      }
-    }
-    return order.length == 0 ? -1 : order[0];
+  /** A replay in the same state, which goes on independently. */
+  Replay<S> copy() {
+    Replay<S> copy = new Replay<>(model);
+    copy.state = state;
+    copy.states = states;
+    return copy;
   }
 
   /**
@@ -101,6 +102,7 @@ public final class Replay<S> {
    */
   public Optional<Step.Refused<S>> apply(Operation operation) {
     if (states.isEmpty()) {
+      Deadline.poll();
       Step<S> step = model.step(state, operation);
       if (step instanceof Step.To<S> to) {
         state = to.state();
@@ -110,6 +112,7 @@ public final class Replay<S> {
     Set<S> reached = new LinkedHashSet<>();
     Step.Refused<S> refusal = null;
     for (S each : possible()) {
+      Deadline.poll();
       Step<S> step = model.step(each, operation);
       if (step instanceof Step.To<S> to) {
         reached.add(to.state());
@@ -127,6 +130,13 @@ public final class Replay<S> {
     return Optional.empty();
   }
 
+  /** The same, and then follows the route's guide. */
+  Optional<Step.Refused<S>> apply(Operation operation, Route route) {
+    Optional<Step.Refused<S>> refusal = apply(operation);
+    follow(route.guide, operation.id());
+    return refusal;
+  }
+
   private void follow(Guide guide, int id) {
     for (S each : states) {
       if (guide.picks(id, each)) {
@@ -138,7 +148,7 @@ public final class Replay<S> {
   }
 
   private Set<S> possible() {
-    return states.isEmpty() ? Set.of(state) : states;
+    return states.isEmpty() ? Collections.singleton(state) : states;
   }
 
   /** Why the operation would not fit now; empty when it would. The state stays as it is. */
@@ -161,29 +171,25 @@ public final class Replay<S> {
     return Math.max(1, states.size());
   }
 
-  /** All states the object may be in. */
-  public List<S> states() {
-    return List.copyOf(possible());
-  }
-
   /**
    * Why no operation that was invoked before this position can come next.
    *
-   * @param ids the partition's operations
+   * @param ids the partition's operations, ascending
    * @param order those that were replayed
    */
   public List<Refusal> refusals(History history, int[] ids, int[] order, int position) {
-    boolean[] placed = new boolean[history.size()];
+    boolean[] placed = new boolean[ids.length];
     for (int id : order) {
-      placed[id] = true;
+      placed[Arrays.binarySearch(ids, id)] = true;
     }
     List<Refusal> refusals = new ArrayList<>();
-    for (int id : ids) {
+    for (int place = 0; place < ids.length; place++) {
+      int id = ids[place];
       if (refusals.size() == REFUSALS_MAX || history.invokedAt(id) > position) {
         break;
       }
       Operation operation = history.operation(id);
-      if (!placed[id] && counts(model, operation)) {
+      if (!placed[place] && counts(model, operation)) {
         String reason =
             refusal(operation)
                 .map(Step.Refused::reason)
@@ -206,7 +212,7 @@ public final class Replay<S> {
    * Judges a witness: each relevant operation of known outcome is in it once, none comes after one
    * that was invoked only when it had returned, and the model allows each step.
    *
-   * @param ids the partition's operations
+   * @param ids the partition's operations, ascending
    * @throws IllegalStateException when the order is no witness, which is a bug in the search
    */
   public static <S> void verify(Model<S> model, History history, int[] ids, int[] order) {
@@ -215,25 +221,26 @@ public final class Replay<S> {
 
   /** The same, along a route. A wrong guide cannot make an order pass. */
   public static <S> void verify(Model<S> model, History history, int[] ids, Route route) {
-    boolean[] seen = new boolean[history.size()];
+    boolean[] seen = new boolean[ids.length];
     Replay<S> replay = new Replay<>(model);
     int latestInvocation = -1;
     for (int id : route.order) {
-      if (seen[id]) {
-        throw noWitness("operation " + id + " twice");
+      int place = Arrays.binarySearch(ids, id);
+      if (place < 0 || seen[place]) {
+        throw noWitness("operation " + id + (place < 0 ? " of another object" : " twice"));
       }
-      seen[id] = true;
+      seen[place] = true;
       if (history.returnedAt(id) <= latestInvocation) {
         throw noWitness("operation " + id + " out of real-time order");
       }
       latestInvocation = Math.max(latestInvocation, history.invokedAt(id));
-      if (replay.apply(history.operation(id)).isPresent()) {
+      if (replay.apply(history.operation(id), route).isPresent()) {
         throw noWitness("operation " + id + " where the model rejects it");
       }
-      replay.follow(route.guide, id);
     }
-    for (int id : ids) {
-      if (!seen[id]
+    for (int place = 0; place < ids.length; place++) {
+      int id = ids[place];
+      if (!seen[place]
           && history.returnedAt(id) != Operation.NEVER
           && history.outcome(id) != Outcome.NOT_DONE
           && model.isRelevant(history.operation(id))) {

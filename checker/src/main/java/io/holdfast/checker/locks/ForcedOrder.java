@@ -3,6 +3,7 @@ package io.holdfast.checker.locks;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.LockRules;
+import io.holdfast.checker.time.Deadline;
 import java.util.Arrays;
 
 /**
@@ -122,6 +123,7 @@ public final class ForcedOrder {
     unseen = new boolean[holds.rules.leases() ? holds.holdCount : 0];
     int[] events = eventsInOrder();
     for (int event : events) {
+      Deadline.tick();
       int operation = event >> 1;
       steps++;
       if ((event & 1) == 0) {

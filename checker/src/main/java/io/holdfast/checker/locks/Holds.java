@@ -7,6 +7,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.LockForm;
 import io.holdfast.checker.model.LockRules;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -142,6 +143,7 @@ final class Holds {
     }
     int count = 0;
     for (int i = 0; i < ids.length; i++) {
+      Deadline.tick();
       int id = ids[i];
       byte kind = kindsByFunction.get(history.outcome(id))[history.functionId(id)];
       if (kind == Kind.HELD && function(i) == 'g' && history.outputToken(id) == 0) {
@@ -186,6 +188,7 @@ final class Holds {
     int next = 0;
     boolean ordered = true;
     for (int i = 0; i < ids.length; i++) {
+      Deadline.tick();
       if (kinds[i] == Kind.GRANT) {
         grants[next] = i;
         unordered[next] = history.outputToken(ids[i]);
@@ -222,6 +225,7 @@ final class Holds {
     long[] returns = new long[count];
     int next = 0;
     for (int i = 0; i < ids.length; i++) {
+      Deadline.tick();
       if (kinds[i] == Kind.GRANT) {
         grants[next] = i;
         returns[next++] = history.returnedAt(ids[i]);
@@ -234,6 +238,7 @@ final class Holds {
   /** Connects releases, renewals, reads and refusals with the holds they speak of. */
   private void attach() {
     for (int i = 0; i < ids.length; i++) {
+      Deadline.tick();
       switch (kinds[i]) {
         case Kind.GRANT -> {
           setLatestHold(process(i), holdOf[i]);

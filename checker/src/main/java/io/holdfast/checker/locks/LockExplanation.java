@@ -8,6 +8,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.search.PartitionSearch;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Evidence.GoodPrefix;
 import io.holdfast.checker.verdict.Evidence.Refusal;
@@ -61,9 +62,9 @@ public final class LockExplanation<S> {
   /**
    * The counterexample.
    *
-   * @param deadlineNanos when to stop and use a sub-history that is not minimal
+   * @param soon when to stop and use a sub-history that is not minimal
    */
-  public Counterexample counterexample(long deadlineNanos) {
+  public Counterexample counterexample(Deadline soon) {
     Violation violation = violation();
     String reason = reason(violation);
     SortedSet<Integer> involved = involved();
@@ -74,7 +75,7 @@ public final class LockExplanation<S> {
       replay.apply(history.operation(id));
       placed[id] = true;
     }
-    PartitionSearch.Core core = core(involved, deadlineNanos);
+    PartitionSearch.Core core = core(involved, soon);
     int decisive = decisive();
     int[] story = involved.stream().mapToInt(Integer::intValue).toArray();
     return new Counterexample(
@@ -88,21 +89,19 @@ public final class LockExplanation<S> {
         refusals(replay, placed));
   }
 
-  private PartitionSearch.Core core(SortedSet<Integer> involved, long deadlineNanos) {
+  private PartitionSearch.Core core(SortedSet<Integer> involved, Deadline soon) {
     int[] suspects = accusedLast(involved);
     int[] near = fromFirstHold(involved);
     int[] window = window(involved);
     int[] ends = ends(involved, window);
     if (near.length > 0) {
       PartitionSearch.Core core =
-          PartitionSearch.minimize(
-              model, history, near, suspects, deadlineNanos, ends(involved, near));
-      if (core.proven()
-          && !PartitionSearch.isPossible(model, history, window, core, deadlineNanos, ends)) {
+          PartitionSearch.minimize(model, history, near, suspects, soon, ends(involved, near));
+      if (core.proven() && !PartitionSearch.isPossible(model, history, window, core, soon, ends)) {
         return core;
       }
     }
-    return PartitionSearch.minimize(model, history, window, suspects, deadlineNanos, ends);
+    return PartitionSearch.minimize(model, history, window, suspects, soon, ends);
   }
 
   private Violation violation() {

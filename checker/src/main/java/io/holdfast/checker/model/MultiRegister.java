@@ -6,6 +6,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,25 @@ final class MultiRegister implements Overwriting<Table> {
         write -> Objects.equals(write.value(), found.get(write.cell())),
         false,
         List.copyOf(writes.values()));
+  }
+
+  @Override
+  public List<?> disputedCells(Table state, Operation operation) {
+    Table own = Table.EMPTY;
+    for (Object item : transaction(operation)) {
+      List<?> access = (List<?>) item;
+      Object register = access.get(1);
+      Object value = access.get(2);
+      Table.Entry written = own.find(register);
+      Table.Entry entry = written == null ? state.find(register) : written;
+      if (isWrite(access)) {
+        own = own.with(register, value);
+      } else if (value != null && !value.equals(asRead(entry == null ? initial : entry.value()))) {
+        // No other transaction explains a misread of its own write.
+        return written == null ? Collections.singletonList(register) : List.of();
+      }
+    }
+    return List.of();
   }
 
   @Override

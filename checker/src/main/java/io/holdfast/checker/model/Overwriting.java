@@ -19,6 +19,11 @@ public interface Overwriting<S> extends Model<S> {
   /** What the operation reads and writes; the same for operations of equal signature. */
   Footprint footprint(Operation operation);
 
+  /** The cells of which the model's reason speaks when the operation does not fit the state. */
+  default List<?> disputedCells(S state, Operation operation) {
+    return footprint(operation).reads();
+  }
+
   /**
    * The state with a value in the cell that no operation names, and that stays so if it is appended
    * to. It merges states that differ only in unobserved values. Optional unless the model appends.

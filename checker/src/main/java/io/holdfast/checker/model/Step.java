@@ -1,6 +1,8 @@
 package io.holdfast.checker.model;
 
 import io.holdfast.checker.verdict.Violation;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -25,7 +27,7 @@ public sealed interface Step<S> {
   record ToAny<S>(List<S> states) implements Step<S> {
     /** Keeps its own copy of the list. */
     public ToAny {
-      states = List.copyOf(states);
+      states = Collections.unmodifiableList(new ArrayList<>(states)); // A state may be null.
     }
   }
 

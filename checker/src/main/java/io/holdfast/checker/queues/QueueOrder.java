@@ -3,6 +3,7 @@ package io.holdfast.checker.queues;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.time.Deadline;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -139,6 +140,7 @@ public final class QueueOrder {
   private boolean collect(int[] ids) {
     List<Operation> dequeues = new ArrayList<>();
     for (int id : ids) {
+      Deadline.tick();
       Operation operation = history.operation(id);
       boolean failed = operation.outcome() == Outcome.FAIL;
       if (operation.outcome() == Outcome.NOT_DONE) {
@@ -211,6 +213,7 @@ public final class QueueOrder {
     int[] inside = new int[events.length + 1];
     int[] untaken = new int[events.length + 1];
     for (Entry entry : entries) {
+      Deadline.tick();
       if (entry.dequeue == NO_DEQUEUE) {
         untaken[entry.entersBefore]++;
       } else if (entry.entersBefore < entry.leavesFrom) {
@@ -236,12 +239,14 @@ public final class QueueOrder {
     // Of all that enter from a moment on, the one that leaves first.
     @Nullable Entry[] first = new Entry[events.length + 1];
     for (Entry entry : entries) {
+      Deadline.tick();
       first[entry.entersFrom] = sooner(entry, first[entry.entersFrom]);
     }
     for (int moment = events.length - 1; moment >= 0; moment--) {
       first[moment] = sooner(first[moment + 1], first[moment]);
     }
     for (Entry entry : entries) {
+      Deadline.tick();
       Entry next = entry.entersBefore == NEVER ? null : first[entry.entersBefore];
       entry.hurriedBy = Objects.requireNonNull(sooner(next, entry));
       int before = entry.hurriedBy.leavesBefore;
@@ -259,6 +264,7 @@ public final class QueueOrder {
   private boolean canLeaveInTime() {
     int taken = 0;
     for (Entry entry : entries) {
+      Deadline.tick();
       if (entry.deadline == NEVER) {
         break;
       }

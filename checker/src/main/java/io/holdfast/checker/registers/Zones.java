@@ -3,6 +3,7 @@ package io.holdfast.checker.registers;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.time.Deadline;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -82,6 +83,7 @@ public final class Zones {
     Map<@Nullable Object, Integer> clusters = new HashMap<>(2 * writeCount);
     clusters.put(initial, INITIAL);
     for (int cluster = INITIAL + 1; cluster < writeCount; cluster++) {
+      Deadline.tick();
       Object value = history.operation(writes[cluster]).input();
       if (clusters.put(value, cluster) != null) {
         clusters.put(value, AMBIGUOUS);
@@ -89,6 +91,7 @@ public final class Zones {
     }
     int[] clusterOf = new int[readCount];
     for (int i = 0; i < readCount; i++) {
+      Deadline.tick();
       Integer cluster = clusters.get(history.operation(reads[i]).output());
       clusterOf[i] = cluster == null ? NONE : cluster;
       if (clusterOf[i] == AMBIGUOUS) {
@@ -147,6 +150,7 @@ public final class Zones {
     private boolean isOneRead;
 
     Prefix(int end) {
+      Deadline.poll();
       this.end = end;
       firstReturn[INITIAL] = NONE;
       firstToReturn[INITIAL] = NONE;

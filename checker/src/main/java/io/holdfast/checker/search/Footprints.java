@@ -4,6 +4,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.model.Overwriting.Footprint;
 import io.holdfast.checker.model.Overwriting.Write;
+import io.holdfast.checker.time.Deadline;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -96,6 +97,7 @@ final class Footprints<S> {
     cells.put(Overwriting.WHOLE, whole);
     Access[] byKind = new Access[operations.kinds];
     for (int i = 0; i < accesses.length; i++) {
+      Deadline.tick();
       int kind = operations.kind[i];
       if (byKind[kind] == null) {
         byKind[kind] = access(model.footprint(operations.all[i]), cells);
@@ -220,6 +222,7 @@ final class Footprints<S> {
         at >= 0 && invokedAt[readers.operations[at]] <= to;
         at = nextOpen(readers, at + 1, from)) {
       readersTested++;
+      Deadline.tick();
       if (test.test(readers.operations[at])) {
         return true;
       }

@@ -1,9 +1,9 @@
 package io.holdfast.checker.search;
 
 import io.holdfast.checker.search.PartitionSearch.Core;
+import io.holdfast.checker.time.Deadline;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Optional;
 
 /**
  * Finds a smallest set of operations that contradict each other.
@@ -40,7 +40,7 @@ final class Minimizer<S> {
   }
 
   private final Operations<S> operations;
-  private final long deadlineNanos;
+  private final Deadline soon;
   private final MemoryBudget budget = new MemoryBudget(MEMORY_BYTES_MAX);
   private final Transitions<S> transitions;
 
@@ -53,11 +53,11 @@ final class Minimizer<S> {
   /**
    * Prepares the search for the set.
    *
-   * @param deadlineNanos when to stop and use the best result so far, by {@link System#nanoTime}
+   * @param soon when to stop and use the best result so far
    */
-  Minimizer(Operations<S> operations, long deadlineNanos) {
+  Minimizer(Operations<S> operations, Deadline soon) {
     this.operations = operations;
-    this.deadlineNanos = deadlineNanos;
+    this.soon = soon;
     transitions = new Transitions<>(operations.model, budget);
   }
 
@@ -122,7 +122,7 @@ final class Minimizer<S> {
       BitSet needed = new BitSet();
       needed.set(accused);
       int left = collect(needed, row, end);
-      boolean isLate = System.nanoTime() - deadlineNanos > 0;
+      boolean isLate = soon.hasPassed();
       if (left == 0 || doubted == 0 || isLate) {
         Arrays.stream(row, 0, left).forEach(needed::set);
         return new Core(needed.stream().map(i -> operations.all[i].id()).toArray(), left == 0);
@@ -142,31 +142,6 @@ final class Minimizer<S> {
     certain.or(settled);
     Problem<S> problem = new Problem<>(operations, certain::get, end);
     return ask(problem, STEPS_PER_RUN) == Answer.NO;
-  }
-
-  /**
-   * Ids of an order of the other operations of the set, and of what has to be assumed with them,
-   * after which the accused one does not fit; of all others when it needs none of them to be wrong.
-   * Empty when none was found in time.
-   */
-  Optional<int[]> orderBefore(Core core, int accused) {
-    BitSet certain = (BitSet) settled.clone();
-    if (core.ids().length == 1) {
-      certain.set(0, operations.size());
-    }
-    for (int id : core.ids()) {
-      certain.set(operations.indexOf(id));
-    }
-    certain.clear(accused);
-    int end = operations.returnedAt[accused];
-    if (ask(new Problem<>(operations, certain::get, end, accused)) != Answer.NO) {
-      return Optional.empty();
-    }
-    int length = order.length;
-    while (length > 0 && !certain.get(operations.indexOf(order[length - 1]))) {
-      length--;
-    }
-    return Optional.of(Arrays.copyOf(order, length));
   }
 
   /**
@@ -257,7 +232,8 @@ final class Minimizer<S> {
   private Answer ask(Problem<S> problem, long stepsMax) {
     try {
       Search<S> search = new Search<>(problem, transitions, budget);
-      Search.Progress progress = run(search, stepsMax);
+      Search.Progress progress =
+          soon.run(() -> run(search, stepsMax)).orElse(Search.Progress.UNFINISHED);
       if (progress == Search.Progress.FOUND) {
         order = search.order();
       }
@@ -274,9 +250,8 @@ final class Minimizer<S> {
 
   private Search.Progress run(Search<S> search, long stepsMax) {
     Search.Progress progress = Search.Progress.UNFINISHED;
-    while (progress == Search.Progress.UNFINISHED
-        && search.steps() < stepsMax
-        && System.nanoTime() - deadlineNanos < 0) {
+    while (progress == Search.Progress.UNFINISHED && search.steps() < stepsMax) {
+      Deadline.poll();
       progress = search.run(STEPS_PER_RUN);
     }
     return progress;

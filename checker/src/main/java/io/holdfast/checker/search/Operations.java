@@ -8,6 +8,7 @@ import io.holdfast.checker.model.Hindsight;
 import io.holdfast.checker.model.Lookahead;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Overwriting;
+import io.holdfast.checker.time.Deadline;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -91,7 +92,8 @@ final class Operations<S> {
     reset = new boolean[lookahead == null ? 0 : size];
     leadsBack = new boolean[reset.length];
     for (int i = 0; i < size; i++) {
-      Integer known = kindsSeen.putIfAbsent(model.signature(all[i]), kindsSeen.size());
+      Deadline.tick();
+      Integer known = kindsSeen.putIfAbsent(signature(all[i]), kindsSeen.size());
       kind[i] = known == null ? kindsSeen.size() - 1 : known;
       invokedAt[i] = all[i].invokedAt();
       returnedAt[i] = all[i].returnedAt();
@@ -107,6 +109,12 @@ final class Operations<S> {
         hindsight == null && model instanceof Overwriting<S> cells
             ? new Footprints<>(cells, this)
             : null;
+  }
+
+  /** An object that spans keys may treat each key differently, whatever its signatures say. */
+  private Object signature(Operation operation) {
+    Object signature = model.signature(operation);
+    return model.isPartitionedByKey() ? signature : Arrays.asList(operation.key(), signature);
   }
 
   private static <S> List<Operation> relevant(Model<S> model, History history, int[] ids) {

@@ -1,22 +1,20 @@
 package io.holdfast.checker.search;
 
-import io.holdfast.checker.explain.Narrator;
+import io.holdfast.checker.explain.Cause;
+import io.holdfast.checker.explain.Causes;
+import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Divisible;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Step;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
-import io.holdfast.checker.verdict.Evidence.GoodPrefix;
-import io.holdfast.checker.verdict.Evidence.Refusal;
-import io.holdfast.checker.verdict.Violation;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +139,15 @@ public final class PartitionSearch<S> {
     }
   }
 
+  /** The longest order of a beginning of the operations that about this many steps find. */
+  public int[] longestOrder(long stepsMax) {
+    if (run(stepsMax).isEmpty() && running != null) {
+      order = running.search().hasDeadEnd() ? running.search().bestOrder() : order;
+    }
+    abandon();
+    return order;
+  }
+
   /** After a valid conclusion: ids of the operations in the order that was found. */
   public int[] order() {
     return order;
@@ -149,85 +156,95 @@ public final class PartitionSearch<S> {
   /**
    * After an invalid conclusion: why.
    *
-   * @param deadlineNanos when to accept a sub-history that is not minimal
+   * @param soon when to accept a sub-history that is not minimal
    */
-  public Counterexample counterexample(long deadlineNanos) {
+  public Counterexample counterexample(Deadline soon) {
+    Refutation<S> found = refutation(soon);
+    return found.finding().counterexample(model, found.part(), history, ids, route());
+  }
+
+  /**
+   * The same, after a search among some of an object's operations, or of a part of the object.
+   *
+   * @param all the operations of the object
+   * @param prefix an order of a beginning of all of them
+   */
+  public Counterexample counterexample(Model<S> whole, int[] all, int[] prefix, Deadline soon) {
+    Refutation<S> found = refutation(soon);
+    Replay.Route route = new Replay.Route(prefix, Replay.Guide.NONE);
+    return restated(found, all, route).counterexample(whole, found.part(), history, all, route);
+  }
+
+  /** The same before it is put into words. */
+  public Finding finding(Deadline soon) {
+    return refutation(soon).finding();
+  }
+
+  /** A finding, and the model that shows it: this search's, or that of a part. */
+  private record Refutation<S>(Model<S> part, Finding finding) {}
+
+  private Refutation<S> refutation(Deadline soon) {
     if (accused < 0) {
       throw new IllegalStateException("no operation is accused before a refutation");
     }
     Operations<S> operations = new Operations<>(model, history, ids);
-    Minimizer<S> minimizer = new Minimizer<>(operations, deadlineNanos);
-    Optional<Counterexample> inPart = inPart(deadlineNanos);
+    Minimizer<S> minimizer = new Minimizer<>(operations, soon);
+    Optional<Refutation<S>> inPart = inPart(soon);
     if (inPart.isEmpty() && (operations.lookahead != null || operations.hindsight != null)) {
       // A search that looks ahead turns back long before the operation that it cannot reach.
       int blamed = minimizer.firstToContradict(operations.indexOf(accused));
       accused = operations.all[blamed].id();
       order = minimizer.order().length == 0 ? order : minimizer.order();
-      inPart = inPart(deadlineNanos);
+      inPart = inPart(soon);
     }
     if (inPart.isPresent()) {
-      return inPart.get();
+      return new Refutation<>(inPart.get().part(), restated(inPart.get(), ids, route()));
     }
+    Cause cause = Causes.after(model, history, ids, route(), accused).orElse(Cause.NO_ORDER);
     int blamed = operations.indexOf(accused);
-    Operation last = operations.all[blamed];
-    Replay<S> prefix = replay(order);
-    GoodPrefix good = new GoodPrefix(order, prefix.describe());
-    List<Refusal> refusals = refusals(prefix, last.returnedAt());
     Core core = minimizer.minimize(blamed, new int[0], operations.returnedAt[blamed]);
-    int[] before = minimizer.orderBefore(core, blamed).orElse(order);
-    Optional<Step.Refused<S>> refused = replay(before).refusal(last);
-    String reason =
-        refused.map(Step.Refused::reason).orElse("no order of the other operations allows it");
-    int decisive = Replay.lastChange(model, history, before);
-    Narrator narrator = new Narrator(model, history);
-    return new Counterexample(
-        refused.map(Step.Refused::violation).orElse(Violation.NOT_LINEARIZABLE),
-        narrator.summary(last.id(), reason, decisive),
-        narrator.steps(story(core, last.id(), decisive), last.id(), reason, decisive),
-        decisive,
-        core.ids(),
-        core.proven(),
-        good,
-        refusals);
+    return new Refutation<>(model, new Finding(cause, accused, core.ids(), core.proven()));
+  }
+
+  /**
+   * The finding with its cause after a prefix of all operations. If that prefix ends too early, the
+   * finding keeps its own cause, unless its search has left out operations.
+   */
+  private Finding restated(Refutation<S> found, int[] all, Replay.Route prefix) {
+    Finding finding = found.finding();
+    return Causes.after(found.part(), history, all, prefix, finding.accused())
+        .map(finding::withCause)
+        .orElse(all.length == ids.length ? finding : finding.withCause(Cause.NO_ORDER));
   }
 
   /** The shortest explanation by a part of the object, if the contradiction shows in one. */
-  private Optional<Counterexample> inPart(long deadlineNanos) {
+  private Optional<Refutation<S>> inPart(Deadline soon) {
     if (!(model instanceof Divisible<S> divisible)) {
       return Optional.empty();
     }
-    Operation last = history.operation(accused);
-    Replay<S> prefix = replay(order);
-    @Nullable Counterexample shortest = null;
-    for (Model<S> part : parts(divisible, prefix.state(), last)) {
+    @Nullable Refutation<S> shortest = null;
+    for (Model<S> part : parts(divisible, replay(order).state(), history.operation(accused))) {
       PartitionSearch<S> search = new PartitionSearch<>(part, history, ids, budget);
       Optional<Conclusion> found = search.run(STEPS_PER_PART_MAX);
       search.abandon();
       if (found.equals(Optional.of(Conclusion.INVALID))) {
-        Counterexample why = search.counterexample(deadlineNanos);
-        boolean isShorter = shortest == null || why.minimal().length < shortest.minimal().length;
+        Refutation<S> why = search.refutation(soon);
+        boolean isShorter = shortest == null || why.finding().size() < shortest.finding().size();
         shortest = isShorter ? why : shortest;
       }
-      if (System.nanoTime() - deadlineNanos > 0) {
+      if (soon.hasPassed()) {
         break;
       }
     }
-    return Optional.ofNullable(shortest)
-        .map(
-            why ->
-                why.after(
-                    new GoodPrefix(order, prefix.describe()), refusals(prefix, last.returnedAt())));
+    return Optional.ofNullable(shortest);
   }
 
   private Replay<S> replay(int[] ids) {
     return Replay.of(model, history, ids);
   }
 
-  /** What to tell of: the core, unless time ran out before it was small, and the decisive one. */
-  private static int[] story(Core core, int accused, int decisive) {
-    IntStream known = core.proven() ? Arrays.stream(core.ids()) : IntStream.of(accused);
-    IntStream all = decisive < 0 ? known : IntStream.concat(known, IntStream.of(decisive));
-    return all.sorted().distinct().toArray();
+  private Replay.Route route() {
+    return new Replay.Route(order, Replay.Guide.NONE);
   }
 
   /**
@@ -244,13 +261,13 @@ public final class PartitionSearch<S> {
    *
    * @param suspects ids of the operations to try first: if they contradict each other, the core is
    *     among them. The last one is kept in any case
-   * @param deadlineNanos when to accept the best result so far, by {@link System#nanoTime}
+   * @param soon when to accept the best result so far
    * @param ends positions in the history up to which to look, ascending
    */
   public static <S> Core minimize(
-      Model<S> model, History history, int[] ids, int[] suspects, long deadlineNanos, int... ends) {
+      Model<S> model, History history, int[] ids, int[] suspects, Deadline soon, int... ends) {
     Operations<S> operations = new Operations<>(model, history, ids);
-    Minimizer<S> minimizer = new Minimizer<>(operations, deadlineNanos);
+    Minimizer<S> minimizer = new Minimizer<>(operations, soon);
     int[] numbers =
         Arrays.stream(suspects).map(operations::indexOf).filter(number -> number >= 0).toArray();
     for (int end : ends) {
@@ -266,15 +283,11 @@ public final class PartitionSearch<S> {
    * among these, up to all of the same points.
    */
   public static <S> boolean isPossible(
-      Model<S> model, History history, int[] ids, Core core, long deadlineNanos, int... ends) {
+      Model<S> model, History history, int[] ids, Core core, Deadline soon, int... ends) {
     Operations<S> operations = new Operations<>(model, history, ids);
-    Minimizer<S> minimizer = new Minimizer<>(operations, deadlineNanos);
+    Minimizer<S> minimizer = new Minimizer<>(operations, soon);
     BitSet needed = new BitSet();
     Arrays.stream(core.ids()).map(operations::indexOf).forEach(needed::set);
     return Arrays.stream(ends).allMatch(end -> minimizer.isPossible(needed, end));
-  }
-
-  private List<Refusal> refusals(Replay<S> prefix, int returnedAt) {
-    return prefix.refusals(history, ids, order, returnedAt);
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.checker.search;
 
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.time.Deadline;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
@@ -50,7 +51,7 @@ final class Problem<S> {
 
   /** All operations, each as its outcome says. */
   Problem(Operations<S> operations) {
-    this(operations, i -> true, Operation.NEVER, -1);
+    this(operations, i -> true, Operation.NEVER);
   }
 
   /**
@@ -61,21 +62,16 @@ final class Problem<S> {
    * @param end position in the history: operations invoked later are left out, operations that
    *     returned later are optional
    */
-  Problem(Operations<S> operations, IntPredicate certain, int end) {
-    this(operations, certain, end, -1);
-  }
-
-  /** The same without the operation that has this number. */
-  Problem(Operations<S> plain, IntPredicate certain, int end, int absent) {
-    operations =
-        plain.informedBy(i -> i != absent && plain.returnedAt[i] <= end && certain.test(i));
+  Problem(Operations<S> plain, IntPredicate certain, int end) {
+    operations = plain.informedBy(i -> plain.returnedAt[i] <= end && certain.test(i));
     int[] must = new int[operations.size()];
     int[] may = new int[operations.size()];
     int musts = 0;
     int mays = 0;
     for (int i = 0; i < operations.size() && operations.invokedAt[i] < end; i++) {
+      Deadline.tick();
       boolean returned = operations.returnedAt[i] <= Math.min(end, Operation.NEVER - 1);
-      if (i == absent || (operations.readOnly[i] && !(returned && certain.test(i)))) {
+      if (operations.readOnly[i] && !(returned && certain.test(i))) {
         continue;
       }
       if (returned) {

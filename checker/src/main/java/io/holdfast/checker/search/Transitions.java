@@ -6,8 +6,10 @@ import io.holdfast.checker.model.Lookahead;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.model.Step;
+import io.holdfast.checker.time.Deadline;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,6 +78,7 @@ final class Transitions<S> {
   /** Whether operations that are no resets might lead to a state in which this one fits. */
   boolean isWithinReach(Lookahead<S> lookahead, int state, Operation operation) {
     for (S member : members(states.get(state))) {
+      Deadline.tick();
       if (lookahead.isWithinReach(member, operation)) {
         return true;
       }
@@ -123,12 +126,14 @@ final class Transitions<S> {
   }
 
   private int ask(int state, Operation operation) {
+    Deadline.poll();
     Object from = states.get(state);
     if (!(from instanceof Possible)) {
       return number(model.step(single(from), operation));
     }
     Set<S> reached = new HashSet<>();
     for (S member : members(from)) {
+      Deadline.poll();
       Step<S> step = model.step(member, operation);
       if (step instanceof Step.To<S> to) {
         reached.add(to.state());
@@ -152,12 +157,12 @@ final class Transitions<S> {
   private int number(Set<S> reached) {
     return reached.size() == 1
         ? number(reached.iterator().next())
-        : intern(new Possible<>(Set.copyOf(reached)), reached);
+        : intern(new Possible<>(reached), reached);
   }
 
   private int number(S state) {
     Integer known = numbers.get(state);
-    return known != null ? known : intern(state, Set.of(state));
+    return known != null ? known : intern(state, Collections.singleton(state));
   }
 
   private int intern(Object state, Set<S> members) {
@@ -183,7 +188,9 @@ final class Transitions<S> {
 
   @SuppressWarnings("unchecked")
   private Set<S> members(Object state) {
-    return state instanceof Possible<?> possible ? (Set<S>) possible.states() : Set.of((S) state);
+    return state instanceof Possible<?> possible
+        ? (Set<S>) possible.states()
+        : Collections.singleton((S) state);
   }
 
   private void insert(long key, int target) {

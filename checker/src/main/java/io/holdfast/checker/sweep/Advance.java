@@ -11,6 +11,7 @@ import io.holdfast.checker.sweep.Configuration.Trail;
 import io.holdfast.checker.sweep.Request.Role;
 import io.holdfast.checker.sweep.Requests.Client;
 import io.holdfast.checker.sweep.Requests.Pool;
+import io.holdfast.checker.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -274,6 +275,7 @@ final class Advance<S> {
   /** The states to which the request may lead; none if it does not fit. */
   List<S> step(S state, Request request) {
     steps++;
+    Deadline.tick();
     Step<S> step = model.step(state, request.operation());
     List<S> after =
         step instanceof Step.To<S> to

@@ -7,6 +7,7 @@ import io.holdfast.checker.model.LockState.Holder;
 import io.holdfast.checker.sweep.Request.Role;
 import io.holdfast.checker.sweep.Requests.Client;
 import io.holdfast.checker.sweep.Requests.Pool;
+import io.holdfast.checker.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -55,6 +56,7 @@ final class Enablers<S> {
     queue.clear();
     queue.add(new Partial<>(start, 0));
     while (!queue.isEmpty() && !advance.isCutShort()) {
+      Deadline.tick();
       Partial<S> partial = queue.remove();
       Configuration<S> before = partial.configuration();
       if (before.has(slot)) {

@@ -1,15 +1,16 @@
 package io.holdfast.checker.sweep;
 
+import io.holdfast.checker.explain.Cause;
+import io.holdfast.checker.explain.Causes;
 import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Step;
 import io.holdfast.checker.search.MemoryBudget;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
-import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -108,6 +109,7 @@ public final class LockSweep<S> {
       if (steps >= until) {
         return Optional.empty();
       }
+      Deadline.poll();
       if (!takeTurn()) {
         return Optional.of(Conclusion.UNKNOWN);
       }
@@ -235,6 +237,7 @@ public final class LockSweep<S> {
   /** An order of a beginning of the history, as far as one narrow pass comes. */
   public Replay.Route goodPrefix() {
     while (!onlyRefutes && !witness.isComplete() && witness.failures() < 2) {
+      Deadline.poll();
       steps += witness.advance();
     }
     return onlyRefutes ? new Replay.Route(new int[0], Replay.Guide.NONE) : route();
@@ -245,18 +248,20 @@ public final class LockSweep<S> {
     Operation stuck = history.operation(Objects.requireNonNull(accused).operation().id());
     Replay.Route route = route();
     Operation blamed = stuck;
-    Optional<Step.Refused<S>> refused = Optional.empty();
-    int decisive = -1;
+    Cause cause = Cause.NO_ORDER;
     if (stuckAt().id() == stuck.id()) {
       Replay<S> replay = Replay.of(model, history, route);
-      refused = replay.apply(stuck);
+      int[] ids = requests.operations.stream().mapToInt(Operation::id).toArray();
       Request skipped = witness.skipped();
-      if (refused.isEmpty() && skipped != null) {
+      if (replay.apply(stuck).isPresent()) {
+        cause = Causes.after(model, history, ids, route, stuck.id()).orElse(cause);
+      } else if (skipped != null) {
         blamed = skipped.operation();
-        refused = replay.refusal(blamed);
-        decisive = stuck.id();
-      } else {
-        decisive = Replay.lastChange(model, history, route.order());
+        cause =
+            replay
+                .refusal(blamed)
+                .map(why -> new Cause(why.violation(), why.reason(), stuck.id(), -1))
+                .orElse(cause);
       }
     }
     // Tokens that later answers prove take part in the refutation.
@@ -266,11 +271,6 @@ public final class LockSweep<S> {
             .filter(it -> !it.isPending() && it.invokedAt() <= end)
             .mapToInt(Operation::id)
             .toArray();
-    return new Finding(
-        refused.map(Step.Refused::violation).orElse(Violation.NOT_LINEARIZABLE),
-        refused.map(Step.Refused::reason).orElse("no order of the other operations allows it"),
-        blamed.id(),
-        decisive,
-        core);
+    return new Finding(cause, blamed.id(), core, false);
   }
 }

@@ -8,6 +8,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Semaphore;
 import io.holdfast.checker.sweep.Request.Role;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -134,6 +135,7 @@ final class NeededPermits {
     Map<Long, Need> current = new HashMap<>();
     long sum = 0;
     for (Need need : needs) {
+      Deadline.tick();
       Need before =
           need.permits() > 0 ? current.put(need.process(), need) : current.remove(need.process());
       sum += need.permits() - (before == null ? 0 : before.permits());

@@ -5,6 +5,7 @@ import static io.holdfast.checker.history.LockValue.NONE;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.model.SharedHolds;
 import io.holdfast.checker.sweep.Request.Role;
+import io.holdfast.checker.time.Deadline;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -109,11 +110,13 @@ final class Requests {
     List<Request> all = operations.stream().map(it -> Request.of(kind, it)).toList();
     Map<Long, Request> proven = new HashMap<>();
     for (Request request : all) {
+      Deadline.tick();
       if (request.role() == Role.GRANT && request.token() != NONE) {
         proven.putIfAbsent(request.token(), request);
       }
     }
     for (Request plain : all) {
+      Deadline.tick();
       Request request = withHolder(plain, proven);
       add(request);
       boolean proves = !request.operation().isPending() && request.role() != Role.NOT_HELD;

@@ -8,6 +8,7 @@ import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.search.PartitionSearch;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.Verdict;
 import java.time.Duration;
@@ -93,7 +94,7 @@ class LockExplanationTest {
   private boolean isPossible(int... ids) {
     int[] all = {0, 1, 2, 3, 4};
     PartitionSearch.Core core = new PartitionSearch.Core(ids, true);
-    long deadline = System.nanoTime() + Duration.ofHours(1).toNanos();
+    Deadline deadline = Deadline.after(Duration.ofHours(1), System::nanoTime);
     return PartitionSearch.isPossible(
         Models.named("fenced-lock"), builder.build(), all, core, deadline, (int) nanos);
   }

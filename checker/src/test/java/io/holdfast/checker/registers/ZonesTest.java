@@ -19,6 +19,7 @@ import io.holdfast.checker.verdict.PartitionVerdict;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,8 +90,12 @@ class ZonesTest {
   private static void assertGoodPrefix(Model<?> model, History history, Counterexample why) {
     int end = history.returnedAt(why.accused());
     int[] earlier =
-        Arrays.stream(history.operationsOfKey(0))
-            .filter(id -> history.returnedAt(id) < end)
+        IntStream.concat(
+                Arrays.stream(history.operationsOfKey(0))
+                    .filter(id -> history.returnedAt(id) < end),
+                Arrays.stream(why.prefix().order()))
+            .sorted()
+            .distinct()
             .toArray();
     Replay.verify(model, history, earlier, why.prefix().order());
   }

@@ -1,0 +1,5 @@
+/** The time limit of a check. */
+@NullMarked
+package io.holdfast.checker.time;
+
+import org.jspecify.annotations.NullMarked;

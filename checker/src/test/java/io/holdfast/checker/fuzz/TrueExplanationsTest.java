@@ -1,0 +1,298 @@
+package io.holdfast.checker.fuzz;
+
+import static io.holdfast.checker.history.PlainValues.shown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.checker.CheckOptions;
+import io.holdfast.checker.LinearizabilityChecker;
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.input.Review;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
+import io.holdfast.checker.model.Step;
+import io.holdfast.checker.verdict.Evidence.Counterexample;
+import io.holdfast.checker.verdict.Evidence.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each state that an explanation states, and each operation that it cites, is the history's. */
+@Tag("slow")
+class TrueExplanationsTest {
+  private static final int HISTORIES = Integer.getInteger("holdfast.explainedHistories", 400);
+  private static final CheckOptions OPTIONS =
+      CheckOptions.defaults().withThreads(1).withExplanationLimit(Duration.ofHours(1));
+
+  /** The models whose reasons are those of the state after the whole prefix. */
+  private static final Set<String> WHOLE =
+      Set.of("register", "cas-register", "multi-register", "kv", "counter", "unordered-queue");
+
+  private static final Pattern HOLDER =
+      Pattern.compile(
+          "(?:process (\\d+) (?:held|holds) the lock|(?:granted to|held by) process (\\d+))");
+
+  static Stream<String> models() {
+    return Models.NAMES.stream();
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void inShortHistoriesOfEveryModel(String model) {
+    judgeAll(model, HISTORIES, seed -> RandomHistories.history(model, seed));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"register", "cas-register", "multi-register", "kv", "set"})
+  void inLongerHistoriesWithStaleOperations(String model) {
+    judgeAll(
+        model,
+        HISTORIES / 4,
+        seed -> {
+          SplittableRandom random = new SplittableRandom(seed);
+          WriteHistories.Shape shape =
+              new WriteHistories.Shape(
+                  random.nextInt(1, 5), 40, random.nextInt(2) * 5, random.nextInt(2) * 0.1, 0.1);
+          return WriteHistories.history(model, shape, random);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 12_000})
+  void aCounterIsTheSumOfAllAdditions(int additions) {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (int i = 0; i < additions; i++) {
+      builder.invoke(0, "add", "", i % 2 == 0 ? 5L : 7L, i);
+      builder.ok(0, null, i);
+    }
+    builder.invoke(1, "read", "", null, additions);
+    builder.ok(1, 7L, additions);
+    assertThat(explained(Models.named("counter"), builder.build(), true).orElseThrow().summary())
+        .contains("the counter is " + 6 * additions + " (process 0's add 7");
+  }
+
+  @Test
+  void theWriteOfTheValueThatWasReadIsShownEvenIfItFailed() {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.invoke(0, "write", "", 99L, 0);
+    builder.fail(0, null, 0);
+    for (long value = 1; value < 10; value++) {
+      builder.invoke(0, "write", "", value, value);
+      builder.ok(0, null, value);
+    }
+    builder.invoke(1, "read", "", null, 10);
+    builder.ok(1, 99L, 10);
+    assertThat(
+            explained(Models.named("register"), builder.build(), true)
+                .orElseThrow()
+                .contradicting())
+        .containsExactly(0, 9, 10);
+  }
+
+  private static void judgeAll(String name, int count, LongFunction<History> histories) {
+    Model<?> model = Models.named(name);
+    int judged = 0;
+    for (long seed = 0; seed < count; seed++) {
+      History history = Review.of(model, histories.apply(seed)).history();
+      for (boolean shortcuts : new boolean[] {true, false}) {
+        Counterexample why = explained(model, history, shortcuts).orElse(null);
+        if (why != null) {
+          judged++;
+          try {
+            judge(model, history, why);
+          } catch (AssertionError e) {
+            List<String> all = history.operations().stream().map(Operation::toString).toList();
+            throw new AssertionError(
+                "%s, seed %d, shortcuts %s: %s%n%s%nprefix %s%n%s"
+                    .formatted(
+                        name,
+                        seed,
+                        shortcuts,
+                        e.getMessage(),
+                        why.summary(),
+                        Arrays.toString(why.prefix().order()),
+                        String.join("\n", all)),
+                e);
+          }
+        }
+      }
+    }
+    assertThat(judged).as("explanations judged").isGreaterThan(count / 10);
+  }
+
+  private static Optional<Counterexample> explained(
+      Model<?> model, History history, boolean shortcuts) {
+    return Optional.of(new LinearizabilityChecker(OPTIONS.withForcedOrder(shortcuts)))
+        .map(checker -> checker.check(model, history).partitions().get(0).evidence())
+        .filter(Counterexample.class::isInstance)
+        .map(Counterexample.class::cast);
+  }
+
+  private static <S> void judge(Model<S> model, History history, Counterexample why) {
+    List<Operation> prefix =
+        Arrays.stream(why.prefix().order()).mapToObj(history::operation).toList();
+    judgeOrder(model, history, prefix);
+    Set<S> states = statesAfter(model, prefix);
+    assertThat(states.stream().map(model::describeState))
+        .as("the state after the prefix")
+        .contains(why.prefix().state().split(", or "));
+    for (Moment step : why.steps()) {
+      if (step.operation() >= 0 && history.process(step.operation()) >= 0) {
+        assertThat(step.text()).contains("rocess " + history.process(step.operation()) + "'s ");
+      }
+    }
+    Operation accused = history.operation(why.accused());
+    String reason = why.steps().get(why.steps().size() - 1).caption();
+    S state = states.iterator().next();
+    if (WHOLE.contains(model.name())
+        || model.name().equals("set")
+        || model.name().equals("queue")) {
+      assertThat(prefix).containsAll(predecessors(model, history, accused));
+      assertThat(model.step(state, accused)).isInstanceOf(Step.Refused.class);
+      if (why.decisive() >= 0) {
+        assertThat(prefix).contains(history.operation(why.decisive()));
+      }
+    }
+    if (WHOLE.contains(model.name())) {
+      assertThat(reason).isEqualTo(((Step.Refused<S>) model.step(state, accused)).reason());
+    }
+    switch (model.name()) {
+      case "register", "cas-register" -> judgeRegister(model, history, prefix, why);
+      case "multi-register" -> judgeTransaction(model, history, reason, why);
+      case "queue" -> judgeQueue((List<?>) state, reason);
+      case "set" -> judgeSet(prefix, reason);
+      default -> judgeHolder(history, reason);
+    }
+  }
+
+  /** No operation is there twice, or before one that precedes it, or without that one. */
+  private static void judgeOrder(Model<?> model, History history, List<Operation> prefix) {
+    assertThat(prefix).doesNotHaveDuplicates();
+    for (int place = 0; place < prefix.size(); place++) {
+      assertThat(
+              prefix.subList(0, place).containsAll(predecessors(model, history, prefix.get(place))))
+          .as("all that precede %s come before it", prefix.get(place))
+          .isTrue();
+    }
+  }
+
+  private static List<Operation> predecessors(Model<?> model, History history, Operation later) {
+    return history.operations().stream()
+        .filter(it -> it.returnedAt() < later.invokedAt())
+        .filter(it -> it.outcome() != Outcome.NOT_DONE && model.isRelevant(it))
+        .toList();
+  }
+
+  private static <S> Set<S> statesAfter(Model<S> model, List<Operation> prefix) {
+    Set<S> states = Set.of(model.initial());
+    for (Operation operation : prefix) {
+      Set<S> next = new HashSet<>();
+      for (S state : states) {
+        Step<S> step = model.step(state, operation);
+        if (step instanceof Step.To<S> to) {
+          next.add(to.state());
+        } else if (step instanceof Step.ToAny<S> any) {
+          next.addAll(any.states());
+        }
+      }
+      assertThat(next).as("states after %s", operation).isNotEmpty();
+      states = next;
+    }
+    return states;
+  }
+
+  private static void judgeRegister(
+      Model<?> model, History history, List<Operation> prefix, Counterexample why) {
+    List<Operation> writes = prefix.stream().filter(it -> !model.isReadOnly(it)).toList();
+    assertThat(why.decisive())
+        .isEqualTo(writes.isEmpty() ? -1 : writes.get(writes.size() - 1).id());
+    Operation accused = history.operation(why.accused());
+    if (accused.function().equals("read") && accused.output() != null) {
+      List<Integer> sources =
+          history.operations().stream()
+              .filter(
+                  it ->
+                      accused
+                          .output()
+                          .equals(it.input() instanceof List<?> cas ? cas.get(1) : it.input()))
+              .filter(it -> !(it.input() instanceof List<?> cas && cas.get(1).equals(cas.get(0))))
+              .map(Operation::id)
+              .toList();
+      assertThat(
+              sources.isEmpty() || Arrays.stream(why.contradicting()).anyMatch(sources::contains))
+          .as("one of the writes %s is shown", sources)
+          .isTrue();
+    }
+  }
+
+  private static void judgeTransaction(
+      Model<?> model, History history, String reason, Counterexample why) {
+    Matcher stated = Pattern.compile("register (\\S+) holds (\\S+)$").matcher(reason);
+    assertThat(stated.find()).isTrue();
+    if (why.decisive() >= 0) {
+      assertThat(model.describe(history.operation(why.decisive())).replace("write", "w"))
+          .containsPattern("w\"?, ?" + stated.group(1) + ", ?" + stated.group(2) + "]");
+    }
+  }
+
+  private static void judgeQueue(List<?> queue, String reason) {
+    List<String> elements = queue.stream().map(element -> shown(element)).toList();
+    Matcher stated =
+        Pattern.compile("while (\\S+) is (not )?in the queue(?: before (\\S+))?").matcher(reason);
+    if (stated.find()) {
+      assertThat(elements.contains(stated.group(1))).isEqualTo(stated.group(2) == null);
+      if (stated.group(3) != null) {
+        assertThat(elements).containsSubsequence(stated.group(1), stated.group(3));
+      }
+    }
+  }
+
+  private static void judgeSet(List<Operation> prefix, String reason) {
+    List<String> elements = new ArrayList<>();
+    for (Operation operation : prefix) {
+      if (operation.function().equals("add")) {
+        elements.add(shown(operation.input()));
+      } else if (operation.function().equals("remove")) {
+        elements.removeIf(shown(operation.input())::equals);
+      }
+    }
+    Matcher stated = Pattern.compile("(\\S+), which the set|contains? (\\S+)$").matcher(reason);
+    if (stated.find()) {
+      String element = stated.group(1) != null ? stated.group(1) : stated.group(2);
+      assertThat(elements.contains(element)).isEqualTo(!reason.contains("does not contain"));
+    }
+  }
+
+  /** A process that is said to hold a lock asked for it, and was not told another token. */
+  private static void judgeHolder(History history, String reason) {
+    Matcher stated = HOLDER.matcher(reason);
+    if (stated.find()) {
+      long process = Long.parseLong(stated.group(stated.group(1) != null ? 1 : 2));
+      Matcher token =
+          Pattern.compile("^ with token (\\d+)").matcher(reason.substring(stated.end()));
+      long said = token.find() ? Long.parseLong(token.group(1)) : LockValue.NONE;
+      assertThat(history.operations())
+          .filteredOn(it -> it.process() == process && it.function().endsWith("cquire"))
+          .filteredOn(it -> it.outcome() == Outcome.OK || it.outcome() == Outcome.UNKNOWN)
+          .extracting(it -> LockValue.tokenOf(it.output()))
+          .anyMatch(told -> said == LockValue.NONE || told == LockValue.NONE || told == said);
+    }
+  }
+}
