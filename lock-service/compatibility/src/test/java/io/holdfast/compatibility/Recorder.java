@@ -23,7 +23,9 @@ public final class Recorder {
     Path checkout = arguments.length == 2 ? Path.of(arguments[1]) : Release.CHECKOUT;
     Files.createDirectory(release.file("")); // A recording is never replaced.
     Files.createDirectory(release.file("api"));
-    for (Map.Entry<String, Path> jar : Signatures.published(checkout).entrySet()) {
+    Map<String, Path> jars = Signatures.published(checkout);
+    jars.remove("embedded"); // Its API is that of the server.
+    for (Map.Entry<String, Path> jar : jars.entrySet()) {
       Files.write(release.file("api/" + jar.getKey() + ".txt"), Signatures.list(jar.getValue()));
     }
     for (Declarations kind : Declarations.values()) {
