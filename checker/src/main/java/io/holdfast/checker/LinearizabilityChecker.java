@@ -57,19 +57,32 @@ public final class LinearizabilityChecker {
    * Judges the history by the model, after its {@link Review}, which also lists what the model does
    * not check.
    *
-   * @throws HistoryException if the model does not understand one of its operations
+   * @throws HistoryException if the model does not understand one of its operations, or if the
+   *     history is so {@linkplain #judge ambiguous} that it has no verdict
    */
   public <S> Verdict check(Model<S> model, History recorded) {
-    long began = clock.getAsLong();
+    return judge(model, recorded).verdictOrThrow();
+  }
+
+  /**
+   * Checks every reading that the history leaves open, such as pairs as keys or as values.
+   *
+   * @throws HistoryException if the model does not understand one of its operations
+   */
+  public <S> Judgement judge(Model<S> model, History recorded) {
+    Review review = Review.of(model, recorded);
     Deadline deadline = shared != null ? shared : Deadline.after(options.timeLimit(), clock);
+    return new Readings(model, history -> checkReading(model, history, deadline)).judge(review);
+  }
+
+  private <S> Verdict checkReading(Model<S> model, History history, Deadline deadline) {
+    long began = clock.getAsLong();
     // Once the deadline has passed, the schedule begins no partition.
-    Reviewed reviewed =
-        deadline.run(() -> review(model, recorded)).orElse(new Reviewed(recorded, false));
-    History history = reviewed.history();
+    boolean hasForm = deadline.run(() -> demandUnderstood(model, history)).orElse(false);
     MemoryBudget budget = new MemoryBudget(options.memoryLimitBytes());
     Function<Partition<S>, List<Procedure>> choice =
         options.forcedOrder()
-            ? partition -> Procedures.withShortcuts(partition, reviewed.hasForm())
+            ? partition -> Procedures.withShortcuts(partition, hasForm)
             : Procedures::searchOnly;
     Partitions partitions = new Partitions(history, model.isPartitionedByKey());
     IntFunction<PartitionTask<S>> tasks =
@@ -86,14 +99,11 @@ public final class LinearizabilityChecker {
         overall, model.name(), verdicts, Duration.ofNanos(clock.getAsLong() - began));
   }
 
-  /** A history that the model understands, and whether it has the form of a lock's rules. */
-  private record Reviewed(History history, boolean hasForm) {}
-
-  private static Reviewed review(Model<?> model, History recorded) {
-    History history = Review.of(model, recorded).history();
+  /** Whether the history has the form of a lock's rules; throws if the model does not know it. */
+  private static boolean demandUnderstood(Model<?> model, History history) {
     LockRules rules = model instanceof ForcedOrderModel lock ? lock.forcedOrder() : null;
     demandTimes(model, rules, history);
-    return new Reviewed(history, demandKnownOperations(model, rules, history));
+    return demandKnownOperations(model, rules, history);
   }
 
   private static void demandTimes(Model<?> model, @Nullable LockRules rules, History history) {

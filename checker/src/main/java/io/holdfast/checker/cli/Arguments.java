@@ -3,6 +3,7 @@ package io.holdfast.checker.cli;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.ReadOptions;
+import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
     usageHelpWidth = 100,
     footer = {
       "",
-      "Exit codes: 0 valid, 1 invalid, 2 bad input, usage or an internal error, 3 unknown.",
+      "Exit codes: 0 valid, 1 invalid, 2 bad or ambiguous input, usage or an internal error, 3 unknown.",
       "With several files the most severe code is returned: 2, then 1, then 3.",
       "",
       "Examples:",
@@ -83,6 +84,21 @@ final class Arguments {
 
   @Option(names = "--no-independent", description = "Read pairs as values of one object.")
   boolean notIndependent;
+
+  @Option(
+      names = "--result",
+      paramLabel = "OP=MEANING",
+      description =
+          "What the results of an operation mean, as in put=previous; detected if omitted. One of"
+              + " status, echo, value, previous, existed, ignored. Repeatable.")
+  List<String> results = new ArrayList<>();
+
+  @Option(
+      names = "--client-order",
+      description =
+          "Order a record before the same client's next one even if it returns at the time of"
+              + " that call.")
+  boolean clientOrder;
 
   @Option(
       names = "--strict",
@@ -199,10 +215,25 @@ final class Arguments {
   }
 
   ReadOptions readOptions() {
-    return new ReadOptions(
-        Optional.ofNullable(format).map(Arguments::format),
-        either("independent", independent, notIndependent),
-        either("strict", strict, notStrict));
+    ReadOptions options =
+        new ReadOptions(
+            Optional.ofNullable(format).map(Arguments::format),
+            either("independent", independent, notIndependent),
+            either("strict", strict, notStrict));
+    for (String result : results) {
+      String[] parts = result.split("=", -1);
+      if (parts.length != 2 || !Functions.names().contains(Functions.usual(parts[0]))) {
+        throw new IllegalArgumentException(
+            "--result "
+                + result
+                + "; expected an operation of a built-in model and a meaning, as in put=previous");
+      }
+      if (modelPath != null) {
+        throw new IllegalArgumentException("--result applies only to built-in models");
+      }
+      options = options.withResult(parts[0], parts[1]);
+    }
+    return options.withClientOrder(clientOrder);
   }
 
   CheckOptions checkOptions() {

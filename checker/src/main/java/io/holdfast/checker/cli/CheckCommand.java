@@ -1,12 +1,15 @@
 package io.holdfast.checker.cli;
 
 import io.holdfast.checker.CheckOptions;
+import io.holdfast.checker.Judgement;
 import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.input.InputException;
 import io.holdfast.checker.input.Note;
+import io.holdfast.checker.input.ReadOptions;
+import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.report.HtmlReport;
@@ -29,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -163,31 +167,22 @@ public final class CheckCommand {
 
   private void checkFile(Path file, @Nullable Path report) {
     long began = System.nanoTime();
-    HistoryReader.Reading reading =
-        isStandardInput(file)
-            ? HistoryReader.readStream(
-                STANDARD_INPUT, in, arguments.readOptions(), arguments.namedModel)
-            : HistoryReader.readFile(file, arguments.readOptions(), arguments.namedModel);
+    HistoryReader.Reading reading = read(file);
     Duration took = Duration.ofNanos(System.nanoTime() - began);
-    History history = reading.history();
-    List<Note> notes = new ArrayList<>(reading.notes());
     Model<?> model = arguments.namedModel.orElse(null);
+    List<Note> ofGuess = List.of();
     if (model == null) {
       ModelGuess guess = ModelGuess.of(file.toString(), reading);
       model = Models.named(guess.name());
-      notes.addAll(guess.notes());
+      ofGuess = guess.notes();
     }
-    announce(file, reading, model);
-    Verdict verdict = check(file, model, history);
-    for (Note note : notes) {
-      // The violation may rest on a misread status. Only a user's model may expect such a result.
-      if (note.kind() == Note.Kind.DOUBTFUL_RESULTS
-          && verdict.conclusion() == Conclusion.INVALID
-          && Models.isBuiltIn(model)) {
-        throw new InputException(
-            isStandardInput(file) ? STANDARD_INPUT : file.toString(), 0, 0, note.text());
-      }
-    }
+    Judgement judgement = judge(file, reading, model);
+    Verdict verdict = judgement.verdict();
+    History history = judgement.review().history();
+    List<Note> notes =
+        new ArrayList<>(
+            history.equals(reading.history()) ? reading.notes() : judgement.review().notes());
+    notes.addAll(ofGuess);
     InitialValue.note(model, history, verdict).ifPresent(notes::add);
     Checked.Basis basis =
         new Checked.Basis(
@@ -202,11 +197,35 @@ public final class CheckCommand {
                         note.kind() != Note.Kind.NO_EFFECT
                             || verdict.conclusion() != Conclusion.INVALID)
                 .toList());
-    Checked result = new Checked(file.toString(), basis, took, verdict);
+    String ambiguity = judgement.ambiguity().orElse("");
+    Checked result =
+        new Checked(file.toString(), basis, took, verdict, ambiguity, judgement.stands());
     record(result);
+    if (!judgement.stands()) {
+      failures.add(new Failure(file.toString(), file + ": ambiguous: " + ambiguity));
+    }
     if (report != null) {
       writeReport(report, result, model, history);
     }
+  }
+
+  private HistoryReader.Reading read(Path file) {
+    ProgressLine progress = progressLine();
+    long size = file.toFile().length();
+    ReadOptions how = arguments.readOptions().withProgress(bytes -> progress.read(bytes, size));
+    try {
+      return isStandardInput(file)
+          ? HistoryReader.readStream(STANDARD_INPUT, in, how, arguments.namedModel)
+          : HistoryReader.readFile(file, how, arguments.namedModel);
+    } finally {
+      progress.finish();
+    }
+  }
+
+  private ProgressLine progressLine() {
+    // The launcher sets it, because Java before 22 does not know whether standard error is a
+    // terminal.
+    return new ProgressLine(err, Boolean.getBoolean("holdfast.terminal") && !arguments.json);
   }
 
   private void record(Checked result) {
@@ -234,13 +253,16 @@ public final class CheckCommand {
     }
   }
 
-  private Verdict check(Path file, Model<?> model, History history) {
-    // The launcher sets it, because Java before 22 does not know whether standard error is a
-    // terminal.
-    boolean terminal = Boolean.getBoolean("holdfast.terminal") && !arguments.json;
-    ProgressLine progress = new ProgressLine(err, terminal);
+  private Judgement judge(Path file, HistoryReader.Reading reading, Model<?> model) {
+    ProgressLine progress = progressLine();
     try {
-      return new LinearizabilityChecker(options.withProgress(progress)).check(model, history);
+      Review review = Review.of(model, reading.history());
+      if (review.question().isEmpty()) {
+        // Otherwise the first line may have to name an ambiguity.
+        announce(file, reading, model);
+      }
+      return new LinearizabilityChecker(options.withProgress(progress))
+          .judge(model, review.history());
     } catch (HistoryException e) {
       throw new InputException(file.toString(), e.line(), 0, String.valueOf(e.getMessage()));
     } finally {
@@ -261,7 +283,12 @@ public final class CheckCommand {
                     "Checked at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString()),
                 ReportContext.version(),
                 ReportContext.machine()),
-            result.basis().notes().stream().map(Note::text).toList());
+            Stream.concat(
+                    Stream.of(result.ambiguity())
+                        .filter(it -> !it.isEmpty())
+                        .map(it -> "the history is ambiguous: " + it),
+                    result.basis().notes().stream().map(Note::text))
+                .toList());
     try {
       HtmlReport.write(withFolder(target), history, result.verdict(), model, context);
       err.println(result.file() + ": report written to " + target);
@@ -296,7 +323,9 @@ public final class CheckCommand {
         file.toString(),
         new Checked.Basis("", false, false, new Checked.Counts(0, 0, 0), List.of()),
         Duration.ZERO,
-        new Verdict(Conclusion.UNKNOWN, model, List.of(all), Duration.ZERO));
+        new Verdict(Conclusion.UNKNOWN, model, List.of(all), Duration.ZERO),
+        "",
+        true);
   }
 
   private static String unexpected(Throwable thrown) {

@@ -16,8 +16,16 @@ import java.util.Locale;
  * @param basis what the verdict rests on
  * @param reading time that reading took
  * @param verdict the verdict
+ * @param ambiguity the readings that disagree; empty if none do
+ * @param stands whether the verdict counts, instead of being that of one reading only
  */
-record Checked(String file, Basis basis, Duration reading, Verdict verdict) {
+record Checked(
+    String file, Basis basis, Duration reading, Verdict verdict, String ambiguity, boolean stands) {
+  /** The conclusion in one word. */
+  String word() {
+    return stands ? verdict.conclusion().word() : "ambiguous";
+  }
+
   /**
    * What a verdict rests on.
    *

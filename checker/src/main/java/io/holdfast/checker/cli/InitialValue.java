@@ -11,6 +11,8 @@ import io.holdfast.checker.model.Nil;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Observed;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -77,6 +79,9 @@ final class InitialValue {
     }
     if (!updates.isEmpty()) {
       return null;
+    }
+    if (accused.output() instanceof Observed result) {
+      return result.meaning() == Meaning.PREVIOUS ? result.value() : null;
     }
     boolean cas = accused.function().equals("cas");
     return cas && accused.input() instanceof List<?> pair ? pair.get(0) : accused.output();

@@ -59,7 +59,10 @@ final class JsonOutput {
       throws IOException {
     json.writeStartObject();
     json.writeStringField("file", checked.file());
-    json.writeStringField("conclusion", checked.verdict().conclusion().word());
+    json.writeStringField("conclusion", checked.word());
+    if (!checked.ambiguity().isEmpty()) {
+      json.writeStringField("ambiguity", checked.ambiguity());
+    }
     json.writeStringField("format", checked.basis().format());
     json.writeBooleanField("formatGuessed", checked.basis().formatGuessed());
     json.writeStringField("model", checked.verdict().model());

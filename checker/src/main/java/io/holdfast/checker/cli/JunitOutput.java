@@ -23,6 +23,9 @@ final class JunitOutput {
       throws IOException {
     JunitXml xml = new JunitXml("holdfast.check");
     for (Checked result : checked) {
+      if (!result.stands()) {
+        continue; // It is among the failures.
+      }
       Verdict verdict = result.verdict();
       long millis = result.reading().plus(verdict.elapsed()).toMillis();
       String reason = verdict.conclusion() == Conclusion.VALID ? "" : TextOutput.reason(verdict);

@@ -37,9 +37,12 @@ record ModelGuess(String name, List<Note> notes) {
           0,
           "no model fits the operations "
               + String.join(", ", history.functions())
-              + "; the built-in models know "
-              + String.join(", ", Functions.names())
-              + "; rename the operations, or load your own model with --model-path");
+              + (Functions.names().containsAll(history.functions())
+                  ? " with such values; name one with --model"
+                  : "; the built-in models know "
+                      + String.join(", ", Functions.names())
+                      + "; rename the operations")
+              + ", or load your own model with --model-path");
     }
     String name = guess.get();
     for (Note note : reading.notes()) {

@@ -31,10 +31,7 @@ final class ProgressLine implements CheckOptions.Progress {
   @Override
   public void report(int decided, int partitions, long more) {
     long total = steps.addAndGet(more);
-    long elapsed = System.nanoTime() - began;
-    long next = nextNanos.get();
-    long interval = terminal ? TERMINAL_INTERVAL_NANOS : PLAIN_INTERVAL_NANOS;
-    if (elapsed < next || !nextNanos.compareAndSet(next, elapsed + interval)) {
+    if (!isDue()) {
       return;
     }
     show(
@@ -44,7 +41,26 @@ final class ProgressLine implements CheckOptions.Progress {
             decided,
             partitions,
             total / MILLION,
-            elapsed / 1e9));
+            (System.nanoTime() - began) / 1e9));
+  }
+
+  /**
+   * Shows how much of a file is read, on a terminal only.
+   *
+   * @param size that of the file in bytes; 0 if it is unknown
+   */
+  void read(long bytes, long size) {
+    if (terminal && isDue()) {
+      String all = size == 0 ? "" : String.format(Locale.ROOT, " of %,.0f", size / MILLION);
+      show(String.format(Locale.ROOT, "reading: %,.0f%s MB", bytes / MILLION, all));
+    }
+  }
+
+  private boolean isDue() {
+    long elapsed = System.nanoTime() - began;
+    long next = nextNanos.get();
+    long interval = terminal ? TERMINAL_INTERVAL_NANOS : PLAIN_INTERVAL_NANOS;
+    return elapsed >= next && nextNanos.compareAndSet(next, elapsed + interval);
   }
 
   private synchronized void show(String text) {

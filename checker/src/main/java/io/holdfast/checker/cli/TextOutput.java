@@ -34,8 +34,16 @@ final class TextOutput {
                 counted(verdict.partitions().size(), "key"),
                 millis(checked.reading().toNanos()),
                 millis(verdict.elapsed().toNanos()));
-    lines.add(
-        "%-7s  %s%s".formatted(verdict.conclusion().word(), checked.file(), read ? figures : ""));
+    if (checked.ambiguity().isEmpty()) {
+      lines.add("%-7s  %s%s".formatted(checked.word(), checked.file(), read ? figures : ""));
+    } else {
+      lines.add("ambiguous  " + checked.file() + ": " + checked.ambiguity());
+      lines.add(
+          "  under the "
+              + (verdict.conclusion() == Conclusion.UNKNOWN ? "undecided" : "second")
+              + " reading"
+              + figures);
+    }
     verdict.partitions().stream()
         .filter(partition -> partition.conclusion() != Conclusion.VALID)
         // Keys that were abandoned after an invalid one must not crowd it out.

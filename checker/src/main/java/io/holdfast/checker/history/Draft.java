@@ -1,5 +1,6 @@
 package io.holdfast.checker.history;
 
+import io.holdfast.checker.history.HistoryBuilder.Column;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -74,29 +75,47 @@ public final class Draft {
 
   /** Replaces the value of its invocation. */
   public void setInput(int id, @Nullable Object value) {
-    builder.own();
+    builder.own(Column.INPUTS);
     slot.set(value);
     builder.inputs.set(id, slot);
   }
 
   /** Replaces the value of its completion. */
   public void setOutput(int id, @Nullable Object value) {
-    builder.own();
+    builder.own(Column.OUTPUTS);
     slot.set(value);
     builder.outputs.set(id, slot);
   }
 
   /** Makes a completed operation {@link Outcome#NOT_DONE}, so that it is not judged. */
   public void dismiss(int id) {
-    builder.own();
+    builder.own(Column.OUTCOMES);
     builder.outcomes[id] =
         outcome(id) == Outcome.FAIL ? HistoryBuilder.DISMISSED_FAILURE : HistoryBuilder.NOT_DONE;
   }
 
   /** Makes a completed operation a failure without an output. */
   public void refuse(int id) {
-    setOutput(id, null);
-    builder.outcomes[id] = HistoryBuilder.FAIL;
+    setOutcome(id, Outcome.FAIL);
+    if (output(id) != null) {
+      setOutput(id, null);
+    }
+  }
+
+  /** Changes the outcome of a completed operation. If it becomes unknown, the output is removed. */
+  public void setOutcome(int id, Outcome outcome) {
+    builder.own(Column.OUTCOMES);
+    builder.outcomes[id] = HistoryBuilder.code(outcome);
+    if (outcome == Outcome.UNKNOWN) {
+      builder.returnedAt[id] = Operation.NEVER;
+      setOutput(id, null);
+    }
+  }
+
+  /** Attributes the operation to another process. */
+  public void setProcess(int id, long process) {
+    builder.own(Column.PROCESSES);
+    builder.processes[id] = process;
   }
 
   /** Adds to what a report shows about the operation. */
@@ -110,7 +129,7 @@ public final class Draft {
     if (renamed.equals(functions())) {
       return;
     }
-    builder.own();
+    builder.own(Column.FUNCTIONS);
     Names names = new Names();
     int[] ids = renamed.stream().mapToInt(names::id).toArray();
     for (int id = 0; id < builder.size; id++) {
@@ -126,7 +145,7 @@ public final class Draft {
 
   /** Replaces the key of every operation by the one that the function gives for its id. */
   public void setKeys(IntFunction<String> keyOf) {
-    builder.own();
+    builder.own(Column.KEYS);
     Names keys = new Names();
     for (int id = 0; id < builder.size; id++) {
       builder.keyIds[id] = keys.id(keyOf.apply(id));

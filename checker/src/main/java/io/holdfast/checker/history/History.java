@@ -2,7 +2,7 @@ package io.holdfast.checker.history;
 
 import java.util.AbstractList;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class History {
     functions = List.copyOf(functionTable.names());
     keys = List.copyOf(keyTable.names());
     marks = List.copyOf(from.marks);
-    errors = Collections.unmodifiableMap(new HashMap<>(from.errors));
+    errors = from.derived ? from.errors : new HashMap<>(from.errors);
     details = from.details;
     timed = from.timed;
     disordered = from.disordered;
@@ -84,6 +84,11 @@ public final class History {
    */
   public Draft normalized() {
     return borrow(inputs.normalized(), outputs.normalized()).draft();
+  }
+
+  /** A draft of this history with its values as they are. Changing it leaves this history so. */
+  public Draft draft() {
+    return borrow(inputs, outputs).draft();
   }
 
   /**
@@ -104,9 +109,15 @@ public final class History {
     return new History(borrow(inputs, outputs), reader);
   }
 
+  /** What {@link #withSource} was given; {@code null} if the history has no source. */
+  public @Nullable Function<UnaryOperator<String>, History> source() {
+    return source;
+  }
+
   private HistoryBuilder borrow(ValueColumn newInputs, ValueColumn newOutputs) {
     HistoryBuilder to = new HistoryBuilder();
-    to.borrowed = true;
+    to.derived = true;
+    to.borrowed.addAll(EnumSet.allOf(HistoryBuilder.Column.class));
     to.size = size;
     to.events = events;
     to.processes = processes;
@@ -124,7 +135,7 @@ public final class History {
     to.functions = functionTable;
     to.keys = keyTable;
     to.marks.addAll(marks);
-    to.errors.putAll(errors);
+    to.errors = errors;
     to.details = details;
     to.timed = timed;
     to.disordered = disordered;

@@ -2,9 +2,11 @@ package io.holdfast.checker.history;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +27,7 @@ public final class HistoryBuilder {
 
   private static final byte UNKNOWN = 0;
   private static final byte OK = 1;
-  static final byte FAIL = 2;
+  private static final byte FAIL = 2;
   static final byte NOT_DONE = 3;
   static final byte DISMISSED_FAILURE = 4;
 
@@ -49,7 +51,7 @@ public final class HistoryBuilder {
   Names functions = new Names();
   Names keys = new Names();
   final List<Mark> marks = new ArrayList<>();
-  final Map<Integer, String> errors = new HashMap<>();
+  Map<Integer, String> errors = new HashMap<>();
   Details details = new Details();
   boolean timed;
 
@@ -58,8 +60,11 @@ public final class HistoryBuilder {
 
   boolean checksNilInTransactions;
 
-  /** Whether the columns that a {@link Draft} rewrites still belong to a history. */
-  boolean borrowed;
+  /** The columns that still belong to a history. */
+  final Set<Column> borrowed = EnumSet.noneOf(Column.class);
+
+  /** Whether it was made from a history, and so gets no further events. */
+  boolean derived;
 
   private boolean toleratesDisorder;
   private int[] openOfDense = new int[64];
@@ -84,16 +89,33 @@ public final class HistoryBuilder {
     checksNilInTransactions = true;
   }
 
-  /** Copies what it borrowed, before a change. */
-  void own() {
-    if (borrowed) {
-      borrowed = false;
-      functionIds = functionIds.clone();
-      keyIds = keyIds.clone();
-      outcomes = outcomes.clone();
-      inputs = inputs.copy();
-      outputs = outputs.copy();
-      details = details.copy();
+  /** The columns that a draft rewrites. */
+  enum Column {
+    PROCESSES,
+    FUNCTIONS,
+    KEYS,
+    OUTCOMES,
+    INPUTS,
+    OUTPUTS,
+    DETAILS
+  }
+
+  /** Copies the column if it is borrowed, before a change. */
+  void own(Column column) {
+    if (!borrowed.remove(column)) {
+      return;
+    }
+    switch (column) {
+      case PROCESSES -> processes = processes.clone();
+      case FUNCTIONS -> functionIds = functionIds.clone();
+      case KEYS -> keyIds = keyIds.clone();
+      case OUTCOMES -> {
+        outcomes = outcomes.clone();
+        returnedAt = returnedAt.clone();
+      }
+      case INPUTS -> inputs = inputs.copy();
+      case OUTPUTS -> outputs = outputs.copy();
+      case DETAILS -> details = details.copy();
     }
   }
 
@@ -229,14 +251,18 @@ public final class HistoryBuilder {
     int position = events++;
     if (outcome != Outcome.UNKNOWN) {
       returnedAt[id] = position;
-      outcomes[id] =
-          switch (outcome) {
-            case OK -> OK;
-            case FAIL -> FAIL;
-            default -> NOT_DONE;
-          };
+      outcomes[id] = code(outcome);
       outputs.set(id, output);
     }
+  }
+
+  static byte code(Outcome outcome) {
+    return switch (outcome) {
+      case UNKNOWN -> UNKNOWN;
+      case OK -> OK;
+      case FAIL -> FAIL;
+      case NOT_DONE -> NOT_DONE;
+    };
   }
 
   /** Records the error that the client saw. */
@@ -249,7 +275,7 @@ public final class HistoryBuilder {
    * answered. It has no effect on the verdict.
    */
   public void detail(int id, String text) {
-    own();
+    own(Column.DETAILS);
     details.add(id, text);
   }
 
@@ -286,7 +312,7 @@ public final class HistoryBuilder {
    * afterwards.
    */
   public History build() {
-    if (!borrowed) {
+    if (!derived) {
       resize(size);
     }
     return new History(this);

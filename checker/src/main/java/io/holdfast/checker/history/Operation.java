@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Values from files, and those in {@linkplain PlainValues#of normal form}, are {@code null},
  * {@link Boolean}, {@link Long}, {@link Double}, {@link java.math.BigInteger} beyond 64 bits,
  * {@link String}, {@link LockValue}, a {@code List} of such values or a {@code Map} from {@code
- * String} to such values. Objects of other classes that were given to a {@link HistoryBuilder} stay
+ * String} to such values. In normal form, a number that no {@code Double} holds exactly is a {@link
+ * java.math.BigDecimal}. Objects of other classes that were given to a {@link HistoryBuilder} stay
  * as they are.
  *
  * @param id position among the history's operations, in the order of their invocations, from 0

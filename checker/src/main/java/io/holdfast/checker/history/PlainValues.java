@@ -46,8 +46,15 @@ public final class PlainValues {
   }
 
   private static @Nullable Object copy(@Nullable Object value, int depth) {
-    if (value == null || value instanceof String || value instanceof Long) {
+    if (value == null
+        || value instanceof String
+        || value instanceof Long
+        || value instanceof LockValue
+        || value instanceof Boolean) {
       return value;
+    }
+    if (value instanceof Literal literal) {
+      return copy(literal.value(), depth);
     }
     if (depth > DEPTH_MAX) {
       throw new TooDeep();

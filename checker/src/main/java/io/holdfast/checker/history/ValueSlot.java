@@ -91,6 +91,16 @@ public final class ValueSlot {
     recorded = replaced ? null : value;
   }
 
+  /** Holds a value that a reader made and nobody changes, so that it needs no copy. */
+  public void setParsed(@Nullable Object value) {
+    if (Literal.occursIn(value)) {
+      set(value);
+    } else {
+      recorded = null;
+      setPlain(value);
+    }
+  }
+
   private void setPlain(@Nullable Object value) {
     if (value == null) {
       clear();

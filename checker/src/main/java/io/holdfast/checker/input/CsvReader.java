@@ -5,10 +5,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
-import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.history.Literal;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.Reader;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class CsvReader {
   private static final int TITLE_LINES_MAX = 50;
   private static final Set<String> NULLS = Set.of("", "null", "nil", "<nil>", "none");
-  private static final Set<String> TEXT_FUNCTIONS = Set.of("get", "put", "append");
+  private static final int LONG_DIGITS = 18;
   private static final Pattern NUMBER =
       Pattern.compile("[+-]?(0|[1-9]\\d{0,99})(\\.\\d{1,99})?([eE][+-]?\\d{1,3})?");
   private static final Pattern PLACEHOLDER =
@@ -34,6 +34,8 @@ final class CsvReader {
   private final Header header;
   private final int headerLine;
   private final Row row = new Row();
+  private final JsonReader json = new JsonReader();
+  private final Edn edn;
 
   /** The first line with a time such as 1.200, which may mean 1200. */
   private int groupedLine;
@@ -48,6 +50,7 @@ final class CsvReader {
     this.assembler = assembler;
     this.header = header;
     this.headerLine = headerLine;
+    edn = new Edn(Reader.nullReader(), assembler::problem);
   }
 
   /** Whether one of the first lines is a header. */
@@ -57,6 +60,9 @@ final class CsvReader {
 
   private static Optional<Header> header(String line) {
     for (char separator : new char[] {',', ';', '\t', '|'}) {
+      if (line.indexOf(separator) == line.lastIndexOf(separator)) {
+        continue;
+      }
       List<String> names = new ArrayList<>();
       List<Optional<Field>> fields = new ArrayList<>();
       Set<Field> found = EnumSet.noneOf(Field.class);
@@ -104,7 +110,9 @@ final class CsvReader {
           addRow(cells, line);
           line++;
           for (String cell : cells) {
-            line += (int) cell.chars().filter(one -> one == '\n').count();
+            for (int at = cell.indexOf('\n'); at >= 0; at = cell.indexOf('\n', at + 1)) {
+              line++;
+            }
           }
           cells.clear();
         } else if (token != JsonToken.START_ARRAY) {
@@ -148,50 +156,63 @@ final class CsvReader {
               .formatted(cells.size(), named, header.separator()));
     }
     row.begin(line, 0);
-    int function = header.fields().indexOf(Optional.of(Field.FUNCTION));
-    boolean texts =
-        function >= 0 && TEXT_FUNCTIONS.contains(assembler.function(trim(cells.get(function))));
     for (int i = 0; i < named; i++) {
-      row.put(names.get(i), cell(i, cells.get(i), texts));
+      row.put(names.get(i), cell(i, cells.get(i)));
     }
     assembler.add(row);
   }
 
-  /**
-   * The value of a cell.
-   *
-   * @param texts whether the operation's values are texts, even if they look like numbers
-   */
-  private @Nullable Object cell(int column, String cell, boolean texts) throws IOException {
+  private @Nullable Object cell(int column, String cell) throws IOException {
     String text = trim(cell);
     Field field = header.fields().get(column).orElse(null);
     if (field == null || field == Field.KEY) {
       return text.isEmpty() ? null : text;
     }
+    if (text.isEmpty()) {
+      return null;
+    }
+    boolean time = field == Field.CALL || field == Field.RETURN || field == Field.TIME;
+    if (isPlainInteger(text)) {
+      wholeTimes |= time && text.length() <= 3 && !text.equals("0") && !text.equals("-1");
+      return Long.valueOf(text);
+    }
+    char first = text.charAt(0);
+    boolean value = field == Field.VALUE || field == Field.INPUT || field == Field.OUTPUT;
+    if (value && "[{\"".indexOf(first) >= 0) {
+      return structured(column, text);
+    }
     String lower = text.toLowerCase(Locale.ROOT);
     if (NULLS.contains(lower)) {
       return null;
     }
-    if (PLACEHOLDER.matcher(text).matches()) {
+    if ("nN-?\\#".indexOf(first) >= 0 && PLACEHOLDER.matcher(text).matches()) {
       throw problem(column, text, "an empty cell for no value, or a quoted JSON string");
     }
-    boolean value = field == Field.VALUE || field == Field.INPUT || field == Field.OUTPUT;
-    if (value && "[{\"".indexOf(text.charAt(0)) >= 0) {
-      return structured(column, text);
-    }
-    if (value && texts) {
-      return text;
-    }
     if (lower.equals("true") || lower.equals("false")) {
-      return lower.equals("true");
+      Boolean truth = Boolean.valueOf(lower);
+      return lower.equals(text) ? truth : new Literal(text, truth);
     }
-    if (!NUMBER.matcher(text).matches()) {
+    if (first > '9' || !NUMBER.matcher(text).matches()) {
       return text;
     }
-    if (field == Field.CALL || field == Field.RETURN || field == Field.TIME) {
+    if (time) {
       checkTime(column, lower);
     }
-    return PlainValues.ofNumber(new BigDecimal(text));
+    return new Literal(text, new BigDecimal(text));
+  }
+
+  /** Whether the text is what a {@code long} prints. */
+  private static boolean isPlainInteger(String text) {
+    int sign = text.charAt(0) == '-' ? 1 : 0;
+    int digits = text.length() - sign;
+    for (int i = sign; i < text.length(); i++) {
+      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return digits > 0
+        && (text.charAt(sign) != '0' || text.length() == 1)
+        && (digits <= LONG_DIGITS || (digits == LONG_DIGITS + 1 && text.charAt(sign) < '9'));
   }
 
   private void checkTime(int column, String text) {
@@ -200,20 +221,16 @@ final class CsvReader {
     }
     if (GROUPED.matcher(text).matches()) {
       groupedLine = groupedLine == 0 ? row.line : groupedLine;
-    } else if (text.contains(".")) {
-      decimalTimes = true;
     } else {
-      wholeTimes |= !text.equals("0") && text.length() <= 3 && !text.equals("-1");
+      decimalTimes |= text.contains(".");
     }
   }
 
   private @Nullable Object structured(int column, String text) throws IOException {
     try {
-      return JsonReader.parse(text);
+      return json.parse(text);
     } catch (JsonProcessingException notJson) {
-      Edn edn =
-          new Edn(
-              new StringReader(text), 1, (line, at, why) -> problem(column, text, "JSON or EDN"));
+      edn.restart(text, 1, (line, at, why) -> problem(column, text, "JSON or EDN"));
       Object value = edn.read();
       // JSON with a slip would often pass as EDN of another meaning.
       if (edn.peek() != -1 || text.contains("\":") || text.contains("'") || text.contains("=")) {

@@ -53,6 +53,10 @@ final class Decoded extends Reader {
     int count = in.read(buffer, offset, length);
     for (int i = offset; i < offset + count; i++) {
       char next = buffer[i];
+      if (next > '\r' && next < MALFORMED && !blank) {
+        last = next;
+        continue;
+      }
       if (next == '\n' || next == '\r') {
         line += next == '\n' && last == '\r' ? 0 : 1;
         blank = true;

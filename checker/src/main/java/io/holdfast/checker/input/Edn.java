@@ -1,16 +1,17 @@
 package io.holdfast.checker.input;
 
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Literal;
 import io.holdfast.checker.history.PlainValues;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,20 +36,32 @@ final class Edn {
     InputException at(int line, int column, String text);
   }
 
-  private final Reader in;
-  private final Problems problems;
-  private final StringBuilder word = new StringBuilder();
-  private char[] buffer = new char[64];
+  private final Words words = new Words();
+  private final Maps maps = new Maps();
+  private Reader in;
+  private Problems problems;
+  private char[] buffer = new char[1024];
   private int position;
   private int limit;
   private int line;
   private int column;
   private int depth;
 
-  Edn(Reader in, int firstLine, Problems problems) {
+  Edn(Reader in, Problems problems) {
     this.in = in;
     this.problems = problems;
+    line = 1;
+  }
+
+  /** Goes on with another text, such as a cell, that begins in this line. */
+  void restart(String text, int firstLine, Problems itsProblems) {
+    in = new StringReader(text);
+    problems = itsProblems;
     line = firstLine;
+    position = 0;
+    limit = 0;
+    column = 0;
+    depth = 0;
   }
 
   int line() {
@@ -91,7 +104,7 @@ final class Edn {
   @Nullable Object read() throws IOException {
     int next = peek();
     if (isAtom(next) && next != '#' && next != '\\' && next != '^') {
-      return value(atom());
+      return atomValue();
     }
     take();
     enter();
@@ -124,7 +137,7 @@ final class Edn {
       take();
       // Equal sets are printed in any order.
       List<@Nullable Object> set = list('}');
-      set.sort(Comparator.comparing(String::valueOf));
+      set.sort(Comparator.comparing(element -> String.valueOf(PlainValues.of(element))));
       return set;
     }
     if (next == '"') {
@@ -183,20 +196,25 @@ final class Edn {
   }
 
   private Object map(String namespace) throws IOException {
-    Map<String, @Nullable Object> map = new LinkedHashMap<>();
+    Row fields = maps.begin(depth);
+    readFields(fields, namespace);
+    try {
+      return Maps.of(fields);
+    } catch (HistoryException e) {
+      throw problem(e.getMessage() + "; expected one");
+    }
+  }
+
+  /** Reads the rest of a map whose opening brace is taken. */
+  void readFields(Row fields, String namespace) throws IOException {
     while (peek() != '}') {
-      Object key = read();
+      Object key = PlainValues.of(read());
       if (peek() == '}') {
         throw problem("a map ends after the key " + Values.shown(key) + "; expected its value");
       }
-      Object value = read();
-      Object before = map.put(namespace.isEmpty() ? String.valueOf(key) : namespace + key, value);
-      if (before != null && !before.equals(value)) {
-        throw problem("two different values for " + Values.shown(key) + "; expected one");
-      }
+      fields.put(namespace.isEmpty() ? String.valueOf(key) : namespace + key, read());
     }
     take();
-    return Values.ofMap(map);
   }
 
   private void enter() {
@@ -245,16 +263,43 @@ final class Edn {
     };
   }
 
-  private String atom() throws IOException {
-    word.setLength(0);
-    while (isAtom(look(0))) {
-      word.append((char) take());
+  /** Takes an atom, which then ends at {@code position} in the buffer; its length. */
+  private int takeAtom() throws IOException {
+    int length = 0;
+    while (isAtom(look(length))) {
+      length++;
     }
-    return word.toString();
+    position += length;
+    column += length;
+    return length;
+  }
+
+  private String atom() throws IOException {
+    int length = takeAtom();
+    return words.of(buffer, position - length, length);
+  }
+
+  /** Keywords and small integers, which are most of a history, need no intermediate string. */
+  private @Nullable Object atomValue() throws IOException {
+    int length = takeAtom();
+    int from = position - length;
+    if (buffer[from] == ':') {
+      return words.of(buffer, from + 1, length - 1);
+    }
+    long number = 0;
+    int end = from;
+    for (; end < position && buffer[end] >= '0' && buffer[end] <= '9'; end++) {
+      number = 10 * number + buffer[end] - '0';
+    }
+    return end == position && length <= LONG_DIGITS
+        ? (Object) number
+        : value(words.of(buffer, from, length));
   }
 
   private static boolean isSpace(int next) {
-    return next == ',' || Character.isWhitespace(next) || Character.isSpaceChar(next);
+    return next > ' ' && next < 0x80
+        ? next == ','
+        : next == ' ' || Character.isWhitespace(next) || Character.isSpaceChar(next);
   }
 
   private static boolean isAtom(int next) {
@@ -266,9 +311,6 @@ final class Edn {
 
   private @Nullable Object value(String text) {
     char first = text.charAt(0);
-    if (first == ':') {
-      return text.substring(1);
-    }
     int sign = (first == '-' || first == '+') && text.length() > 1 ? 1 : 0;
     if (Character.isDigit(text.charAt(sign))) {
       return number(text, sign);
@@ -293,25 +335,30 @@ final class Edn {
     }
     if (text.length() <= NUMBER_LENGTH_MAX) {
       if (DECIMAL.matcher(text).matches()) {
-        return PlainValues.ofNumber(new BigDecimal(text.replaceFirst("[NM]$", "")));
+        String digits = text.replaceFirst("[NM]$", "");
+        return new Literal(digits, new BigDecimal(digits));
       }
       if (HEXADECIMAL.matcher(text).matches()) {
         return PlainValues.ofNumber(new BigInteger(text.replaceAll("0[xX]|N", ""), 16));
       }
       if (RATIO.matcher(text).matches()) {
         BigDecimal divisor = new BigDecimal(text.substring(end + 1));
-        return PlainValues.ofNumber(
-            new BigDecimal(text.substring(0, end)).divide(divisor, MathContext.DECIMAL128));
+        return new Literal(
+            text, new BigDecimal(text.substring(0, end)).divide(divisor, MathContext.DECIMAL128));
       }
     }
     throw problem("found " + Values.brief(text) + "; expected a number");
   }
 
-  /** The character so many places ahead, 0 or 1, without taking it; -1 at the end. */
+  /** The character so many places ahead, without taking it; -1 at the end. */
   private int look(int ahead) throws IOException {
+    return position + ahead < limit ? buffer[position + ahead] : refill(ahead);
+  }
+
+  private int refill(int ahead) throws IOException {
     while (position + ahead >= limit) {
-      // A file soon gets a large buffer, and the one value of a log line does not pay for it.
-      char[] next = limit == buffer.length && limit < 1 << 14 ? new char[4 * limit] : buffer;
+      boolean grows = limit == buffer.length && (limit < 1 << 14 || position == 0);
+      char[] next = grows ? new char[4 * limit] : buffer;
       System.arraycopy(buffer, position, next, 0, limit - position);
       buffer = next;
       limit -= position;

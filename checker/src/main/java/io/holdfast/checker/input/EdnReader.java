@@ -15,7 +15,7 @@ final class EdnReader {
 
   private EdnReader(Reader in, Assembler assembler) {
     this.assembler = assembler;
-    edn = new Edn(in, 1, assembler::problem);
+    edn = new Edn(in, assembler::problem);
   }
 
   static void read(Reader in, Assembler assembler) throws IOException {
@@ -45,14 +45,19 @@ final class EdnReader {
 
   private void readMap() throws IOException {
     row.begin(edn.line(), edn.column() + 1);
-    Object read = edn.read();
-    if (!(read instanceof Map<?, ?> map)) {
-      throw assembler.problem(
-          row.line,
-          row.column,
-          "found " + Values.shown(read) + "; expected an operation map {:process ...}");
+    if (edn.peek() == '{') {
+      edn.skip();
+      edn.readFields(row, "");
+    } else {
+      Object read = edn.read();
+      if (!(read instanceof Map<?, ?> tagged)) {
+        throw assembler.problem(
+            row.line,
+            row.column,
+            "found " + Values.shown(read) + "; expected an operation map {:process ...}");
+      }
+      tagged.forEach((name, value) -> row.put(String.valueOf(name), value));
     }
-    map.forEach((name, value) -> row.put(String.valueOf(name), value));
     assembler.add(row);
   }
 }

@@ -2,15 +2,14 @@ package io.holdfast.checker.input;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 
-import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
+import io.holdfast.checker.model.Functions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +19,10 @@ final class Events {
   private static final int ERRORS_MAX = 10_000;
 
   private final HistoryBuilder builder;
-  private final Draft draft;
+  private final Recording recording;
   private final Notes notes;
-  private final LockValues lockValues;
-  private final Failures failures;
   private final boolean jepsen;
   private final Fields fields = new Fields(Field::ofEvent);
-  private final UnaryOperator<String> naming;
   private final ValueSlot slot = new ValueSlot();
 
   /** Errors repeat, so each text is stored once. */
@@ -40,19 +36,10 @@ final class Events {
    * @param jepsen whether Jepsen recorded it, which stamps an event before it appends it, and
    *     writes -1 for a missing time or index
    */
-  Events(
-      HistoryBuilder builder,
-      Notes notes,
-      LockValues lockValues,
-      Failures failures,
-      boolean jepsen,
-      UnaryOperator<String> naming) {
-    this.naming = naming;
+  Events(HistoryBuilder builder, Recording recording, boolean jepsen) {
     this.builder = builder;
-    draft = builder.draft();
-    this.notes = notes;
-    this.lockValues = lockValues;
-    this.failures = failures;
+    this.recording = recording;
+    notes = recording.notes;
     this.jepsen = jepsen;
     if (jepsen) {
       builder.tolerateDisorder();
@@ -92,11 +79,11 @@ final class Events {
                       + "); expected \"type\" invoke, ok, fail or info, or a whole"
                       + " operation with \"call\" and \"return\" times");
         };
-    lockValues.attachDetails(id);
     String further = fields.further(notes);
     if (further != null) {
       builder.detail(id, further);
-      lockValues.keepBeside(id, lockValues.readBeside(draft.function(id), fields, row.line));
+      recording.keepBeside(
+          id, recording.readBeside(builder.draft().function(id), fields, row.line));
     }
   }
 
@@ -105,7 +92,7 @@ final class Events {
     if (function == null) {
       throw new HistoryException("an invocation without \"f\"; expected the function's name");
     }
-    slot.set(lockValues.early(function, fields.get(Field.VALUE)));
+    slot.setParsed(fields.recorded(Field.VALUE));
     int key = builder.keyId(Objects.toString(fields.get(Field.KEY), ""));
     return builder.invoke(process, builder.functionId(function), key, slot, time);
   }
@@ -120,15 +107,11 @@ final class Events {
     }
     String function = function();
     String error = Values.error(fields.get(Field.ERROR));
-    Object value = fields.get(Field.VALUE);
     String open = builder.openFunction(process);
-    slot.set(told == Outcome.OK && open != null ? lockValues.early(open, value) : value);
-    Outcome outcome =
-        told == Outcome.FAIL && error != null && open != null
-            ? failures.withError(open, error)
-            : told;
-    int named = function == null ? -1 : builder.functionId(function);
-    int id = builder.complete(process, outcome, named, slot, time);
+    boolean fits = function == null || open == null || Functions.areSynonyms(function, open);
+    slot.setParsed(fields.recorded(Field.VALUE));
+    int named = function == null || fits ? -1 : builder.functionId(function);
+    int id = builder.complete(process, told, named, slot, time);
     if (error != null) {
       builder.error(
           id, errors.size() < ERRORS_MAX ? errors.computeIfAbsent(error, same -> same) : error);
@@ -177,7 +160,7 @@ final class Events {
     if (function != null && !(function instanceof String)) {
       throw fields.unexpected(Field.FUNCTION, "the function's name");
     }
-    return function == null ? null : naming.apply((String) function);
+    return (String) function;
   }
 
   private void checkIndex() {

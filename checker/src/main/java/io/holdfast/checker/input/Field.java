@@ -34,9 +34,10 @@ enum Field {
       "response");
 
   private static final Pattern SEPARATORS = Pattern.compile("[\\s\\h_()\\[\\]-]");
-  private static final Pattern TIME_NAME =
-      Pattern.compile(
-          "([a-z]+?)(?:timestamp|time|ts|at)?(ns|nanos|us|micros|ms|millis|s|seconds)?");
+
+  /** What may follow the name of a time. */
+  private static final Pattern TIME_SUFFIX =
+      Pattern.compile("(?:timestamp|time|ts|at)?(ns|nanos|us|micros|ms|millis|s|seconds)?");
 
   private final String inEvents;
 
@@ -75,17 +76,21 @@ enum Field {
   /** The field of a record with this name, such as {@code ClientId} or {@code call_time_ms}. */
   static Optional<Match> ofRecord(String name) {
     String plain = SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
-    Matcher time = TIME_NAME.matcher(plain);
     for (Field field : values()) {
       int place = field.inRecords.indexOf(plain);
       if (place >= 0) {
         return Optional.of(new Match(field, 4 * place + (plain.equals(name) ? 0 : 1), 0));
       }
-      boolean suffixed = (field == CALL || field == RETURN) && time.matches();
-      place = suffixed ? field.inRecords.indexOf(time.group(1)) : -1;
-      if (place >= 0) {
-        String unit = time.group(2);
-        return Optional.of(new Match(field, 4 * place + 2, unit == null ? 0 : nanos(unit)));
+    }
+    for (Field field : List.of(CALL, RETURN)) {
+      for (int place = 0; place < field.inRecords.size(); place++) {
+        String stem = field.inRecords.get(place);
+        Matcher time =
+            plain.startsWith(stem) ? TIME_SUFFIX.matcher(plain.substring(stem.length())) : null;
+        if (time != null && time.matches()) {
+          String unit = time.group(1);
+          return Optional.of(new Match(field, 4 * place + 2, unit == null ? 0 : nanos(unit)));
+        }
       }
     }
     return Optional.empty();

@@ -1,10 +1,10 @@
 package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.HistoryException;
-import java.util.ArrayList;
-import java.util.EnumMap;
+import io.holdfast.checker.history.Literal;
+import io.holdfast.checker.history.PlainValues;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,12 +15,18 @@ import org.jspecify.annotations.Nullable;
 /** The values of a row by what they mean, and its further fields. One serves a whole file. */
 final class Fields {
   private static final int NAMES_MAX = 10_000;
+  private static final int FIELDS = Field.values().length;
 
   private final Function<String, Optional<Field.Match>> naming;
   private final Map<String, Optional<Field.Match>> known = new HashMap<>();
-  private final Map<Field, Integer> places = new EnumMap<>(Field.class);
-  private final Map<Field, Integer> ranks = new EnumMap<>(Field.class);
-  private final List<Integer> further = new ArrayList<>();
+  private final int[] places = new int[FIELDS];
+  private final Field.Match[] matches = new Field.Match[FIELDS];
+  private int[] further = {};
+  private int furtherCount;
+
+  /** The names for which the places hold. Most rows have the names of the row before. */
+  private String @Nullable [] layout;
+
   private Row row = new Row();
 
   Fields(Function<String, Optional<Field.Match>> naming) {
@@ -29,12 +35,17 @@ final class Fields {
 
   void load(Row next) {
     row = next;
-    places.clear();
-    further.clear();
-    for (int place = 0; place < row.names.size(); place++) {
-      Optional<Field.Match> match = match(row.names.get(place));
+    if (layout != null && Arrays.equals(layout, 0, layout.length, row.names, 0, row.size)) {
+      return;
+    }
+    layout = Arrays.copyOf(row.names, row.size);
+    Arrays.fill(places, -1);
+    further = new int[row.size];
+    furtherCount = 0;
+    for (int place = 0; place < row.size; place++) {
+      Optional<Field.Match> match = match(row.names[place]);
       if (match.isEmpty()) {
-        further.add(place);
+        further[furtherCount++] = place;
       } else {
         assign(match.get(), place);
       }
@@ -42,30 +53,26 @@ final class Fields {
   }
 
   private void assign(Field.Match match, int place) {
-    Field field = match.field();
-    int other = place(field);
-    int rank = ranks.getOrDefault(field, 0);
-    if (other >= 0 && rank == match.rank()) {
-      if (!Objects.equals(row.values.get(other), row.values.get(place))) {
+    int field = match.field().ordinal();
+    int other = places[field];
+    if (other >= 0 && matches[field].rank() == match.rank()) {
+      layout = null;
+      if (!Objects.equals(row.values[other], row.values[place])) {
         throw new HistoryException(
-            "two different values for " + Values.shown(row.names.get(place)) + "; expected one");
+            "two different values for " + Values.shown(row.names[place]) + "; expected one");
       }
-    } else if (other >= 0 && rank < match.rank()) {
-      further.add(place);
+    } else if (other >= 0 && matches[field].rank() < match.rank()) {
+      further[furtherCount++] = place;
     } else {
       if (other >= 0) {
-        further.add(other);
+        further[furtherCount++] = other;
       }
-      places.put(field, place);
-      ranks.put(field, match.rank());
+      places[field] = place;
+      matches[field] = match;
     }
   }
 
-  private int place(Field field) {
-    return places.getOrDefault(field, -1);
-  }
-
-  private Optional<Field.Match> match(String name) {
+  Optional<Field.Match> match(String name) {
     if (known.size() > NAMES_MAX) {
       known.clear();
     }
@@ -74,35 +81,40 @@ final class Fields {
 
   /** Whether the row has the field, even if its value is null. */
   boolean has(Field field) {
-    return place(field) >= 0;
+    return places[field.ordinal()] >= 0;
   }
 
+  /** The field's value as it was written. */
+  @Nullable Object recorded(Field field) {
+    return has(field) ? row.values[places[field.ordinal()]] : null;
+  }
+
+  /** The field's value, for fields in which the spelling of a number does not matter. */
   @Nullable Object get(Field field) {
-    return has(field) ? row.values.get(place(field)) : null;
+    Object value = recorded(field);
+    return value instanceof Literal ? PlainValues.of(value) : value;
   }
 
   /** The name under which the row has the field. */
   String name(Field field) {
-    return row.names.get(place(field));
+    return row.names[places[field.ordinal()]];
   }
 
   /** The unit that the name of a time gives, or 0. */
   long unitNanos(Field field) {
-    return has(field)
-        ? match(row.names.get(place(field))).map(Field.Match::unitNanos).orElse(0L)
-        : 0;
+    return has(field) ? matches[field.ordinal()].unitNanos() : 0;
   }
 
   /** The further fields as text, noted as ignored; {@code null} if there are none. */
   @Nullable String further(Notes notes) {
-    if (further.isEmpty()) {
+    if (furtherCount == 0) {
       return null;
     }
     StringBuilder text = new StringBuilder();
-    for (int place : further) {
-      String name = row.names.get(place);
+    for (int i = 0; i < furtherCount; i++) {
+      String name = row.names[further[i]];
       notes.add(Note.Kind.UNKNOWN_FIELDS, row.line, Values.brief(name));
-      Object value = row.values.get(place);
+      Object value = row.values[further[i]];
       if (value != null) {
         text.append(text.isEmpty() ? "" : ", ").append(name).append(' ').append(value);
       }
@@ -112,10 +124,10 @@ final class Fields {
 
   /** Passes each further field that has a value. */
   void forEachFurther(BiConsumer<String, Object> action) {
-    for (int place : further) {
-      Object value = row.values.get(place);
+    for (int i = 0; i < furtherCount; i++) {
+      Object value = row.values[further[i]];
       if (value != null) {
-        action.accept(row.names.get(place), value);
+        action.accept(row.names[further[i]], value);
       }
     }
   }
@@ -128,6 +140,6 @@ final class Fields {
 
   /** The names in the row, for a message. */
   String names() {
-    return Values.brief(String.join(", ", row.names));
+    return Values.brief(String.join(", ", Arrays.copyOf(row.names, row.size)));
   }
 }

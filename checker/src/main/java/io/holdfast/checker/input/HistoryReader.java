@@ -5,23 +5,21 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
 
 /** Reads a history from a file or a stream, gzipped or not, and recognizes its format. */
@@ -35,26 +33,6 @@ public final class HistoryReader {
   private static final Pattern LOG = Pattern.compile("\\bjepsen[. ]");
 
   private HistoryReader() {}
-
-  /** Parses one text under any names for its operations. */
-  private interface Parser {
-    Reading parse(UnaryOperator<String> naming);
-
-    /** Parses again only if a name changes. */
-    default Reading renamed(Reading reading, UnaryOperator<String> naming) {
-      return reading.history().functions().stream().allMatch(it -> naming.apply(it).equals(it))
-          ? reading
-          : parse(naming);
-    }
-
-    default History history(UnaryOperator<String> naming) {
-      try {
-        return parse(naming).history();
-      } catch (InputException e) {
-        throw new HistoryException(String.valueOf(e.getMessage()));
-      }
-    }
-  }
 
   /**
    * A history and how it was read.
@@ -91,13 +69,7 @@ public final class HistoryReader {
    * @throws InputException when the file cannot be read or is no history
    */
   public static Reading readFile(Path file, ReadOptions options) {
-    String name = file.toString();
-    if (!Files.isRegularFile(file)) {
-      return open(file, in -> readStream(name, in, options));
-    }
-    Reading reading =
-        open(file, in -> parse(name, in, options, UnaryOperator.identity(), Optional.empty()));
-    return forAnyModel(name, options, reading, () -> open(file, in -> packed(name, in)));
+    return open(file, in -> readStream(file.toString(), in, options));
   }
 
   /**
@@ -108,12 +80,7 @@ public final class HistoryReader {
    * @throws InputException when the file cannot be read or is no history
    */
   public static Reading readFile(Path file, ReadOptions options, Optional<Model<?>> model) {
-    String name = file.toString();
-    if (!Files.isRegularFile(file)) {
-      return open(file, in -> readStream(name, in, options, model));
-    }
-    Parser parser = naming -> open(file, in -> parse(name, in, options, naming, model));
-    return reviewed(name, parser.parse(naming(model)), model, parser);
+    return open(file, in -> readStream(file.toString(), in, options, model));
   }
 
   private static <T> T open(Path file, Function<InputStream, T> reader) {
@@ -125,99 +92,80 @@ public final class HistoryReader {
   }
 
   /**
-   * Reads the stream to its end. It may be closed afterwards. Operations keep their names and are
-   * interpreted by them, so that any model can judge them. The history keeps the text, compressed,
-   * for a built-in model that {@linkplain History#rereadAs has other names}. The notes are those
-   * for the model that {@link Models#guess} finds.
+   * Reads the stream to its end. It may be closed afterwards. Operations keep their names, and
+   * those with well-known names are interpreted by them. A model that judges the history starts
+   * again from what was recorded. The notes are those for the model that {@link Models#guess}
+   * finds.
    *
    * @param name stands for the stream in messages
    * @throws InputException when the stream cannot be read or is no history
    */
   public static Reading readStream(String name, InputStream in, ReadOptions options) {
-    PackedCopy copy = new PackedCopy(in);
-    Reading reading = parse(name, copy, options, UnaryOperator.identity(), Optional.empty());
-    return forAnyModel(name, options, reading, copy::finish);
-  }
-
-  private static Reading forAnyModel(
-      String name, ReadOptions options, Reading asWritten, Supplier<byte[]> packedText) {
-    History history = asWritten.history();
-    Parser parser = naming -> asWritten;
-    // Lock histories can be very long, and lock models have no other names for these.
-    if (!history.functions().stream()
-        .allMatch(it -> it.equals("read") || LockValues.FUNCTIONS.contains(it))) {
-      byte[] text = packedText.get();
-      parser = naming -> parsePacked(name, text, options, naming);
-      history = history.withSource(parser::history);
-    }
-    List<Note> notes = asWritten.notes();
-    try {
-      Reading usual = parser.renamed(asWritten, Functions::usual);
-      notes = reviewed(name, usual, Optional.empty(), parser).notes();
-    } catch (InputException onlyForTheGuess) {
-      // The check rejects it if the caller's model does too.
-    }
-    return new Reading(history, asWritten.format(), notes);
-  }
-
-  private static byte[] packed(String name, InputStream in) {
-    PackedCopy copy = new PackedCopy(in);
-    try {
-      copy.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      throw refusal(name, e);
-    }
-    return copy.finish();
-  }
-
-  private static Reading parsePacked(
-      String name, byte[] text, ReadOptions options, UnaryOperator<String> naming) {
-    InputStream in = new InflaterInputStream(new ByteArrayInputStream(text));
-    return parse(name, in, options, naming, Optional.empty());
+    return named(
+        name,
+        () -> {
+          Recording recording = parse(name, in, options, true);
+          Notes own = recording.notes.copy();
+          History history =
+              new ReleasedForm(recording, UnaryOperator.identity(), new Questions(options), own)
+                  .history();
+          List<Note> notes;
+          try {
+            notes = review(recording, Optional.empty()).map(Review::notes).orElseGet(own::all);
+          } catch (HistoryException onlyForTheGuess) {
+            // The check rejects it if the caller's model does too.
+            notes = own.all();
+          }
+          return new Reading(history, Objects.requireNonNull(recording.format), notes);
+        });
   }
 
   /** Reads the stream for a model, as {@link #readFile(Path, ReadOptions, Optional)} does. */
   public static Reading readStream(
       String name, InputStream in, ReadOptions options, Optional<Model<?>> model) {
-    PackedCopy copy = new PackedCopy(in);
-    Reading reading = parse(name, model.isPresent() ? in : copy, options, naming(model), model);
-    byte[] text = copy.finish();
-    return reviewed(name, reading, model, naming -> parsePacked(name, text, options, naming));
-  }
-
-  private static UnaryOperator<String> naming(Optional<Model<?>> model) {
-    return model.isPresent() ? function -> Functions.of(model.get(), function) : Functions::usual;
+    return named(
+        name,
+        () -> {
+          Recording recording =
+              parse(name, in, options, model.map(Model::isPartitionedByKey).orElse(true));
+          Format format = Objects.requireNonNull(recording.format);
+          return review(recording, model)
+              .map(review -> new Reading(review.history(), format, review.notes()))
+              .orElseGet(
+                  () ->
+                      new Reading(
+                          recording.apply(Functions::usual), format, recording.notes.all()));
+        });
   }
 
   /** A guessed model gets the same history as if it had been named. */
-  private static Reading reviewed(
-      String name, Reading first, Optional<Model<?>> named, Parser parser) {
-    Optional<Model<?>> model = named.or(() -> Models.guess(first.history()).map(Models::named));
-    if (model.isEmpty()) {
-      return first;
-    }
-    Reading reading = parser.renamed(first, naming(model));
+  private static Optional<Review> review(Recording recording, Optional<Model<?>> named) {
+    ReadOptions options = recording.options;
+    Supplier<History> arranged =
+        () ->
+            Review.arranged(
+                recording, Functions::usual, new Questions(options), recording.notes.copy(), 0);
+    return named
+        .or(() -> Models.guess(arranged.get()).map(Models::named))
+        .map(model -> Review.of(model, recording, options));
+  }
+
+  /** Names the file in the message about an impossible history. */
+  private static Reading named(String name, Supplier<Reading> reader) {
     try {
-      Review review = Review.of(model.get(), reading.history());
-      return new Reading(
-          review.history(), reading.format(), Notes.merged(reading.notes(), review.notes()));
+      return reader.get();
     } catch (HistoryException e) {
       throw new InputException(name, e.line(), 0, String.valueOf(e.getMessage()));
     }
   }
 
-  private static Reading parse(
-      String name,
-      InputStream in,
-      ReadOptions options,
-      UnaryOperator<String> naming,
-      Optional<Model<?>> model) {
+  private static Recording parse(String name, InputStream in, ReadOptions options, boolean byKey) {
     try {
-      TextInput text = TextInput.open(name, in);
+      TextInput text = TextInput.open(name, in, options.progress());
       Format format = options.format().orElseGet(() -> guess(name, text.start()));
-      Assembler assembler = new Assembler(name, format, options, naming, new Results(model));
+      Assembler assembler = new Assembler(name, format, options, byKey);
       switch (format) {
-        case JSON_LINES, JSON_ARRAY -> JsonReader.read(text.reader(), assembler);
+        case JSON_LINES, JSON_ARRAY -> new JsonReader().read(text, assembler);
         case EDN, KV_LOG -> EdnReader.read(text.reader(), assembler);
         case JEPSEN_LOG -> JepsenLogReader.readLog(text.reader(), assembler);
         case JEPSEN_TEXT -> JepsenLogReader.readText(text.reader(), assembler);
@@ -237,7 +185,7 @@ public final class HistoryReader {
       if (lines && !decoded.endsWithLineBreak()) {
         assembler.unterminated();
       }
-      return assembler.finish(format);
+      return assembler.finish();
     } catch (IOException e) {
       throw refusal(name, e);
     }
@@ -259,7 +207,7 @@ public final class HistoryReader {
 
   /** Goes by how the text begins, since values and stack traces may contain anything. */
   private static Format guess(String name, String start) {
-    String code = COMMENT.matcher(start).replaceAll("").strip();
+    String code = (start.indexOf(';') < 0 ? start : COMMENT.matcher(start).replaceAll("")).strip();
     if (code.isEmpty()) {
       throw InputException.withoutOperations(name, "only whitespace; expected a history");
     }
@@ -277,6 +225,9 @@ public final class HistoryReader {
     }
     if (JepsenLogReader.OPERATION.matcher(code).lookingAt()) {
       return Format.JEPSEN_TEXT;
+    }
+    if (code.startsWith("INFO ") && LOG.matcher(code.lines().findFirst().orElse("")).find()) {
+      return Format.JEPSEN_LOG;
     }
     if (CsvReader.recognizes(start)) {
       return Format.CSV;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ final class Identities {
   /** Each observed object, with the first operation that observed it. */
   private final Map<Object, Integer> observed = new LinkedHashMap<>();
 
-  Identities(Draft draft, Model<?> model) {
+  private Identities(Draft draft, Model<?> model) {
     this.draft = draft;
     this.model = model;
     if (model.initial() instanceof Register.Value initial) {
@@ -38,7 +39,7 @@ final class Identities {
     }
   }
 
-  void add(int id) {
+  private void add(int id) {
     Object input = draft.input(id);
     Consumer<Object> observe = object -> observed.putIfAbsent(object, id);
     switch (draft.function(id)) {
@@ -58,16 +59,31 @@ final class Identities {
   }
 
   /** Rejects the history if an operation observed such an object, and none wrote it. */
-  void demandComparable() {
-    observed.forEach(
+  static void demandComparable(Draft draft, Model<?> model) {
+    Identities identities = new Identities(draft, model);
+    for (int id = 0; id < draft.size(); id++) {
+      identities.add(id);
+    }
+    identities.observed.forEach(
         (object, id) -> {
-          if (!written.contains(object)) {
+          if (!identities.written.contains(object)) {
             throw new HistoryException(
                 "model %s cannot compare the %s of operation %s (%s), because the class has no equals; expected numbers, strings, collections, or a class with equals and hashCode"
                     .formatted(model.name(), object.getClass().getName(), id, draft.function(id)),
                 draft.invokedLine(id));
           }
         });
+  }
+
+  /** Whether the value and all its parts have an {@code equals} of their own. */
+  static boolean hasEquals(@Nullable Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().allMatch(Identities::hasEquals);
+    }
+    return value instanceof Map<?, ?> map
+        ? Stream.concat(map.keySet().stream(), map.values().stream())
+            .allMatch(Identities::hasEquals)
+        : value == null || HAS_EQUALS.get(value.getClass());
   }
 
   private static ClassValue<Boolean> overriding(String method, Class<?>... parameters) {
@@ -88,12 +104,15 @@ final class Identities {
   }
 
   private void forEach(@Nullable Object value, Consumer<Object> action) {
+    if (value == null || value instanceof Long || value instanceof String) {
+      return;
+    }
     if (value instanceof List<?> list) {
       list.forEach(element -> forEach(element, action));
     } else if (value instanceof Map<?, ?> map) {
       map.keySet().forEach(key -> forEach(key, action));
       map.values().forEach(element -> forEach(element, action));
-    } else if (value != null && !isComparable(value.getClass())) {
+    } else if (!isComparable(value.getClass())) {
       action.accept(value);
     }
   }

@@ -4,7 +4,9 @@ import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.input.Note.Kind;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Recognizes and splits the {@code [key value]} pairs of {@code jepsen.independent}.
  *
  * <p>A pair alone proves nothing, since a register may hold pairs, every {@code cas} has one, and a
- * lock operation may carry one as a label. Keys are split only if every operation fits, and one
- * makes no sense otherwise, such as a read invoked with {@code [key nil]}. In doubt the values are
- * those of one object, with a note: a wrong split would hide every conflict between the keys.
+ * lock operation may carry one as a label. There are no keys unless every operation fits. There are
+ * keys if one operation makes no sense otherwise, such as a read invoked with {@code [key nil]}, or
+ * one whose completion keeps the key and changes the value. Otherwise both readings are checked.
  */
 final class IndependentKeys {
   private static final Set<String> WITHOUT_ARGUMENT =
@@ -28,68 +30,101 @@ final class IndependentKeys {
   private static final Set<String> UPDATES = Set.of("write", "put", "append", "enqueue");
 
   private final Draft draft;
+  private final Recording recording;
   private final Notes notes;
 
-  IndependentKeys(Draft draft, Notes notes) {
+  IndependentKeys(Draft draft, Recording recording, Notes notes) {
     this.draft = draft;
+    this.recording = recording;
     this.notes = notes;
   }
 
-  /** Splits the pairs if that is asked for or evident. */
-  void apply(Optional<Boolean> asked) {
+  /**
+   * Splits the pairs if that is asked for or evident.
+   *
+   * @param permits the limit of a semaphore; 0 for other models
+   */
+  void apply(Questions questions, long permits) {
+    Optional<Boolean> asked = questions.options.independent();
     boolean hasKeys = !draft.keys().equals(List.of(""));
     if (asked.orElse(false) && hasKeys) {
       throw new HistoryException(
           "--independent takes keys from the values, but operations have a \"key\" already");
     }
-    if (asked.isPresent() ? asked.get() : !hasKeys && recognize()) {
+    if (asked.isPresent()
+        ? asked.get()
+        : !hasKeys && recording.format != null && recognize(questions, permits)) {
       split();
       notes.add(Kind.INDEPENDENT_KEYS, 0);
+    } else if (recording.options.independent().isEmpty() && asked.isPresent()) {
+      notes.add(Kind.UNSPLIT_PAIRS, 0);
     }
   }
 
-  private boolean recognize() {
+  private boolean recognize(Questions questions, long permits) {
     boolean proof = false;
     boolean misfit = false;
     boolean pairs = false;
-    boolean labels = false;
-    boolean keyedGrants = false;
     boolean writesNil = false;
     boolean readsOfNil = false;
+    Map<String, Boolean> understood = new HashMap<>();
     for (int id = 0; id < draft.size(); id++) {
       String function = draft.function(id);
       Object output = draft.outcome(id) == Outcome.OK ? draft.output(id) : null;
-      List<?> input = pair(draft.input(id));
+      List<?> answer = pair(output);
+      boolean onlyResult = draft.input(id) == null && recording.is(id, Recording.VALUE_IS_INPUT);
+      List<?> input = onlyResult ? answer : pair(draft.input(id));
       if (input == null || !fits(id, input, output) || isData(id, input)) {
         misfit |= !isKeyless(id);
         continue;
       }
       pairs = true;
-      List<?> answer = pair(output);
+      Object argument = input.get(1);
+      if (UPDATES.contains(function)) {
+        writesNil |= argument == null;
+        continue;
+      }
+      proof |= function.equals("cas") || function.equals("txn");
+      proof |= answer != null && !answer.equals(input);
       if (LockValues.FUNCTIONS.contains(function)) {
-        boolean understood = input.get(1) == null || isLockValue(input.get(1));
-        proof |= understood;
-        labels |= !understood;
-        keyedGrants |= answer != null && isLockValue(answer.get(1));
+        understood.merge(function, argument == null || isLockValue(argument), Boolean::logicalAnd);
       } else if (WITHOUT_ARGUMENT.contains(function)) {
         // A read that repeats its result may have read a pair that ends in nil.
-        boolean repeats = input.equals(output);
-        proof |= input.get(1) == null && answer != null && !repeats;
-        readsOfNil |= input.get(1) == null;
-      } else if (UPDATES.contains(function)) {
-        writesNil |= input.get(1) == null;
-      } else {
-        proof |=
-            function.equals("cas")
-                || function.equals("txn")
-                || (answer != null && !answer.equals(input));
+        readsOfNil |= argument == null;
       }
     }
-    boolean evident = keyedGrants || (!labels && (proof || (readsOfNil && !writesNil)));
-    if (pairs && (misfit || !evident)) {
-      notes.add(Kind.UNSPLIT_PAIRS, 0);
+    if (!pairs) {
+      return false;
     }
-    return evident && !misfit;
+    if (!misfit) {
+      if (proof
+          || understood.containsValue(true)
+          || (readsOfNil && !writesNil)
+          || arePermits(permits)) {
+        return true;
+      }
+      questions.askAboutPairs();
+    }
+    notes.add(Kind.UNSPLIT_PAIRS, 0);
+    return false;
+  }
+
+  /** Whether all pairs end in a number of permits, and one is no label since processes share it. */
+  private boolean arePermits(long limit) {
+    Map<Object, Long> users = new HashMap<>();
+    boolean shared = false;
+    for (int id = 0; id < draft.size(); id++) {
+      List<?> pair = pair(draft.input(id));
+      if (pair == null
+          || !(pair.get(1) instanceof Long permits)
+          || permits < 1
+          || permits > limit) {
+        return false;
+      }
+      long process = recording.history.process(id);
+      shared |= users.computeIfAbsent(pair, first -> process) != process;
+    }
+    return shared;
   }
 
   private static boolean isLockValue(@Nullable Object value) {
@@ -116,7 +151,7 @@ final class IndependentKeys {
       return false;
     }
     List<?> answer = pair(output);
-    return answer == null ? !(output instanceof List) : answer.get(0).equals(input.get(0));
+    return answer == null ? !(output instanceof List) : keyOf(answer).equals(keyOf(input));
   }
 
   private void split() {
@@ -156,7 +191,11 @@ final class IndependentKeys {
               .formatted(draft.function(id), Values.shown(input), Values.shown(output)),
           draft.invokedLine(id));
     }
-    return String.valueOf(pair.get(0));
+    return keyOf(pair);
+  }
+
+  private static String keyOf(List<?> pair) {
+    return String.valueOf(PlainValues.of(pair.get(0)));
   }
 
   private static @Nullable List<?> pair(@Nullable Object value) {

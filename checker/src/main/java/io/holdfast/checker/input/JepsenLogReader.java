@@ -1,9 +1,12 @@
 package io.holdfast.checker.input;
 
+import io.holdfast.checker.history.LockValue;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.StringReader;
-import java.util.regex.Matcher;
+import java.io.Reader;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -19,13 +22,14 @@ final class JepsenLogReader {
   private static final Pattern CLIENT =
       Pattern.compile("\\h*-?\\d+(?:\\t|\\h*$|\\h+(?::|(?:invoke|ok|fail|info)\\b))");
 
-  private static final Pattern LOGGER = Pattern.compile("jepsen\\.(?:util|print)(:| -|)\\h+");
+  private static final List<String> LOGGERS = List.of("jepsen.util", "jepsen.print");
+  private static final Set<String> TYPES = Set.of(":invoke", ":ok", ":fail", ":info");
   private static final Pattern COLOR = Pattern.compile("\\e\\[[\\d;]*m");
-  private static final Pattern SPACE = Pattern.compile("\\h+");
-  private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
 
   private final Assembler assembler;
   private final Row row = new Row();
+  private final Edn edn;
+  private final Edn.Problems problems;
   private int line;
 
   /** Whether the last operation has an error, which may go on in the next lines. */
@@ -33,6 +37,8 @@ final class JepsenLogReader {
 
   private JepsenLogReader(Assembler assembler) {
     this.assembler = assembler;
+    problems = (at, column, why) -> assembler.problem(at, 0, why);
+    edn = new Edn(Reader.nullReader(), problems);
   }
 
   static void readLog(BufferedReader in, Assembler assembler) throws IOException {
@@ -55,13 +61,14 @@ final class JepsenLogReader {
   }
 
   private void logLine(String text) throws IOException {
-    Matcher logger = LOGGER.matcher(text);
-    if (logger.find() && isOperation(text.substring(logger.end()))) {
-      boolean old = " -".equals(logger.group(1));
+    int start = afterLogger(text);
+    String[] parts = start < 0 ? null : columns(text.substring(start));
+    if (parts != null && isOperation(text.substring(start), parts)) {
+      boolean old = text.substring(0, start).stripTrailing().endsWith(" -");
       if (old) {
         assembler.follow(Rules.PORCUPINE);
       }
-      operation(text.substring(logger.end()), logger.end() + 1, old);
+      operation(parts, start + 1, old);
     } else if (row.line > 0 && text.contains("jepsen.core: Running test")) {
       throw assembler.problem(line, 0, "a second test begins; expected the log of one run");
     } else if (!text.isBlank()) {
@@ -73,28 +80,73 @@ final class JepsenLogReader {
     if (text.isBlank()) {
       return;
     }
-    if (inError && !isOperation(text)) {
+    String[] parts = columns(text);
+    if (inError && !isOperation(text, parts)) {
       assembler.skipLine(line);
     } else {
-      operation(text, 0, false);
+      operation(parts, 0, false);
     }
   }
 
-  private static boolean isOperation(String text) {
-    return OPERATION.matcher(text).lookingAt() || CLIENT.matcher(text).lookingAt();
+  /** Where the message begins after a logger's name, and its ":" or " -"; -1 without a logger. */
+  private static int afterLogger(String text) {
+    for (int at = text.indexOf("jepsen."); at >= 0; at = text.indexOf("jepsen.", at + 1)) {
+      for (String logger : LOGGERS) {
+        int end = at + logger.length();
+        end += text.startsWith(":", end) ? 1 : 0;
+        end += text.startsWith(" -", end) && skipSpace(text, end + 2) > end + 2 ? 2 : 0;
+        if (text.startsWith(logger, at) && skipSpace(text, end) > end) {
+          return skipSpace(text, end);
+        }
+      }
+    }
+    return -1;
   }
 
-  private void operation(String text, int column, boolean valueOptional) throws IOException {
-    String[] parts = SPACE.split(text.strip(), 4);
+  private static int skipSpace(String text, int from) {
+    int at = from;
+    while (at < text.length() && isSpace(text.charAt(at))) {
+      at++;
+    }
+    return at;
+  }
+
+  private static boolean isSpace(char one) {
+    return one == ' ' || one == '\t' || (one > 0x7F && Character.isSpaceChar(one));
+  }
+
+  /** Process, type, function and the rest, or as many of them as the line has. */
+  private static String[] columns(String line) {
+    String text = line.strip();
+    String[] parts = new String[4];
+    int count = 0;
+    for (int at = skipSpace(text, 0), end; at < text.length(); at = skipSpace(text, end)) {
+      end = count == 3 ? text.length() : at;
+      while (end < text.length() && !isSpace(text.charAt(end))) {
+        end++;
+      }
+      parts[count++] = text.substring(at, end);
+    }
+    return Arrays.copyOf(parts, count);
+  }
+
+  private static boolean isOperation(String text, String[] parts) {
+    return (parts.length > 1 && TYPES.contains(parts[1]))
+        || OPERATION.matcher(text).lookingAt()
+        || CLIENT.matcher(text).lookingAt();
+  }
+
+  private void operation(String[] parts, int column, boolean valueOptional) throws IOException {
     row.begin(line, column);
-    boolean client = NUMBER.matcher(parts[0]).matches();
+    long process = parts.length == 0 ? LockValue.NONE : Values.integer(parts[0]);
+    boolean client = process != LockValue.NONE;
     if (parts.length < (valueOptional || !client ? 3 : 4)) {
       throw assembler.problem(
           line, column, "unexpected end of line; expected process, :type, :function and value");
     }
     String type = keyword(parts[1]);
     String rest = parts.length < 4 ? "nil" : parts[3];
-    row.put("process", client ? (Object) Long.valueOf(parts[0]) : parts[0].replaceFirst("^:", ""));
+    row.put("process", client ? (Object) process : parts[0].replaceFirst("^:", ""));
     row.put("type", type);
     if (client) {
       row.put("f", keyword(parts[2]));
@@ -109,8 +161,7 @@ final class JepsenLogReader {
   }
 
   private void readValue(String type, String rest) throws IOException {
-    Edn edn =
-        new Edn(new StringReader(rest), line, (at, column, why) -> assembler.problem(at, 0, why));
+    edn.restart(rest, line, problems);
     Object value = edn.read();
     String after = rest.substring(edn.column());
     String error = after.strip();

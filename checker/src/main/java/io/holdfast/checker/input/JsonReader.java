@@ -7,13 +7,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Literal;
 import java.io.IOException;
-import java.io.Reader;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +23,17 @@ final class JsonReader {
   private static final JsonFactory FACTORY =
       JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
-  private JsonReader() {}
+  private final Words words = new Words();
+  private final Maps maps = new Maps();
 
-  static void read(Reader in, Assembler assembler) throws IOException {
+  /** Jackson is fastest on bytes, and finds malformed UTF-8 itself. */
+  void read(TextInput text, Assembler assembler) throws IOException {
     Row row = new Row();
     boolean inRow = false;
-    try (JsonParser parser = FACTORY.createParser(in)) {
+    try (JsonParser parser =
+        text.utf8() == null
+            ? FACTORY.createParser(text.reader())
+            : FACTORY.createParser(text.utf8())) {
       try {
         for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
           boolean outermost = parser.getParsingContext().getNestingDepth() <= 1;
@@ -46,10 +49,7 @@ final class JsonReader {
                 "found " + Values.brief(parser.getText()) + "; expected a JSON object");
           }
           inRow = true;
-          for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            parser.nextToken();
-            row.put(name, value(parser, 0));
-          }
+          fields(parser, row, 0);
           inRow = false;
           assembler.add(row);
         }
@@ -67,6 +67,9 @@ final class JsonReader {
       return assembler.problem(
           rowLine, 0, "unexpected end of file; expected complete JSON objects and arrays");
     }
+    if (cause.startsWith("Invalid UTF-8")) {
+      return assembler.problem(at.getLineNr(), 0, "invalid UTF-8; expected a UTF-8 text file");
+    }
     if (at.getLineNr() == rowLine && cause.contains("CTRL-CHAR, code 10")) {
       return assembler.problem(rowLine, 0, "unterminated string; expected a complete JSON object");
     }
@@ -80,7 +83,7 @@ final class JsonReader {
    *
    * @throws JsonProcessingException if the text is anything else
    */
-  static @Nullable Object parse(String text) throws IOException {
+  @Nullable Object parse(String text) throws IOException {
     try (JsonParser parser = FACTORY.createParser(text)) {
       parser.nextToken();
       Object value = value(parser, 0);
@@ -92,7 +95,7 @@ final class JsonReader {
   }
 
   /** The value that begins at the current token. */
-  private static @Nullable Object value(JsonParser parser, int depth) throws IOException {
+  private @Nullable Object value(JsonParser parser, int depth) throws IOException {
     JsonToken token = parser.currentToken();
     if (token == null || depth > DEPTH_MAX) {
       throw new JsonParseException(
@@ -102,7 +105,8 @@ final class JsonReader {
       case VALUE_NULL -> null;
       case VALUE_TRUE -> true;
       case VALUE_FALSE -> false;
-      case VALUE_STRING -> parser.getText();
+      case VALUE_STRING ->
+          words.of(parser.getTextCharacters(), parser.getTextOffset(), parser.getTextLength());
       case VALUE_NUMBER_INT ->
           parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
               ? parser.getBigIntegerValue()
@@ -123,23 +127,27 @@ final class JsonReader {
   private static Object decimal(JsonParser parser) throws IOException {
     try {
       return parser.isNaN()
-          ? parser.getDoubleValue()
-          : PlainValues.ofNumber(parser.getDecimalValue());
+          ? (Object) parser.getDoubleValue()
+          : new Literal(parser.getText(), parser.getDecimalValue());
     } catch (NumberFormatException e) {
       throw new JsonParseException(parser, "a number out of range", e);
     }
   }
 
-  private static Object map(JsonParser parser, int depth) throws IOException {
-    Map<String, @Nullable Object> map = new LinkedHashMap<>();
+  private Object map(JsonParser parser, int depth) throws IOException {
+    Row fields = maps.begin(depth);
+    fields(parser, fields, depth + 1);
+    try {
+      return Maps.of(fields);
+    } catch (HistoryException e) {
+      throw new JsonParseException(parser, e.getMessage(), e);
+    }
+  }
+
+  private void fields(JsonParser parser, Row row, int depth) throws IOException {
     for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
       parser.nextToken();
-      Object value = value(parser, depth + 1);
-      Object before = map.put(name, value);
-      if (before != null && !before.equals(value)) {
-        throw new JsonParseException(parser, "two different values for " + Values.shown(name));
-      }
+      row.put(name, value(parser, depth));
     }
-    return Values.ofMap(map);
   }
 }

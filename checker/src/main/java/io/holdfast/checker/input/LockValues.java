@@ -8,7 +8,8 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.input.Note.Kind;
-import java.util.Arrays;
+import io.holdfast.checker.model.Functions;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,93 +30,47 @@ final class LockValues {
 
   private static final List<String> NUMBERS =
       List.of("token", "fence", "owner", "ttl", "permits", "limit");
-  private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
   private static final Pattern TOKEN_LIKE =
       Pattern.compile("(?i)token|fenc|revision|epoch|zxid|sequence|generation");
 
-  private static final Pattern TOKEN_NAME = Pattern.compile("(?i)fence|(fenc(e|ing).?)?token");
-  private static final Set<String> SETTINGS = Set.of("ttl", "mode", "permits", "limit");
-
   private final Draft draft;
+  private final Recording recording;
   private final Notes notes;
 
-  /** The name of the built-in model; {@code null} while a file is read for any model. */
-  private final @Nullable String model;
+  /** That of the built-in model; {@code null} while a file is read for any model. */
+  private final @Nullable Vocabulary vocabulary;
 
-  /** The further fields of the values read since the last {@link #attachDetails}. */
+  /** The further fields of the values of the current operation. */
   private final StringBuilder details = new StringBuilder();
 
   /** For each key, the last grant with a number that may be a token. */
   private final Map<String, Grant> lastGrants = new HashMap<>();
 
-  /** By id, the tokens found beside the values; as long as the last such id requires. */
-  private long[] tokensBeside = {};
-
   private record Grant(int id, long number) {}
 
-  LockValues(Draft draft, Notes notes, @Nullable String model) {
-    this.model = model;
+  LockValues(Draft draft, Recording recording, Notes notes, @Nullable Vocabulary vocabulary) {
     this.draft = draft;
+    this.recording = recording;
     this.notes = notes;
-  }
-
-  /** Converts a value as soon as it is read if that is possible, so that no map is retained. */
-  @Nullable Object early(String function, @Nullable Object value) {
-    return value instanceof Map<?, ?> map && FUNCTIONS.contains(function) && hasLockField(map)
-        ? convert(function, map)
-        : value;
+    this.vocabulary = vocabulary;
   }
 
   static boolean isGrant(String function) {
     return function.equals("acquire") || function.equals("tryAcquire");
   }
 
-  /** Notes further fields that belong into the value; the token among them, or {@code NONE}. */
-  long readBeside(String function, Fields fields, int line) {
-    if (!FUNCTIONS.contains(function)) {
-      return NONE;
-    }
-    long[] token = {NONE};
-    fields.forEachFurther(
-        (name, value) -> {
-          boolean isToken = TOKEN_NAME.matcher(name).matches();
-          if (isToken || SETTINGS.contains(name.toLowerCase(Locale.ROOT))) {
-            notes.add(Kind.MISPLACED_FIELDS, line, name);
-            token[0] = isToken ? integer(value) : token[0];
+  static boolean isMode(Object value) {
+    return value.equals("shared") || value.equals("exclusive");
+  }
+
+  /** Reads the values, once keys are split off. */
+  void read() {
+    recording.beside.forEach(
+        (field, lines) -> {
+          if (FUNCTIONS.contains(Functions.usual(field.get(0)))) {
+            lines.forEach(line -> notes.add(Kind.MISPLACED_FIELDS, line, field.get(1)));
           }
         });
-    return token[0];
-  }
-
-  /** Keeps what {@link #readBeside} returned, so that {@link #finish} sees whether tokens fall. */
-  void keepBeside(int id, long token) {
-    if (token == NONE) {
-      return;
-    }
-    int length = tokensBeside.length;
-    if (id >= length) {
-      tokensBeside = Arrays.copyOf(tokensBeside, 2 * id + 1);
-      Arrays.fill(tokensBeside, length, tokensBeside.length, NONE);
-    }
-    tokensBeside[id] = token;
-  }
-
-  /** Gives the operation the further fields of the values just read. */
-  void attachDetails(int id) {
-    String text = takeDetails();
-    if (text != null) {
-      draft.detail(id, text);
-    }
-  }
-
-  @Nullable String takeDetails() {
-    String text = details.isEmpty() ? null : details.toString();
-    details.setLength(0);
-    return text;
-  }
-
-  /** Reads what is left once keys are split off and the history is known to be about locks. */
-  void finish() {
     if (draft.functions().stream().noneMatch(FUNCTIONS::contains)) {
       return;
     }
@@ -130,13 +85,15 @@ final class LockValues {
       if (output != null && !(output instanceof LockValue) && (lock || function.equals("read"))) {
         readOutput(id, function, input, output);
       }
-      if (id < tokensBeside.length
-          && isGrant(function)
+      if (isGrant(function)
           && draft.outcome(id) == Outcome.OK
           && LockValue.tokenOf(draft.output(id)) == NONE) {
-        compareWithLastGrant(id, tokensBeside[id]);
+        compareWithLastGrant(id, recording.tokenBeside(id));
       }
-      attachDetails(id);
+      if (!details.isEmpty()) {
+        draft.detail(id, details.toString());
+        details.setLength(0);
+      }
     }
   }
 
@@ -144,14 +101,13 @@ final class LockValues {
     if (input instanceof Map<?, ?> map) {
       return convertAt(draft.invokedLine(id), function, map);
     }
-    boolean isMode = isGrant(function) && (input.equals("shared") || input.equals("exclusive"));
-    if (isMode && mayNeed("mode")) {
+    if (isGrant(function) && isMode(input) && mayNeed("mode")) {
       // The word alone must not make the guess a model that allows two holders.
-      return model == null ? input : LockValue.mode(input.toString());
+      return vocabulary == null ? input : LockValue.mode(input.toString());
     }
     notes.add(Kind.UNREAD_VALUES, draft.invokedLine(id), function + " " + Values.shown(input));
     // A number may be a token and a list a pair with a key: models with tokens must refuse them.
-    if (input instanceof List || integer(input) != NONE) {
+    if (input instanceof List || Values.integer(input) != NONE) {
       return input;
     }
     detail("value", input);
@@ -170,7 +126,7 @@ final class LockValues {
       return;
     }
     notes.add(Kind.UNREAD_VALUES, line, function + " returned " + Values.shown(output));
-    if (id >= tokensBeside.length || tokensBeside[id] == NONE) {
+    if (recording.tokenBeside(id) == NONE) {
       compareWithLastGrant(id, possibleToken(output));
     }
   }
@@ -186,18 +142,11 @@ final class LockValues {
     if (output instanceof Map<?, ?> map) {
       for (Map.Entry<?, ?> field : map.entrySet()) {
         if (TOKEN_LIKE.matcher(String.valueOf(field.getKey())).find()) {
-          return integer(field.getValue());
+          return Values.integer(field.getValue());
         }
       }
     }
-    return integer(output);
-  }
-
-  private static long integer(@Nullable Object value) {
-    if (value instanceof String text && INTEGER.matcher(text).matches()) {
-      return Long.parseLong(text);
-    }
-    return value instanceof Long number ? number : NONE;
+    return Values.integer(output);
   }
 
   static boolean hasLockField(Map<?, ?> map) {
@@ -236,24 +185,19 @@ final class LockValues {
         known.put(name.equals("fence") ? "token" : name, value);
       }
     }
-    return Values.ofMap(known) instanceof LockValue lock ? lock : null;
+    return Maps.lock(known);
   }
 
   private boolean mayNeed(String field) {
-    return model == null
-        || switch (field) {
-          case "mode" -> model.equals("rw-lock");
-          case "permits", "limit" -> model.equals("semaphore");
-          case "ttl" -> model.equals("leased-lock");
-          default -> model.endsWith("-lock");
-        };
+    return vocabulary == null
+        || vocabulary.needs(field.equals("fence") || field.equals("owner") ? "token" : field);
   }
 
-  /** Whether the field has its type. Rejects another type if the model may need the field. */
+  /** Whether the field has its type. Another type is rejected in a file, or if it is needed. */
   private boolean isUsable(String function, String name, Object value) {
     boolean mode = name.equals("mode");
     boolean fits = mode ? value instanceof String : value instanceof Long;
-    if (!fits && mayNeed(name)) {
+    if (!fits && (recording.format != null || mayNeed(name))) {
       throw new HistoryException(
           "\"%s\" in the value of %s is %s; expected %s"
               .formatted(

@@ -69,7 +69,11 @@ public record Note(Kind kind, long count, String text) {
     /** An invalid history observed a value that nobody wrote, perhaps the initial one. */
     INITIAL_VALUE,
     /** Lists were appended as their text. */
-    APPENDED_LISTS;
+    APPENDED_LISTS,
+    /** Results of updates were checked by the meaning that the history shows them to have. */
+    CHECKED_RESULTS,
+    /** Operations of one client were taken for concurrent, because their times are equal. */
+    CLIENT_TIES;
 
     /** Its name in JSON output, such as {@code nil-reads}. */
     public String title() {

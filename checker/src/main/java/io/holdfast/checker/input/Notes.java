@@ -30,7 +30,7 @@ final class Notes {
   /** Counts one occurrence, with a name or value that the note lists. */
   void add(Kind kind, int line, String example) {
     Tally tally = tallies.computeIfAbsent(kind, first -> new Tally());
-    if (tally.count++ == 0) {
+    if (tally.count++ == 0 || (line > 0 && line < tally.line)) {
       tally.line = line;
     }
     if (tally.examples.size() < EXAMPLES_MAX) {
@@ -52,12 +52,22 @@ final class Notes {
     return all;
   }
 
-  /** The first notes, and those of the second whose kind is not among them. */
-  static List<Note> merged(List<Note> first, List<Note> second) {
-    Map<Kind, Note> byKind = new EnumMap<>(Kind.class);
-    second.forEach(note -> byKind.put(note.kind(), note));
-    first.forEach(note -> byKind.put(note.kind(), note));
-    return List.copyOf(byKind.values());
+  boolean has(Kind kind) {
+    return tallies.containsKey(kind);
+  }
+
+  Notes copy() {
+    Notes copy = new Notes();
+    tallies.forEach(
+        (kind, tally) -> {
+          Tally same = new Tally();
+          same.examples.addAll(tally.examples);
+          same.count = tally.count;
+          same.more = tally.more;
+          same.line = tally.line;
+          copy.tallies.put(kind, same);
+        });
+    return copy;
   }
 
   private String text(Kind kind, Tally tally) {
@@ -112,14 +122,15 @@ final class Notes {
               + first
               + ": "
               + examples
-              + "; an \"outcome\" field overrides this";
+              + "; --result OPERATION=MEANING overrides this";
       case UNREAD_OUTPUTS ->
-          counted(tally, "output was", "outputs were")
-              + " not understood and not checked"
+          counted(tally, "result was", "results were")
+              + " not checked"
               + first
               + ": "
               + examples
-              + "; the operation counts as successful unless it is recorded as fail or info";
+              + "; the operation counts as successful; for a built-in model, --result"
+              + " OPERATION=MEANING states what its results mean";
       case UNTERMINATED ->
           "the last line has no line break; if the file was truncated, its last value may be"
               + " incomplete and the verdict wrong: remove that line";
@@ -174,7 +185,7 @@ final class Notes {
               + first
               + ": "
               + examples
-              + "; record ok, fail or info to state the outcome";
+              + "; --result OPERATION=ignored treats such an answer as a success";
       case IGNORED_FAILURES ->
           counted(tally, "failure was", "failures were")
               + " not checked, because the model takes no observation from them"
@@ -190,8 +201,18 @@ final class Notes {
       case DOUBTFUL_RESULTS ->
           examples
               + first
-              + ", which nobody wrote and which may be a status; expected the value that was read, or"
-              + " none for an absent key, and the status as ok, fail or info in \"outcome\"";
+              + ", which may be a status instead of a value; record the value that was read, or none"
+              + " for an absent key, and the status as ok, fail or info in \"outcome\"";
+      case CHECKED_RESULTS ->
+          "results were checked, assuming that "
+              + examples
+              + "; --result OPERATION=MEANING overrides this";
+      case CLIENT_TIES ->
+          counted(tally, "operation starts", "operations start")
+              + " at the time at which the same client's previous one returns"
+              + first
+              + ", and may be ordered before it; "
+              + examples;
       case APPENDED_LISTS ->
           counted(tally, "list was", "lists were")
               + " appended as text"

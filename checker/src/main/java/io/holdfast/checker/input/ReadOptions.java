@@ -1,6 +1,11 @@
 package io.holdfast.checker.input;
 
+import io.holdfast.checker.model.Functions;
+import io.holdfast.checker.vocabulary.Meaning;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * How to read a history. What is left empty is recognized from the file.
@@ -9,11 +14,66 @@ import java.util.Optional;
  * @param independent whether values are Jepsen's {@code [key value]} pairs
  * @param strict whether reads of nil and failures without an error are judged; by default they are
  *     in all formats but Jepsen's
+ * @param results by operation, what its results mean; see {@link #withResult}
+ * @param clientOrder whether a record that returns at the time of its client's next call precedes
+ *     that call
+ * @param progress receives the number of bytes read so far, from time to time
  */
 public record ReadOptions(
-    Optional<Format> format, Optional<Boolean> independent, Optional<Boolean> strict) {
+    Optional<Format> format,
+    Optional<Boolean> independent,
+    Optional<Boolean> strict,
+    Map<String, String> results,
+    boolean clientOrder,
+    LongConsumer progress) {
+  private static final LongConsumer SILENT = bytes -> {};
+
+  /**
+   * Keeps its own copy of the map.
+   *
+   * @throws IllegalArgumentException if one of the meanings is unknown
+   */
+  public ReadOptions {
+    results = Map.copyOf(results);
+    results.values().forEach(Meaning::named);
+  }
+
+  /** Options that leave the meaning of results to the evidence in the file. */
+  public ReadOptions(
+      Optional<Format> format, Optional<Boolean> independent, Optional<Boolean> strict) {
+    this(format, independent, strict, Map.of(), false, SILENT);
+  }
+
   /** Recognizes everything from the file. */
   public static ReadOptions defaults() {
     return new ReadOptions(Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /** The same options, with values read as {@code [key value]} pairs, or as those of one object. */
+  public ReadOptions withIndependent(boolean pairs) {
+    return new ReadOptions(format, Optional.of(pairs), strict, results, clientOrder, progress);
+  }
+
+  /**
+   * The same options, stating what the results of an operation mean to a built-in model.
+   *
+   * @param meaning {@code status}, {@code echo}, {@code value}, {@code previous}, {@code existed}
+   *     or {@code ignored}
+   * @throws IllegalArgumentException if the meaning is another word
+   */
+  public ReadOptions withResult(String operation, String meaning) {
+    Map<String, String> all = new HashMap<>(results);
+    all.put(Functions.usual(operation), meaning);
+    return new ReadOptions(format, independent, strict, all, clientOrder, progress);
+  }
+
+  /** The same options, with or without {@link #clientOrder}. */
+  public ReadOptions withClientOrder(boolean ordered) {
+    return new ReadOptions(format, independent, strict, results, ordered, progress);
+  }
+
+  /** The same options, with this listener for {@link #progress}. */
+  public ReadOptions withProgress(LongConsumer listener) {
+    return new ReadOptions(format, independent, strict, results, clientOrder, listener);
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Literal;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the call and return times of records, and converts them to nanoseconds in the end. */
 final class RecordTimes {
   private static final long SECOND_NANOS = 1_000_000_000;
+  private static final int SCALE_MAX = 100;
   private static final String EXPECTED = "a number, or a time such as 2024-03-01T10:00:00.123Z";
 
   private @Nullable String notation;
@@ -44,8 +46,10 @@ final class RecordTimes {
     if (value instanceof Long number) {
       time = BigDecimal.valueOf(number);
       agree(fields, field, "a number", fields.unitNanos(field));
-    } else if (value instanceof Double number && Double.isFinite(number)) {
-      time = BigDecimal.valueOf(number);
+    } else if (fields.recorded(field) instanceof Literal literal
+        && literal.value() instanceof BigDecimal exact
+        && Math.abs(exact.scale()) <= SCALE_MAX) {
+      time = exact;
       fractions = true;
       agree(fields, field, "a number", fields.unitNanos(field));
     } else {
@@ -59,7 +63,7 @@ final class RecordTimes {
   private static boolean isNever(@Nullable Object value) {
     return (value instanceof Long number && number == Long.MAX_VALUE)
         || (value instanceof BigInteger big && big.signum() > 0)
-        || (value instanceof Double real && real == Double.POSITIVE_INFINITY);
+        || (value instanceof Number real && real.doubleValue() == Double.POSITIVE_INFINITY);
   }
 
   private BigDecimal timestamp(Fields fields, Field field, String text) {

@@ -2,19 +2,18 @@ package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,56 +23,54 @@ import org.jspecify.annotations.Nullable;
  * is concurrent with it, because a coarse clock does not tell which came first.
  */
 final class Records {
-  static final Set<String> OBSERVERS = Set.of("read", "get", "dequeue");
+  private static final Comparator<Entry> BY_RETURN =
+      (one, other) ->
+          one.returned == null || other.returned == null
+              ? Boolean.compare(one.returned == null, other.returned == null)
+              : one.returned.compareTo(other.returned);
 
   private final HistoryBuilder builder;
+  private final Recording recording;
   private final Notes notes;
-  private final LockValues lockValues;
-  private final Outputs outputs;
-  private final Failures failures;
+  private final boolean byKey;
   private final Fields fields = new Fields(Field::ofRecord);
-  private final UnaryOperator<String> naming;
-  private final Results results;
   private final Row flat = new Row();
   private final RecordTimes times = new RecordTimes();
   private final ValueSlot slot = new ValueSlot();
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, String> texts = new HashMap<>();
+  private final Map<Object, Long> clientNumbers = new HashMap<>();
   private boolean hasReturns;
-  private boolean hasOutputs;
 
   /** One record, until all are read and can be sorted. */
   private static final class Entry {
     private int line;
     private int id;
-    private long tokenBeside;
+    private int flags;
+    private long tokenBeside = LockValue.NONE;
     private @Nullable Object process;
     private String function = "";
     private String key = "";
     private Outcome outcome = Outcome.UNKNOWN;
     private @Nullable Object input;
     private @Nullable Object output;
+    private @Nullable Object thirdValue;
     private @Nullable String error;
     private @Nullable String details;
     private BigDecimal call = BigDecimal.ZERO;
     private @Nullable BigDecimal returned;
+
+    /** The client's previous operation, if it returned at the time of this call. */
+    private @Nullable Entry tied;
+
+    private boolean ended;
   }
 
-  Records(
-      HistoryBuilder builder,
-      Notes notes,
-      LockValues lockValues,
-      Outputs outputs,
-      Failures failures,
-      UnaryOperator<String> naming,
-      Results results) {
-    this.naming = naming;
-    this.results = results;
+  Records(HistoryBuilder builder, Recording recording, boolean byKey) {
     this.builder = builder;
-    this.notes = notes;
-    this.lockValues = lockValues;
-    this.outputs = outputs;
-    this.failures = failures;
+    this.recording = recording;
+    this.byKey = byKey;
+    notes = recording.notes;
   }
 
   /** Whether the row is a record. Events begin with an invocation or a mark, and have no call. */
@@ -82,8 +79,8 @@ final class Records {
     if ("invoke".equals(type) || (row.get("process") instanceof String && "info".equals(type))) {
       return false;
     }
-    return row.names.stream()
-        .anyMatch(name -> Field.ofRecord(name).filter(it -> it.field() == Field.CALL).isPresent());
+    return Arrays.stream(row.names, 0, row.size)
+        .anyMatch(name -> fields.match(name).filter(it -> it.field() == Field.CALL).isPresent());
   }
 
   void add(Row row) {
@@ -93,41 +90,28 @@ final class Records {
     }
     Entry entry = new Entry();
     entry.line = row.line;
-    entry.function = shared(naming.apply(function()));
-    String further = fields.further(notes);
-    entry.tokenBeside = lockValues.readBeside(entry.function, fields, row.line);
+    entry.function = shared(function());
+    entry.details = fields.further(notes);
+    if (entry.details != null) {
+      entry.tokenBeside = recording.readBeside(entry.function, fields, row.line);
+    }
     entry.key = shared(Objects.toString(fields.get(Field.KEY), ""));
-    entry.process = process(entry.function);
+    entry.process = process();
     String error = Values.error(fields.get(Field.ERROR));
     entry.error = error == null ? null : shared(error);
-    Outcome told = readValues(entry, outcome());
+    readValues(entry);
     readTimes(entry);
-    entry.outcome = settle(entry, told);
-    results.add(
-        entry.function,
-        entry.input,
-        entry.outcome == Outcome.OK ? entry.output : null,
-        fields,
-        row.line);
-    entry.input = lockValues.early(entry.function, entry.input);
-    entry.output =
-        entry.outcome == Outcome.OK ? lockValues.early(entry.function, entry.output) : null;
-    String inValues = lockValues.takeDetails();
-    String details =
-        inValues == null || further == null
-            ? Objects.requireNonNullElse(further, Objects.toString(inValues, ""))
-            : further + ", " + inValues;
-    entry.details = details.isEmpty() ? null : details;
+    entry.outcome = settle(entry, outcome());
     entries.add(entry);
   }
 
   /** Porcupine's own form has function, key and value in the input, and a value in the output. */
   private Row flatten(Row row) {
     flat.begin(row.line, row.column);
-    for (int place = 0; place < row.names.size(); place++) {
-      String name = row.names.get(place);
-      Field field = Field.ofRecord(name).map(Field.Match::field).orElse(null);
-      Object value = row.values.get(place);
+    for (int place = 0; place < row.size; place++) {
+      String name = row.names[place];
+      Field field = fields.match(name).map(Field.Match::field).orElse(null);
+      Object value = row.values[place];
       if ((field == Field.INPUT || field == Field.OUTPUT) && value instanceof Map<?, ?> parts) {
         parts.forEach((part, its) -> flat.put(flatName(name, field, String.valueOf(part)), its));
       } else {
@@ -137,8 +121,8 @@ final class Records {
     return flat;
   }
 
-  private static String flatName(String outer, @Nullable Field field, String part) {
-    Field inner = Field.ofRecord(part).map(Field.Match::field).orElse(null);
+  private String flatName(String outer, @Nullable Field field, String part) {
+    Field inner = fields.match(part).map(Field.Match::field).orElse(null);
     if (inner == Field.VALUE) {
       return outer;
     }
@@ -151,7 +135,8 @@ final class Records {
   }
 
   private String function() {
-    boolean inType = !fields.has(Field.FUNCTION) && outcomeNamed(fields.get(Field.TYPE)) == null;
+    boolean inType =
+        !fields.has(Field.FUNCTION) && Values.outcomeNamed(fields.get(Field.TYPE)) == null;
     Field field = inType ? Field.TYPE : Field.FUNCTION;
     if (fields.get(field) == null) {
       throw new HistoryException(
@@ -165,16 +150,11 @@ final class Records {
     return name;
   }
 
-  private @Nullable Object process(String function) {
+  private @Nullable Object process() {
     Object process = fields.get(Field.PROCESS);
-    if (process == null && LockValues.FUNCTIONS.contains(function) && !function.equals("expire")) {
-      throw new HistoryException(
-          function
-              + " without a client; expected \"process\" or \"client\", since locks have owners"
-              + notes.unknownFields());
-    }
     if (process instanceof String name) {
-      return name.matches("-?\\d{1,18}") ? (Object) Long.valueOf(name) : shared(name);
+      long number = Values.integer(name);
+      return number == LockValue.NONE ? shared(name) : (Object) number;
     }
     if (process != null && !(process instanceof Long)) {
       throw fields.unexpected(Field.PROCESS, "an integer or a name");
@@ -190,48 +170,30 @@ final class Records {
             : Field.OUTCOME;
     Object value = fields.get(field);
     if (value instanceof Boolean success) {
+      // Beside an error, false may only say that there was one.
       boolean error = Values.error(fields.get(Field.ERROR)) != null;
-      return success ? Outcome.OK : error ? Outcome.UNKNOWN : Outcome.FAIL;
+      return success ? Outcome.OK : error ? null : Outcome.FAIL;
     }
-    Outcome outcome = outcomeNamed(value);
+    Outcome outcome = Values.outcomeNamed(value);
     if (outcome == null && value != null) {
       throw fields.unexpected(field, "ok, fail, or info for an unknown outcome");
     }
     return outcome;
   }
 
-  static @Nullable Outcome outcomeNamed(@Nullable Object value) {
-    return switch (value instanceof String word ? word.toLowerCase(Locale.ROOT) : "") {
-      case "ok", "success" -> Outcome.OK;
-      case "fail", "failed" -> Outcome.FAIL;
-      case "info", "unknown", "timeout", "error" -> Outcome.UNKNOWN;
-      default -> null;
-    };
-  }
-
-  /** Sets input and output; the stated outcome, which an output such as "timeout" may be. */
-  private @Nullable Outcome readValues(Entry entry, @Nullable Outcome stated) {
-    boolean observer = OBSERVERS.contains(entry.function);
-    Object value = fields.get(Field.VALUE);
-    Object output = fields.get(Field.OUTPUT);
-    Outcome inOutput = stated == null ? outcomeNamed(output) : null;
-    if (inOutput != null && observer && !fields.has(Field.VALUE)) {
-      throw fields.unexpected(
-          Field.OUTPUT, "an \"outcome\" field that says whether this is the value that was read");
-    }
-    boolean hasOutput = fields.has(Field.OUTPUT) && inOutput == null;
-    hasOutputs |= hasOutput || fields.has(Field.VALUE);
-    if (fields.has(Field.INPUT)) {
-      entry.input = fields.get(Field.INPUT);
-      entry.output = hasOutput ? output : value;
-    } else if (observer) {
-      entry.input = hasOutput && output != null ? value : null;
-      entry.output = hasOutput && output != null ? output : value;
-    } else {
-      entry.input = value;
-      entry.output = hasOutput ? output : value;
-    }
-    return stated == null ? inOutput : stated;
+  /** A field {@code value} stands for whichever of input and result the record lacks. */
+  private void readValues(Entry entry) {
+    boolean hasInput = fields.has(Field.INPUT);
+    boolean hasResult = fields.has(Field.OUTPUT);
+    entry.input = fields.recorded(hasInput ? Field.INPUT : Field.VALUE);
+    entry.output = fields.recorded(hasResult ? Field.OUTPUT : Field.VALUE);
+    entry.thirdValue = hasInput && hasResult ? fields.recorded(Field.VALUE) : null;
+    entry.flags =
+        (hasInput ? 0 : Recording.VALUE_IS_INPUT)
+            | (hasResult ? 0 : Recording.VALUE_IS_OUTPUT)
+            | (fields.has(Field.VALUE) ? Recording.HAS_VALUE : 0)
+            | (entry.process == null ? Recording.NO_CLIENT : 0);
+    recording.hasResults |= hasResult || fields.has(Field.VALUE);
   }
 
   private void readTimes(Entry entry) {
@@ -251,51 +213,43 @@ final class Records {
     }
   }
 
-  private Outcome settle(Entry entry, @Nullable Outcome told) {
+  private Outcome settle(Entry entry, @Nullable Outcome stated) {
+    Outcome told = stated;
+    if (told == null
+        && (entry.error != null || entry.returned == null)
+        && !Objects.equals(entry.output, entry.input)
+        && !(fields.get(Field.OUTCOME) instanceof Boolean)) {
+      // Beside an error or without a return, a word such as "timeout" is no value.
+      told = Values.outcomeNamed(fields.get(Field.OUTPUT));
+      entry.output = told == null ? entry.output : fields.recorded(Field.VALUE);
+    }
     if (told == Outcome.FAIL && entry.error != null) {
       entry.returned = Objects.requireNonNullElse(entry.returned, entry.call);
-      return failures.withError(entry.function, entry.error);
-    }
-    if (entry.returned == null) {
-      boolean answered =
-          told == null
-              ? fields.get(Field.RETURN) == null
-                  && entry.error == null
-                  && entry.output != null
-                  && !entry.output.equals(entry.input)
-              : told != Outcome.UNKNOWN;
-      if (answered) {
-        throw new HistoryException(
-            "an operation with a result but no return time; expected \"return\", or the outcome"
-                + " info"
-                + notes.unknownFields());
+    } else if (entry.returned == null) {
+      boolean silent = told == null && fields.get(Field.RETURN) == null && entry.error == null;
+      boolean result = entry.output != null && !entry.output.equals(entry.input);
+      if (told == null ? silent && result : told != Outcome.UNKNOWN) {
+        throw new HistoryException(withoutReturn(notes));
       }
+      entry.flags |= silent ? Recording.NO_RETURN : 0;
       return Outcome.UNKNOWN;
-    }
-    if (entry.error != null && told == Outcome.OK) {
+    } else if (told == null) {
+      entry.flags |= Recording.UNSTATED;
+      return Outcome.OK;
+    } else if (told == Outcome.OK && entry.error != null) {
       notes.add(Note.Kind.OK_WITH_ERROR, entry.line);
-    } else if (entry.error != null
-        && (told == null || fields.get(Field.OUTCOME) instanceof Boolean)) {
-      if (failures.isRefusal(entry.function, entry.error)) {
-        return Outcome.FAIL;
-      }
-      notes.add(Note.Kind.ERRORS, entry.line, Values.shown(entry.error));
-      return Outcome.UNKNOWN;
-    }
-    if (told == null) {
-      return outputs.outcome(entry.function, entry.input, entry.output, entry.line);
-    }
-    if (Boolean.FALSE.equals(fields.get(Field.OUTCOME))) {
+    } else if (Boolean.FALSE.equals(fields.get(Field.OUTCOME))) {
       notes.add(
           Note.Kind.FALSE_OUTCOMES,
           entry.line,
           entry.function + " with \"" + fields.name(Field.OUTCOME) + "\" false");
-    } else if (told == Outcome.OK && Outputs.isRefusal(entry.function, entry.output)) {
-      notes.add(
-          Note.Kind.FALSE_OUTCOMES, entry.line, Outputs.returned(entry.function, entry.output));
-      return Outcome.FAIL;
     }
     return told;
+  }
+
+  static String withoutReturn(Notes notes) {
+    return "an operation with a result but no return time; expected \"return\", or the outcome info"
+        + notes.unknownFields();
   }
 
   private String shared(String text) {
@@ -308,38 +262,33 @@ final class Records {
       throw new HistoryException(
           "no operation has a return time; expected a field \"return\"" + notes.unknownFields());
     }
-    if (!hasOutputs && entries.stream().anyMatch(entry -> OBSERVERS.contains(entry.function))) {
-      throw new HistoryException(
-          "no operation has a result; expected a field \"output\" or \"value\""
-              + notes.unknownFields());
-    }
-    outputs.checkNumbers();
-    results.review(notes);
     times.note(notes);
-    Comparator<Entry> byReturn =
-        Comparator.comparing(entry -> entry.returned, Comparator.nullsLast(BigDecimal::compareTo));
-    entries.sort(
-        Comparator.<Entry, BigDecimal>comparing(entry -> entry.call).thenComparing(byReturn));
-    Map<Object, Long> numbers = numberClients();
-    Map<Long, Entry> lastOfClient = new HashMap<>();
-    PriorityQueue<Entry> open = new PriorityQueue<>(byReturn.thenComparingInt(entry -> entry.id));
-    for (int i = 0; i < entries.size(); i++) {
-      Entry entry = entries.get(i);
-      while (!open.isEmpty() && returnOf(open.element()).compareTo(entry.call) < 0) {
+    entries.sort(Comparator.<Entry, BigDecimal>comparing(it -> it.call).thenComparing(BY_RETURN));
+    numberClients();
+    PriorityQueue<Entry> open = new PriorityQueue<>(BY_RETURN.thenComparingInt(entry -> entry.id));
+    Map<Object, Entry> lastOfClient = new HashMap<>();
+    for (int from = 0, to = 0; from < entries.size(); from = to) {
+      BigDecimal now = entries.get(from).call;
+      while (!open.isEmpty() && returnOf(open.element()).compareTo(now) < 0) {
         end(open.remove());
       }
-      if ("nemesis".equals(entry.process)) {
-        String detail = Objects.toString(entry.input, "");
-        builder.mark("nemesis", entry.function, detail, times.nanos(entry.call, entry.line));
-        notes.add(Note.Kind.MARKS, entry.line, "nemesis");
-        continue;
+      List<Entry> ordered = new ArrayList<>();
+      Map<String, Object> orderedClients = new HashMap<>();
+      for (; to < entries.size() && entries.get(to).call.compareTo(now) == 0; to++) {
+        Entry entry = entries.get(to);
+        if ("nemesis".equals(entry.process)) {
+          String detail = Objects.toString(entry.input, "");
+          builder.mark("nemesis", entry.function, detail, times.nanos(now, entry.line));
+          notes.add(Note.Kind.MARKS, entry.line, "nemesis");
+        } else if (isTied(entry, lastOfClient) && ordersTie(entry, orderedClients)) {
+          ordered.add(entry);
+        } else {
+          begin(entry, to, open);
+        }
       }
-      long nameless = entry.function.equals("expire") ? -1 : i;
-      long process = numbers.getOrDefault(entry.process, nameless);
-      checkSequential(process, entry, lastOfClient);
-      begin(process, entry);
-      if (entry.returned != null) {
-        open.add(entry);
+      for (Entry entry : ordered) {
+        end(Objects.requireNonNull(predecessor(entry)));
+        begin(entry, to, open);
       }
     }
     while (!open.isEmpty()) {
@@ -348,53 +297,78 @@ final class Records {
     entries.clear();
   }
 
+  /** Whether the client's previous operation on the object returned at the time of this call. */
+  private boolean isTied(Entry entry, Map<Object, Entry> lastOfClient) {
+    Entry last = entry.process == null ? null : lastOfClient.put(entry.process, entry);
+    boolean touches =
+        last != null && last.returned != null && last.returned.compareTo(entry.call) == 0;
+    entry.tied = touches ? last : null;
+    Entry before = predecessor(entry);
+    return before != null && before.outcome != Outcome.UNKNOWN;
+  }
+
+  private @Nullable Entry predecessor(Entry entry) {
+    Entry before = entry.tied;
+    while (byKey && before != null && !before.key.equals(entry.key)) {
+      before = before.call.compareTo(entry.call) == 0 ? before.tied : null;
+    }
+    return before;
+  }
+
+  /**
+   * Of the clients that have a tie on one object at one time, only the first is ordered. Ordering
+   * two would put a return of one before a call of the other, which the file does not show.
+   */
+  private boolean ordersTie(Entry entry, Map<String, Object> orderedClients) {
+    Object client = Objects.requireNonNull(entry.process);
+    boolean asked = recording.options.clientOrder();
+    if (asked
+        && orderedClients.computeIfAbsent(byKey ? entry.key : "", it -> client).equals(client)) {
+      return true;
+    }
+    notes.add(
+        Note.Kind.CLIENT_TIES,
+        entry.line,
+        asked
+            ? "--client-order orders only one client for each key and time, so use a finer clock"
+            : "--client-order puts it after that one");
+    return false;
+  }
+
   /** Clients keep their numbers, and those with names get the lowest unused ones. */
-  private Map<Object, Long> numberClients() {
-    Map<Object, Long> numbers = new HashMap<>();
+  private void numberClients() {
     for (Entry entry : entries) {
       if (entry.process instanceof Long number) {
-        numbers.put(number, number);
+        clientNumbers.put(number, number);
       }
     }
     long next = 0;
     for (Entry entry : entries) {
-      if (entry.process instanceof String name && !numbers.containsKey(name)) {
-        while (numbers.containsKey(next)) {
+      if (entry.process instanceof String name && !clientNumbers.containsKey(name)) {
+        while (clientNumbers.containsKey(next)) {
           next++;
         }
-        numbers.put(name, next++);
+        clientNumbers.put(name, next++);
       }
     }
-    return numbers;
   }
 
-  /** Lock models take a client for the owner, so it must not stand for several threads. */
-  private static void checkSequential(long process, Entry entry, Map<Long, Entry> lastOfClient) {
-    if (process < 0 || !LockValues.FUNCTIONS.contains(entry.function)) {
-      return;
-    }
-    Entry last = lastOfClient.put(process, entry);
-    if (last != null
-        && last.outcome != Outcome.UNKNOWN
-        && returnOf(last).compareTo(entry.call) > 0) {
-      throw new HistoryException(
-          "client %s calls %s before its %s of line %s has returned; expected one client for each thread"
-              .formatted(entry.process, entry.function, last.function, last.line),
-          entry.line);
-    }
-  }
-
-  private void begin(long process, Entry entry) {
+  /** Adds the call. An operation without a client gets its position as its process. */
+  private void begin(Entry entry, long position, PriorityQueue<Entry> open) {
     builder.atLine(entry.line);
-    slot.set(entry.input);
+    slot.setParsed(entry.input);
     entry.id =
         builder.begin(
-            process,
+            clientNumbers.getOrDefault(entry.process, position),
             builder.functionId(entry.function),
             builder.keyId(entry.key),
             slot,
             times.nanos(entry.call, entry.line));
-    lockValues.keepBeside(entry.id, entry.tokenBeside);
+    recording.flag(entry.id, entry.flags);
+    recording.keepBeside(entry.id, entry.tokenBeside);
+    if (entry.thirdValue != null) {
+      recording.thirdValues.put(entry.id, entry.thirdValue);
+    }
     if (entry.process instanceof String name) {
       builder.detail(entry.id, "client " + name);
     }
@@ -404,12 +378,18 @@ final class Records {
     if (entry.error != null) {
       builder.error(entry.id, entry.error);
     }
+    if (entry.returned != null) {
+      open.add(entry);
+    }
   }
 
   private void end(Entry entry) {
-    builder.atLine(entry.line);
-    slot.set(outputs.normalized(entry.function, entry.output));
-    builder.end(entry.id, entry.outcome, slot, times.nanos(returnOf(entry), entry.line));
+    if (!entry.ended) {
+      entry.ended = true;
+      builder.atLine(entry.line);
+      slot.setParsed(entry.output);
+      builder.end(entry.id, entry.outcome, slot, times.nanos(returnOf(entry), entry.line));
+    }
   }
 
   private static BigDecimal returnOf(Entry entry) {

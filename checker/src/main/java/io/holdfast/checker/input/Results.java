@@ -1,128 +1,292 @@
 package io.holdfast.checker.input;
 
+import static io.holdfast.checker.history.PlainValues.truth;
+
+import io.holdfast.checker.history.Draft;
+import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Outcome;
-import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Register;
-import java.util.ArrayList;
-import java.util.HashSet;
+import io.holdfast.checker.input.Note.Kind;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Observed;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records in which the result of a read may be a status rather than the value that was read.
- * That needs a result that nobody wrote, and a sign that it is no value: it is a word such as
- * {@code not_found}, it has a shape that no write has, or reads have their values in another field.
+ * Interprets results for a built-in model, alike for events, records and builders. All results of
+ * one function have one {@link Meaning}: the one that the options state, or else the one that
+ * {@link Evidence} finds.
  */
 final class Results {
-  private static final Pattern ABSENCE =
-      Pattern.compile(
-          "(?i)\\W*(err(or)?.?)?((key.?)?(not.?found|does.?not.?exist|not.?exists?)|no.?(such.?)?key"
-              + "|missing|absent|empty|miss|nil|null|none|undefined|enoent)\\W*");
+  private final Draft draft;
+  private final Recording recording;
+  private final Vocabulary vocabulary;
+  private final WrittenValues written;
+  private final Questions questions;
+  private final Notes notes;
 
-  private static final Set<String> UPDATES = Set.of("write", "put", "enqueue", "cas", "delete");
+  Results(
+      Draft draft,
+      Recording recording,
+      Vocabulary vocabulary,
+      WrittenValues written,
+      Questions questions,
+      Notes notes) {
+    this.draft = draft;
+    this.recording = recording;
+    this.vocabulary = vocabulary;
+    this.written = written;
+    this.questions = questions;
+    this.notes = notes;
+  }
 
-  /** What programs put into a field that they do not use. */
-  private static final Set<Object> UNUSED = Set.of("", 0L, false);
-
-  private final Set<@Nullable Object> written = new HashSet<>();
-  private final Set<Shape> shapes = new HashSet<>();
-  private final List<Read> reads = new ArrayList<>();
-
-  /** Whether every update replaces or adds a whole value, so that reads return one of those. */
-  private boolean wholeValues = true;
-
-  private boolean statusSeen;
-
-  private enum Shape {
-    LIST,
-    MAP,
-    BOOLEAN,
-    OTHER;
-
-    static Shape of(Object value) {
-      if (value instanceof List) {
-        return LIST;
+  void interpret() {
+    for (String function : draft.functions()) {
+      Returns returns = vocabulary.returns(function);
+      if (returns == null) {
+        continue;
       }
-      return value instanceof Map ? MAP : value instanceof Boolean ? BOOLEAN : OTHER;
+      int[] ids =
+          IntStream.range(0, draft.size())
+              .filter(id -> draft.outcome(id) == Outcome.OK && draft.function(id).equals(function))
+              .toArray();
+      Meaning stated = stated(function, returns);
+      if (returns.observes()) {
+        readObservations(function, returns, ids, stated);
+        continue;
+      }
+      ids = Arrays.stream(ids).filter(id -> !readPlainFailure(id)).toArray();
+      Meaning meaning =
+          stated == null
+              ? new Evidence(draft, recording, written, questions, returns, ids).meaning()
+              : stated;
+      for (int id : ids) {
+        apply(id, returns, meaning);
+      }
+      if (recording.options.results().isEmpty()
+          && ids.length > 0
+          && draft.output(ids[0]) instanceof Observed checked
+          && checked.meaning() != Meaning.IGNORED) {
+        boolean count = meaning == Meaning.VALUE;
+        notes.add(
+            Kind.CHECKED_RESULTS,
+            0,
+            function + " returns " + (count ? "the new count" : meaning.phrase()));
+      }
+    }
+  }
+
+  /** The meaning that the options give the function, under its own name or a borrowed one. */
+  private @Nullable Meaning stated(String function, Returns returns) {
+    for (Map.Entry<String, String> result : questions.options.results().entrySet()) {
+      if (vocabulary.name(result.getKey()).equals(function)) {
+        Meaning meaning = Meaning.named(result.getValue());
+        if (!returns.allows(meaning)) {
+          throw new HistoryException(
+              "--result %s=%s does not apply to this operation; expected one of %s"
+                  .formatted(
+                      result.getKey(),
+                      meaning.title(),
+                      Arrays.stream(Meaning.values())
+                          .filter(returns::allows)
+                          .map(Meaning::title)
+                          .toList()));
+        }
+        return meaning;
+      }
+    }
+    return null;
+  }
+
+  /** A word such as "timeout" or "failed" that nobody wrote is a status under every meaning. */
+  private boolean readPlainFailure(int id) {
+    Object result = draft.output(id);
+    Outcome named = Values.outcomeNamed(result);
+    if (named == null
+        || named == Outcome.OK
+        || Objects.equals(result, draft.input(id))
+        || written.contains(result)) {
+      return false;
+    }
+    conclude(id, named);
+    return true;
+  }
+
+  private void apply(int id, Returns returns, Meaning meaning) {
+    Object result = draft.output(id);
+    boolean echo = result != null && result.equals(draft.input(id));
+    if (returns == Returns.ANY_COUNT && echo && recording.is(id, Recording.VALUE_IS_OUTPUT)) {
+      draft.setOutput(id, null);
+      return;
+    }
+    switch (meaning) {
+      case STATUS -> readStatus(id, returns, Evidence.says(result));
+      case ECHO -> {
+        // A record with a single value has a lock's refusal as its input too.
+        if (!echo || returns == Returns.GRANT || returns == Returns.HOLD) {
+          readStatus(id, returns, truth(result));
+        }
+      }
+      case IGNORED -> {
+        if (result != null && returns != Returns.GRANT && returns != Returns.HOLD) {
+          draft.setOutput(id, new Observed(meaning, result));
+        }
+      }
+      case VALUE -> {
+        if (returns == Returns.ANY_COUNT) {
+          readCount(id, meaning);
+        } else if (returns != Returns.NEW_COUNT && Evidence.answers(result) != null) {
+          draft.setOutput(id, Evidence.answers(result));
+        } else {
+          readStatus(id, returns, truth(result));
+        }
+      }
+      case EXISTED -> {
+        if (Evidence.answers(result) != null) {
+          draft.setOutput(id, new Observed(meaning, Evidence.answers(result)));
+        }
+      }
+      case PREVIOUS -> {
+        if (returns == Returns.ANY_COUNT) {
+          readCount(id, meaning);
+          return;
+        }
+        draft.setOutput(id, new Observed(meaning, result));
+        List<?> operands = returns == Returns.COMPARED ? Values.pair(draft.input(id)) : null;
+        if (operands != null && !written.areSame(operands.get(0), result)) {
+          draft.setOutcome(id, Outcome.FAIL);
+        }
+      }
+    }
+  }
+
+  private void readCount(int id, Meaning meaning) {
+    if (draft.output(id) instanceof Long count) {
+      draft.setOutput(id, new Observed(meaning, count));
+    } else {
+      readStatus(id, Returns.ANY_COUNT, truth(draft.output(id)));
     }
   }
 
   /**
-   * A read whose result was not written when its record was read.
+   * Reads a result as a status.
    *
-   * @param field where the result was found
-   * @param beside the content of its field for the value, if that is another one
+   * @param success what the result says; {@code null} if it says neither
    */
-  private record Read(int line, String field, Object result, @Nullable Object beside) {}
-
-  /** Initial values count as written: the empty text of {@code kv}, and that of a register. */
-  Results(Optional<Model<?>> model) {
-    written.add("");
-    if (model.isPresent() && model.get() instanceof Register register) {
-      written.add(register.initial().value());
-    }
-  }
-
-  /** Takes the values of the record that the fields hold. */
-  void add(
-      String function, @Nullable Object input, @Nullable Object output, Fields fields, int line) {
-    if (!Records.OBSERVERS.contains(function)) {
-      wholeValues &= UPDATES.contains(function);
-      write(
-          function.equals("cas") && input instanceof List<?> pair && pair.size() == 2
-              ? pair.get(1)
-              : input);
-      return;
-    }
-    Object result = fields.get(Field.OUTPUT);
-    boolean inResult = result != null && result.equals(output);
-    statusSeen |= !inResult && Records.outcomeNamed(result) == Outcome.OK;
-    if (output != null && wholeValues && !written.contains(output)) {
-      String field = fields.name(inResult || !fields.has(Field.VALUE) ? Field.OUTPUT : Field.VALUE);
-      Object value = fields.get(Field.VALUE);
-      reads.add(
-          new Read(
-              line,
-              field,
-              output,
-              inResult && !output.equals(value) ? Objects.requireNonNullElse(value, "") : null));
-    }
-  }
-
-  private void write(@Nullable Object value) {
-    if (value != null && wholeValues) {
-      written.add(value);
-      shapes.add(Shape.of(value));
-    }
-  }
-
-  /** Notes the first doubtful result, once all writes are known. */
-  void review(Notes notes) {
-    reads.removeIf(read -> !wholeValues || written.contains(read.result()));
-    boolean valuesBeside =
-        statusSeen
-            || reads.stream()
-                .map(Read::beside)
-                .anyMatch(
-                    value -> value != null && !UNUSED.contains(value) && written.contains(value));
-    for (Read read : reads) {
-      Object result = read.result();
-      if ((valuesBeside && read.beside() != null)
-          || (result instanceof String word && ABSENCE.matcher(word).matches())
-          || (Shape.of(result) != Shape.OTHER
-              && !shapes.isEmpty()
-              && !shapes.contains(Shape.of(result)))) {
-        notes.add(
-            Note.Kind.DOUBTFUL_RESULTS,
-            read.line(),
-            Values.shown(read.field()) + " is " + Values.shown(result));
-        return;
+  private void readStatus(int id, Returns returns, @Nullable Boolean success) {
+    Object result = draft.output(id);
+    if (success == null) {
+      if (Values.outcomeNamed(result) == Outcome.UNKNOWN) {
+        conclude(id, Outcome.UNKNOWN);
+      } else if (recording.is(id, Recording.UNSTATED) && mayBeRefusal(id, returns)) {
+        throw notUnderstood(draft, id);
       }
+    } else if (!success) {
+      conclude(id, Outcome.FAIL);
+    } else if (returns == Returns.STEPS
+        || (returns == Returns.CHANGED && result instanceof Boolean)) {
+      draft.setOutput(id, null);
+    } else if (truth(result) == null) {
+      notes.add(Kind.ASSUMED_OUTPUTS, draft.returnedLine(id), returned(id) + " (ok)");
+      draft.setOutput(
+          id, returns == Returns.CHANGED || returns == Returns.MEMBERSHIP ? "ok" : true);
+    }
+  }
+
+  /** Whether the operation is often refused, and has a result that may say so. */
+  private boolean mayBeRefusal(int id, Returns returns) {
+    Object result = draft.output(id);
+    if (result == null || result.equals(draft.input(id))) {
+      return false;
+    }
+    return returns == Returns.COMPARED
+        || ((returns == Returns.GRANT || returns == Returns.HOLD)
+            && ((result instanceof Long number && number <= 0)
+                || (result instanceof String && draft.function(id).equals("tryAcquire"))));
+  }
+
+  static HistoryException notUnderstood(Draft draft, int id) {
+    return new HistoryException(
+        Values.returned(draft.function(id), draft.output(id))
+            + "; expected true or false, or an \"outcome\" field with ok, fail or info, because"
+            + " the result may be a refusal, a status or a token or other value",
+        draft.returnedLine(id));
+  }
+
+  private void conclude(int id, Outcome outcome) {
+    boolean fails = outcome == Outcome.FAIL;
+    if (fails && truth(draft.output(id)) != null) {
+      notes.add(Kind.FALSE_OUTCOMES, draft.returnedLine(id), returned(id));
+    } else {
+      String assumed = returned(id) + (fails ? " (failed)" : " (unknown)");
+      notes.add(Kind.ASSUMED_OUTPUTS, draft.returnedLine(id), assumed);
+    }
+    draft.setOutput(id, null);
+    draft.setOutcome(id, outcome);
+  }
+
+  private String returned(int id) {
+    return Values.returned(draft.function(id), draft.output(id));
+  }
+
+  /** The result of a read is a value, unless the file suggests that it is a status. */
+  private void readObservations(
+      String function, Returns returns, int[] ids, @Nullable Meaning stated) {
+    int[] doubtful =
+        Arrays.stream(ids)
+            .filter(id -> !(recording.is(id, Recording.UNSTATED) && readUnwrittenStatus(id)))
+            .filter(id -> written.mayBeStatus(id, stated == Meaning.STATUS))
+            .toArray();
+    Meaning meaning = stated;
+    if (doubtful.length > 0 && meaning == null) {
+      meaning = questions.ask(function, Question.Kind.OPEN, List.of(Meaning.VALUE, Meaning.STATUS));
+      int line = draft.returnedLine(doubtful[0]);
+      notes.add(Kind.DOUBTFUL_RESULTS, line, returned(doubtful[0]));
+    }
+    for (int i = 0; meaning == Meaning.STATUS && i < doubtful.length; i++) {
+      readStatusOfRead(doubtful[i]);
+    }
+    for (int id : ids) {
+      if (returns == Returns.ELEMENT
+          && draft.outcome(id) == Outcome.OK
+          && draft.output(id) == null) {
+        draft.refuse(id);
+      }
+    }
+  }
+
+  private boolean readUnwrittenStatus(int id) {
+    Object result = draft.output(id);
+    Outcome named = Values.outcomeNamed(result);
+    if (named == null || !written.isInResultField(id) || written.contains(result)) {
+      return false;
+    }
+    if (named == Outcome.OK && !recording.is(id, Recording.HAS_VALUE)) {
+      throw new HistoryException(
+          returned(id) + ", which nobody wrote; expected the value that was read",
+          draft.returnedLine(id));
+    }
+    readStatusOfRead(id);
+    return true;
+  }
+
+  private void readStatusOfRead(int id) {
+    Object result = draft.output(id);
+    Outcome named = Values.outcomeNamed(result);
+    if (named != null && named != Outcome.OK) {
+      conclude(id, named);
+    } else if (written.isInResultField(id) && recording.is(id, Recording.HAS_VALUE)) {
+      draft.setOutput(id, written.valueBeside(id));
+    } else if (WrittenValues.namesAbsence(result)) {
+      draft.setOutput(id, null);
+    } else {
+      notes.add(Kind.UNREAD_OUTPUTS, draft.returnedLine(id), returned(id));
+      draft.dismiss(id);
     }
   }
 }

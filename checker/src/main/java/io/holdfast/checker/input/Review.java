@@ -3,64 +3,56 @@ package io.holdfast.checker.input;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Literal;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
-import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.KeyValue;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Models;
-import io.holdfast.checker.model.Nil;
-import java.util.Arrays;
-import java.util.HashMap;
+import io.holdfast.checker.model.Semaphore;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A history as a model judges it. Every check and every report passes through here, whether the
  * history came from a file or from a builder.
  *
- * <p>A built-in model gets values in normal form, operations under its own names, the fields of
- * lock values, and an answer {@code false} as the failure that it stands for. Another model gets
- * the history as it was recorded, with values in normal form if it {@linkplain
- * Model#usesPlainValues asks for that}. Reviewing a history twice changes nothing.
+ * <p>A built-in model gets values in normal form, operations under its own names, and results with
+ * the meaning that the history shows them to have. If it leaves several open, the review takes the
+ * first and has a {@link #question}. A model that {@linkplain Model#usesRecordedValues asks for it}
+ * gets everything as recorded. Reviewing a history twice changes nothing.
  */
 public final class Review {
   private final Model<?> model;
-  private final Notes notes = new Notes();
-  private final Map<Object, Object> firstOfEqual = new HashMap<>();
+  private final Recording recording;
+  private final Questions questions;
+  private final Notes notes;
   private final History history;
 
-  private Review(Model<?> model, History given) {
+  /** Marks a history as the result of a review, which need not be repeated. */
+  private record Source(Review review) implements Function<UnaryOperator<String>, History> {
+    @Override
+    public History apply(UnaryOperator<String> naming) {
+      Recording recording = review.recording;
+      return recording.format == null ? recording.history : recording.apply(naming);
+    }
+  }
+
+  private Review(Model<?> model, Recording recording, Questions questions) {
     this.model = model;
-    if (!model.usesPlainValues()) {
-      history = given;
-      return;
-    }
-    UnaryOperator<String> naming = function -> Functions.of(model, function);
-    History recorded = given.rereadAs(naming);
-    Draft draft = recorded.normalized();
-    draft.renameFunctions(naming);
-    if (Models.isBuiltIn(model) && !recorded.hasOnlyLockValues()) {
-      Identities identities = new Identities(draft, model);
-      for (int id = 0; id < draft.size(); id++) {
-        if (!recorded.inputsPlainLock(id) || !recorded.outputsPlainLock(id)) {
-          identities.add(id);
-          if (model instanceof KeyValue) {
-            printAlike(draft, id);
-            if (draft.function(id).equals("append") && draft.input(id) instanceof List) {
-              notes.add(Note.Kind.APPENDED_LISTS, draft.invokedLine(id));
-            }
-          }
-          readOutput(draft, id, recorded.checksNilInTransactions());
-        }
-      }
-      identities.demandComparable();
-      new LockValues(draft, notes, model.name()).finish();
-    }
-    history = draft.build();
+    this.recording = recording;
+    this.questions = questions;
+    notes = recording.notes.copy();
+    History made =
+        model instanceof BuiltIn builtIn
+            ? forBuiltIn(builtIn.vocabulary())
+            : model.usesRecordedValues() ? asRecorded() : asReleased();
+    history = made.withSource(new Source(this));
   }
 
   /**
@@ -69,7 +61,63 @@ public final class Review {
    * @throws HistoryException if a built-in model cannot compare or interpret one of the values
    */
   public static Review of(Model<?> model, History history) {
-    return new Review(model, history);
+    if (history.source() instanceof Source source) {
+      Review earlier = source.review();
+      return isSame(earlier.model, model)
+          ? earlier
+          : of(model, earlier.recording, earlier.questions.options);
+    }
+    Recording recording = recordingOf(model, history);
+    return of(model, recording, recording.options);
+  }
+
+  /**
+   * Reviews the history with what the options say about pairs and results. To check it so, pass on
+   * its {@link #history}.
+   *
+   * @throws HistoryException if a built-in model cannot compare or interpret one of the values
+   */
+  public static Review of(Model<?> model, History history, ReadOptions options) {
+    return of(model, recordingOf(model, history), options);
+  }
+
+  /** A reading in which an operation makes no sense to the model is ruled out. */
+  static Review of(Model<?> model, Recording recording, ReadOptions options) {
+    Questions questions = new Questions(options);
+    try {
+      Review review = new Review(model, recording, questions);
+      if (questions.first() != null) {
+        review.demandKnownOperations();
+      }
+      return review;
+    } catch (HistoryException ofFirst) {
+      Question open = questions.first();
+      for (int i = 0; open != null && i < open.readings().size(); i++) {
+        try {
+          Review other = of(model, recording, open.readings().get(i).options());
+          other.demandKnownOperations();
+          return other;
+        } catch (HistoryException alsoRuledOut) {
+          ofFirst.addSuppressed(alsoRuledOut);
+        }
+      }
+      throw ofFirst;
+    }
+  }
+
+  private static Recording recordingOf(Model<?> model, History history) {
+    if (history.source() instanceof Source source) {
+      return source.review().recording;
+    }
+    return history.source() instanceof Recording recording
+        ? recording
+        : new Recording(history.rereadAs(it -> Functions.of(model, it)), ReadOptions.defaults());
+  }
+
+  private static boolean isSame(Model<?> one, Model<?> other) {
+    return one instanceof BuiltIn && other instanceof BuiltIn
+        ? one.name().equals(other.name()) && Objects.equals(one.initial(), other.initial())
+        : one.equals(other);
   }
 
   /** The history that the model judges. Operations keep their ids. */
@@ -79,79 +127,141 @@ public final class Review {
 
   /** What was assumed, and what the model does not check; show them with the verdict. */
   public List<Note> notes() {
-    return Notes.merged(notes.all(), Unchecked.of(model, history));
+    Notes all = notes.copy();
+    Unchecked.note(model, history, all);
+    return all.all();
   }
 
-  /** {@code kv} compares texts, but equal maps may print their entries in different orders. */
-  private void printAlike(Draft draft, int id) {
-    if (draft.input(id) instanceof Map || draft.input(id) instanceof List) {
-      draft.setInput(id, withFirstMaps(draft.input(id)));
+  /** What the history leaves open, if anything. Each reading may leave more open. */
+  public Optional<Question> question() {
+    return Optional.ofNullable(questions.first());
+  }
+
+  /**
+   * The history as release 55f86a66 read it, whose invalid verdicts keep their exit code even if
+   * they are ambiguous; empty if that release gave none.
+   */
+  public Optional<History> formerReading() {
+    if (!(model instanceof BuiltIn builtIn)) {
+      return Optional.of(history);
     }
-    if (draft.output(id) instanceof Map || draft.output(id) instanceof List) {
-      draft.setOutput(id, withFirstMaps(draft.output(id)));
+    if (recording.records && notes.has(Note.Kind.DOUBTFUL_RESULTS)) {
+      return Optional.empty();
+    }
+    try {
+      UnaryOperator<String> naming = function -> Functions.of(model, function);
+      History read =
+          recording.format == null
+              ? recording.history
+              : new ReleasedForm(recording, naming, new Questions(recording.options), new Notes())
+                  .demandInterpreted();
+      Draft draft = read.normalized();
+      draft.renameFunctions(naming);
+      ReleasedForm.readRefusals(draft);
+      new LockValues(draft, recording, new Notes(), builtIn.vocabulary()).read();
+      return Optional.of(draft.build());
+    } catch (HistoryException rejected) {
+      return Optional.empty();
     }
   }
 
-  private @Nullable Object withFirstMaps(@Nullable Object value) {
-    if (value instanceof List<?> list) {
-      return list.stream().map(this::withFirstMaps).toList();
-    }
-    return value instanceof Map ? firstOfEqual.computeIfAbsent(value, first -> first) : value;
-  }
-
-  private void readOutput(Draft draft, int id, boolean checksNil) {
-    if (draft.outcome(id) != Outcome.OK) {
-      return;
-    }
-    String function = draft.function(id);
-    Object output = draft.output(id);
-    switch (model.name()) {
-      case "set" -> {
-        // "ok" says that an add succeeded, not that it changed the set.
-        boolean isWord = output instanceof String word && word.matches("(?i)true|false");
-        if (isWord && (function.equals("contains") || !Objects.equals(draft.input(id), output))) {
-          draft.setOutput(id, PlainValues.truth(output));
-        }
+  private void demandKnownOperations() {
+    for (int id = 0; id < history.size(); id++) {
+      String problem =
+          history.outcome(id) == Outcome.NOT_DONE ? null : model.problem(history.operation(id));
+      if (problem != null) {
+        boolean atReturn = problem.startsWith(history.operation(id).function() + " completes");
+        throw new HistoryException(
+            problem, atReturn ? history.returnedLine(id) : history.invokedLine(id));
       }
-      case "multi-register" -> {
-        if (checksNil
-            && output instanceof List<?> steps
-            && steps.stream().anyMatch(Review::readsNil)) {
-          draft.setOutput(id, steps.stream().map(Review::observing).toList());
-        }
-      }
-      default -> {
-        if (Outputs.isRefusal(function, output)
-            || (function.equals("delete") && Boolean.FALSE.equals(PlainValues.truth(output)))) {
-          readRefusal(draft, id);
-        }
-      }
     }
   }
 
-  private void readRefusal(Draft draft, int id) {
-    Object output = draft.output(id);
-    // A cas may return the value that it found.
-    if (!(draft.input(id) instanceof List<?> operands && operands.contains(output))) {
-      notes.add(
-          Note.Kind.FALSE_OUTCOMES,
-          draft.returnedLine(id),
-          Outputs.returned(draft.function(id), output));
-      draft.refuse(id);
+  /**
+   * The operations under these names, with their keys, inputs and outputs in place, and their
+   * values as recorded.
+   *
+   * @param permits the limit of a semaphore; 0 for other models
+   */
+  static History arranged(
+      Recording recording,
+      UnaryOperator<String> naming,
+      Questions questions,
+      Notes notes,
+      long permits) {
+    Draft draft = recording.history.draft();
+    draft.renameFunctions(naming);
+    Conventions conventions = new Conventions(recording, draft, notes);
+    conventions.readErrors();
+    conventions.readRecords();
+    new IndependentKeys(draft, recording, notes).apply(questions, permits);
+    return draft.build();
+  }
+
+  private History forBuiltIn(Vocabulary vocabulary) {
+    long permits = model instanceof Semaphore semaphore ? semaphore.initial().limit() : 0;
+    History arranged =
+        arranged(recording, function -> Functions.of(model, function), questions, notes, permits);
+    Draft draft = arranged.normalized();
+    boolean onlyLocks = vocabulary.returns("acquire") != null && arranged.hasOnlyLockValues();
+    if (!onlyLocks) {
+      if (recording.format == null) {
+        Identities.demandComparable(draft, model);
+      }
+      if (model instanceof KeyValue) {
+        new StoredTexts(draft, arranged, recording.format == Format.CSV).apply(notes);
+      }
+      WrittenValues written = new WrittenValues(draft, arranged, recording, model);
+      new Results(draft, recording, vocabulary, written, questions, notes).interpret();
+      if (vocabulary.returns("txn") != null) {
+        Transactions.complete(draft, arranged.checksNilInTransactions());
+      }
     }
+    if (!onlyLocks || !recording.beside.isEmpty()) {
+      new LockValues(draft, recording, notes, vocabulary).read();
+    }
+    new Conventions(recording, draft, notes).finish(recording.rules);
+    return draft.build();
   }
 
-  /** Whether it is a step of a transaction that read {@code null}. */
-  static boolean readsNil(@Nullable Object step) {
-    return step instanceof List<?> access
-        && access.size() == 3
-        && ("r".equals(access.get(0)) || "read".equals(access.get(0)))
-        && access.get(2) == null;
+  private History asRecorded() {
+    if (recording.format == null) {
+      return recording.history;
+    }
+    Draft draft = recording.history.draft();
+    Conventions conventions = new Conventions(recording, draft, notes);
+    conventions.readErrors();
+    new IndependentKeys(draft, recording, notes).apply(questions, 0);
+    Values.convert(
+        draft,
+        value ->
+            value instanceof Literal literal
+                ? literal.value()
+                : value instanceof LockValue lock ? Maps.of(lock) : value);
+    conventions.finish(recording.options.strict().orElse(true) ? Rules.STRICT : Rules.KNOSSOS);
+    return draft.build();
   }
 
-  private static @Nullable Object observing(@Nullable Object step) {
-    return step instanceof List<?> access && readsNil(access)
-        ? Arrays.asList(access.get(0), access.get(1), Nil.OBSERVED)
-        : step;
+  private History asReleased() {
+    if (recording.format == null) {
+      return model.usesPlainValues() ? recording.history.normalized().build() : recording.history;
+    }
+    Draft draft =
+        new ReleasedForm(recording, UnaryOperator.identity(), questions, notes)
+            .demandInterpreted()
+            .draft();
+    for (int id = 0; !model.usesPlainValues() && id < draft.size(); id++) {
+      // Models may cast the value of a grant to a LockValue.
+      if (LockValues.isGrant(draft.function(id))
+          && draft.input(id) instanceof String mode
+          && LockValues.isMode(mode)) {
+        notes.add(
+            Note.Kind.UNREAD_VALUES,
+            draft.invokedLine(id),
+            draft.function(id) + " " + Values.shown(mode));
+        draft.setInput(id, null);
+      }
+    }
+    return draft.build();
   }
 }

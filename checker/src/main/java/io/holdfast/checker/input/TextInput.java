@@ -9,16 +9,19 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The text of a file or a pipe, unpacked and decoded.
  *
  * @param start its beginning, from which the format is recognized
+ * @param utf8 all of it as bytes, instead of the reader; {@code null} if it has another encoding
  * @param reader all of it
  * @param decoded how it ends and where it is malformed, once the reader is exhausted
  */
-record TextInput(String start, BufferedReader reader, Decoded decoded) {
+record TextInput(String start, @Nullable InputStream utf8, BufferedReader reader, Decoded decoded) {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int MAGIC_BYTES = 4;
 
@@ -30,8 +33,8 @@ record TextInput(String start, BufferedReader reader, Decoded decoded) {
           "fd377a58", "compressed with xz",
           "425a6839", "compressed with bzip2");
 
-  static TextInput open(String name, InputStream source) throws IOException {
-    InputStream in = new BufferedInputStream(new Blocking(source), BUFFER_BYTES);
+  static TextInput open(String name, InputStream source, LongConsumer progress) throws IOException {
+    InputStream in = new BufferedInputStream(new Blocking(source, progress), BUFFER_BYTES);
     if (magic(in).startsWith("1f8b")) {
       in = new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES), BUFFER_BYTES);
     }
@@ -52,7 +55,11 @@ record TextInput(String start, BufferedReader reader, Decoded decoded) {
     in.reset();
     rejectNonText(name, start);
     Decoded decoded = new Decoded(in, charset);
-    return new TextInput(start, new BufferedReader(decoded), decoded);
+    return new TextInput(
+        start,
+        charset.equals(StandardCharsets.UTF_8) ? in : null,
+        new BufferedReader(decoded),
+        decoded);
   }
 
   private static String magic(InputStream in) throws IOException {
@@ -88,12 +95,24 @@ record TextInput(String start, BufferedReader reader, Decoded decoded) {
   }
 
   /**
-   * Claims that more is always available. Asking a pipe fails with "Illegal seek", and at 0 gzip
-   * would end silently between two members.
+   * Reports progress, and claims that more is always available. Asking a pipe fails with "Illegal
+   * seek", and at 0 gzip would end silently between two members.
    */
   private static final class Blocking extends FilterInputStream {
-    Blocking(InputStream in) {
+    private final LongConsumer progress;
+    private long total;
+
+    Blocking(InputStream in, LongConsumer progress) {
       super(in);
+      this.progress = progress;
+    }
+
+    @Override
+    public int read(byte[] to, int offset, int length) throws IOException {
+      int count = in.read(to, offset, length);
+      total += Math.max(count, 0);
+      progress.accept(total);
+      return count;
     }
 
     @Override

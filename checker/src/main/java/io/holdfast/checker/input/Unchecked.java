@@ -12,15 +12,16 @@ import java.util.List;
 final class Unchecked {
   private final Model<?> model;
   private final History history;
-  private final Notes notes = new Notes();
+  private final Notes notes;
 
-  private Unchecked(Model<?> model, History history) {
+  private Unchecked(Model<?> model, History history, Notes notes) {
+    this.notes = notes;
     this.model = model;
     this.history = history;
   }
 
-  static List<Note> of(Model<?> model, History history) {
-    Unchecked unchecked = new Unchecked(model, history);
+  static void note(Model<?> model, History history, Notes notes) {
+    Unchecked unchecked = new Unchecked(model, history, notes);
     for (int id = 0; id < history.size(); id++) {
       Outcome outcome = history.outcome(id);
       if (outcome == Outcome.OK) {
@@ -31,7 +32,6 @@ final class Unchecked {
         unchecked.failure(history.operation(id));
       }
     }
-    return unchecked.notes.all();
   }
 
   private void success(Operation operation) {
@@ -39,11 +39,12 @@ final class Unchecked {
       return;
     }
     int line = history.returnedLine(operation.id());
-    if (operation.output() instanceof List<?> steps && steps.stream().anyMatch(Review::readsNil)) {
+    if (operation.output() instanceof List<?> steps
+        && steps.stream().anyMatch(Transactions::readsNil)) {
       notes.add(Kind.NIL_IN_TRANSACTIONS, line);
     } else {
       notes.add(
-          Kind.UNREAD_OUTPUTS, line, Outputs.returned(operation.function(), operation.output()));
+          Kind.UNREAD_OUTPUTS, line, Values.returned(operation.function(), operation.output()));
     }
   }
 
@@ -68,7 +69,7 @@ final class Unchecked {
       Kind kind =
           error == null
               ? Kind.FAILURES
-              : Failures.namesRefusal(function, error) ? Kind.REFUSALS : Kind.FAILURES_WITH_ERROR;
+              : Rules.namesRefusal(function, error) ? Kind.REFUSALS : Kind.FAILURES_WITH_ERROR;
       notes.add(kind, line, example);
     }
   }

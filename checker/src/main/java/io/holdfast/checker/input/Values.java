@@ -2,17 +2,26 @@ package io.holdfast.checker.input;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 
-import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Draft;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.vocabulary.Observed;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Gives values one representation, whatever the format they were read from. */
+/** Recognizes, converts and prints recorded values, whatever their format. */
 final class Values {
-  private static final Set<String> LOCK_FIELDS =
-      Set.of("token", "owner", "ttl", "mode", "permits", "limit");
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+  private static final int LONG_DIGITS = 18;
 
   /** What programs print for the absence of an error, such as Go's {@code <nil>}. */
   private static final Set<String> NO_ERROR =
@@ -49,7 +58,10 @@ final class Values {
 
   /** The value for a message: short, and in quotes if it is a text. */
   static String shown(@Nullable Object value) {
-    String text = brief(String.valueOf(value)).replaceAll("\\p{Cntrl}", " ");
+    if (value instanceof Observed observed) {
+      return shown(observed.value());
+    }
+    String text = CONTROL.matcher(brief(String.valueOf(value))).replaceAll(" ");
     return value instanceof String ? '"' + text + '"' : text;
   }
 
@@ -59,31 +71,64 @@ final class Values {
         : text.substring(0, text.offsetByCodePoints(0, SHOWN_MAX)) + "...";
   }
 
-  /** The map as it is, or as a lock value if it has only fields of one. */
-  static Object ofMap(Map<String, @Nullable Object> map) {
-    if (map.isEmpty() || !LOCK_FIELDS.containsAll(map.keySet())) {
-      return map;
-    }
-    Object mode = map.get("mode");
-    for (Map.Entry<String, @Nullable Object> entry : map.entrySet()) {
-      boolean fits =
-          entry.getKey().equals("mode")
-              ? entry.getValue() instanceof String
-              : entry.getValue() == null || entry.getValue() instanceof Long;
-      if (!fits) {
-        return map;
+  /** The integer that the value is or spells; {@code NONE} for anything else. */
+  static long integer(@Nullable Object value) {
+    if (value instanceof String text) {
+      int sign = text.startsWith("-") ? 1 : 0;
+      boolean digits = text.length() > sign && text.length() - sign <= LONG_DIGITS;
+      for (int i = sign; digits && i < text.length(); i++) {
+        digits = text.charAt(i) >= '0' && text.charAt(i) <= '9';
       }
+      return digits ? Long.parseLong(text) : NONE;
     }
-    return new LockValue(
-        number(map, "token"),
-        number(map, "owner"),
-        number(map, "ttl"),
-        mode == null ? null : mode.toString(),
-        number(map, "permits"),
-        number(map, "limit"));
+    return PlainValues.of(value) instanceof Long number ? number : NONE;
   }
 
-  private static long number(Map<String, @Nullable Object> map, String field) {
-    return map.get(field) instanceof Long number ? number : NONE;
+  /** The outcome that a word such as "ok" or "timeout" names; {@code null} for other values. */
+  static @Nullable Outcome outcomeNamed(@Nullable Object value) {
+    return switch (value instanceof String word ? word.toLowerCase(Locale.ROOT) : "") {
+      case "ok", "success" -> Outcome.OK;
+      case "fail", "failed" -> Outcome.FAIL;
+      case "info", "unknown", "timeout", "error" -> Outcome.UNKNOWN;
+      default -> null;
+    };
+  }
+
+  /** The value if it is a list of two; otherwise {@code null}. */
+  static @Nullable List<?> pair(@Nullable Object value) {
+    return value instanceof List<?> list && list.size() == 2 ? list : null;
+  }
+
+  static String returned(String function, @Nullable Object output) {
+    return function + " returned " + shown(output);
+  }
+
+  /** The value with all its parts converted, the innermost first. */
+  static @Nullable Object converted(@Nullable Object value, UnaryOperator<Object> conversion) {
+    if (value instanceof List<?> list) {
+      List<@Nullable Object> copy = new ArrayList<>(list.size());
+      list.forEach(part -> copy.add(converted(part, conversion)));
+      return copy;
+    }
+    if (value instanceof Map<?, ?> map) {
+      Map<Object, @Nullable Object> copy = new LinkedHashMap<>();
+      map.forEach((name, part) -> copy.put(name, converted(part, conversion)));
+      return conversion.apply(copy);
+    }
+    return value == null ? null : conversion.apply(value);
+  }
+
+  /** Converts all inputs and outputs. */
+  static void convert(Draft draft, UnaryOperator<Object> conversion) {
+    for (int id = 0; id < draft.size(); id++) {
+      Object input = converted(draft.input(id), conversion);
+      if (!Objects.equals(input, draft.input(id))) {
+        draft.setInput(id, input);
+      }
+      Object output = converted(draft.output(id), conversion);
+      if (!Objects.equals(output, draft.output(id))) {
+        draft.setOutput(id, output);
+      }
+    }
   }
 }

@@ -7,6 +7,9 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +31,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A grant of unknown outcome has an unknown token. The state then keeps the least and the
  * greatest that it can be.
  */
-public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrderModel {
+public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrderModel, BuiltIn {
+  static final Vocabulary WITH_TOKENS =
+      Vocabulary.NONE
+          .with("acquire", Returns.GRANT)
+          .with("tryAcquire", Returns.GRANT)
+          .with("release", Returns.HOLD)
+          .with("read", Returns.READ)
+          .with("keepAlive", Returns.HOLD)
+          .with("expire", Returns.NOTHING)
+          .needing("token");
+  private static final Vocabulary WITH_LEASES = WITH_TOKENS.needing("token", "ttl");
+
   /** If the end of a lease is unknown, it may end at any time. */
   private static final long NO_TIME = Long.MIN_VALUE;
-
-  private static final String FUNCTIONS = "acquire, tryAcquire, release, read, keepAlive or expire";
 
   /**
    * The lock at one point.
@@ -163,6 +175,11 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
   @Override
   public @Nullable LockRules forcedOrder() {
     return reentrant ? null : rules;
+  }
+
+  @Override
+  public Vocabulary vocabulary() {
+    return rules.leases() ? WITH_LEASES : WITH_TOKENS;
   }
 
   @Override
@@ -423,7 +440,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
 
   @Override
   public boolean ignoresOutput(Operation operation) {
-    return Answers.saysMoreOfLock(operation);
+    return vocabulary().ignores(operation);
   }
 
   @Override
@@ -443,7 +460,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
           operation.input() == null || tokenOf(operation.input()) > 0
               ? null
               : Problems.badInput(operation, "{\"token\": n} with n of at least 1, or no value");
-      default -> Problems.unknownFunction(this, operation, FUNCTIONS);
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
   }
 

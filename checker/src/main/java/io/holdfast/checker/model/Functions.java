@@ -1,5 +1,6 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.vocabulary.BuiltIn;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,22 +35,6 @@ public final class Functions {
           "expire",
           "resize");
 
-  private static final Map<String, String> OF_REGISTERS = Map.of("get", "read", "put", "write");
-  private static final Map<String, String> OF_QUEUES =
-      Map.of("put", "enqueue", "add", "enqueue", "get", "dequeue", "remove", "dequeue");
-
-  /** By model, the names of other models that stand for one of its own. */
-  private static final Map<String, Map<String, String>> BORROWED =
-      Map.of(
-          "register", OF_REGISTERS,
-          "cas-register", OF_REGISTERS,
-          "multi-register", OF_REGISTERS,
-          "kv", Map.of("read", "get", "write", "put", "remove", "delete"),
-          "queue", OF_QUEUES,
-          "unordered-queue", OF_QUEUES,
-          "set", Map.of("get", "read", "delete", "remove"),
-          "counter", Map.of("get", "read"));
-
   private static final Pattern SEPARATORS = Pattern.compile("[\\s_:-]");
   private static final Map<String, String> USUAL = new HashMap<>();
 
@@ -57,6 +42,7 @@ public final class Functions {
     for (String names : SYNONYMS) {
       for (String name : names.split(" ", -1)) {
         USUAL.put(folded(name), first(names));
+        USUAL.put(name, first(names));
       }
     }
   }
@@ -76,11 +62,12 @@ public final class Functions {
 
   /** The model's name for an operation. Only a built-in model has synonyms. */
   public static String of(Model<?> model, String function) {
-    if (!Models.isBuiltIn(model)) {
-      return function;
-    }
-    String usual = usual(function);
-    return BORROWED.getOrDefault(model.name(), Map.of()).getOrDefault(usual, usual);
+    return model instanceof BuiltIn builtIn ? builtIn.vocabulary().name(usual(function)) : function;
+  }
+
+  /** Whether two names can stand for the same operation. */
+  public static boolean areSynonyms(String one, String other) {
+    return one.equals(other) || usual(one).equals(usual(other));
   }
 
   private static String first(String names) {

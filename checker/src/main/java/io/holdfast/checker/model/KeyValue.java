@@ -3,6 +3,11 @@ package io.holdfast.checker.model;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Observed;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -13,9 +18,22 @@ import org.jspecify.annotations.Nullable;
  * {@code cas [from, to]}. A key that was never written, or was deleted, holds the empty text. A
  * compare-and-set that failed observed another text than {@code from}.
  */
-public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
+public final class KeyValue implements Overwriting<Text>, Lookahead<Text>, BuiltIn {
+  private static final Vocabulary VOCABULARY =
+      Vocabulary.NONE
+          .with("get", Returns.READ, "read")
+          .with("put", Returns.REPLACED, "write")
+          .with("append", Returns.NOTHING)
+          .with("delete", Returns.REMOVED, "remove")
+          .with("cas", Returns.COMPARED);
+
   /** Makes the model. */
   public KeyValue() {}
+
+  @Override
+  public Vocabulary vocabulary() {
+    return VOCABULARY;
+  }
 
   @Override
   public String name() {
@@ -29,6 +47,18 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
 
   @Override
   public Step<Text> step(Text state, Operation operation) {
+    String found = found(operation);
+    if (found != null ? !state.is(found) : existed(operation) && state.is("")) {
+      return Step.refused(
+          Violation.STALE_READ,
+          () ->
+              found == null
+                  ? "it found a value while the key has none"
+                  : "it found "
+                      + Texts.quotedUnlike(found, state.toString())
+                      + " while the key holds "
+                      + Texts.quotedUnlike(state.toString(), found));
+    }
     return switch (operation.function()) {
       case "get" ->
           operation.outcome() == Outcome.UNKNOWN || state.is(text(operation.output()))
@@ -45,6 +75,22 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
       case "cas" -> compareAndSet(state, operation);
       default -> Step.to(state.append(text(operation.input())));
     };
+  }
+
+  /** The text that an update found, if its result tells. */
+  private static @Nullable String found(Operation update) {
+    if (!(update.output() instanceof Observed result) || result.meaning() == Meaning.IGNORED) {
+      return null;
+    }
+    return result.meaning() == Meaning.PREVIOUS
+        ? text(result.value())
+        : existed(update) ? null : "";
+  }
+
+  /** Whether a delete reports that it removed something. */
+  private static boolean existed(Operation update) {
+    Observed result = Observed.of(update, Meaning.EXISTED);
+    return result != null && Boolean.TRUE.equals(result.value());
   }
 
   private static Step<Text> compareAndSet(Text state, Operation cas) {
@@ -73,6 +119,17 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
 
   @Override
   public Footprint footprint(Operation operation) {
+    Footprint usual = withoutResult(operation);
+    String found = found(operation);
+    if (found != null) {
+      return finding(found, false, usual.writes());
+    }
+    return existed(operation)
+        ? new Footprint(List.of(WHOLE), write -> true, false, usual.writes())
+        : usual;
+  }
+
+  private static Footprint withoutResult(Operation operation) {
     return switch (operation.function()) {
       case "get" -> finding(text(operation.output()), false, List.of());
       case "cas" ->
@@ -112,7 +169,8 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
 
   @Override
   public boolean isReset(Operation operation) {
-    return operation.function().equals("put") || operation.function().equals("delete");
+    return (operation.function().equals("put") || operation.function().equals("delete"))
+        && !readsAndWrites(operation);
   }
 
   @Override
@@ -122,7 +180,8 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
 
   @Override
   public boolean readsAndWrites(Operation operation) {
-    return operation.function().equals("cas") && operation.outcome() != Outcome.FAIL;
+    return operation.outcome() != Outcome.FAIL
+        && (operation.function().equals("cas") || found(operation) != null || existed(operation));
   }
 
   @Override
@@ -160,11 +219,6 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
   }
 
   @Override
-  public boolean ignoresOutput(Operation operation) {
-    return !operation.function().equals("get") && Answers.saysMore(operation);
-  }
-
-  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "get", "put", "append", "delete" -> null;
@@ -172,7 +226,7 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
           operation.input() instanceof List<?> pair && pair.size() == 2
               ? null
               : Problems.badInput(operation, "a list of two values, [from, to]");
-      default -> Problems.unknownFunction(this, operation, "get, put, append, delete or cas");
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
   }
 
@@ -183,18 +237,18 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text> {
           operation.isPending() || operation.output() == null
               ? "get" + Problems.ending(operation)
               : "get returned " + Texts.quoted(text(operation.output()));
-      case "delete" -> "delete" + Problems.ending(operation);
+      case "delete" -> "delete" + Problems.result(operation);
       case "cas" ->
           "cas from "
               + Texts.quoted(operand(operation, 0))
               + " to "
               + Texts.quoted(operand(operation, 1))
-              + Problems.ending(operation);
+              + Problems.result(operation);
       default ->
           operation.function()
               + " "
               + Texts.quoted(Objects.toString(operation.input(), ""))
-              + Problems.ending(operation);
+              + Problems.result(operation);
     };
   }
 

@@ -70,8 +70,8 @@ final class LockHindsight {
         Client owner = hindsight.client(told.owner());
         owner.isNamed |= !owner.tokens.contains(told.token());
       }
-      if (TriedLock.isExpiry(operation) && TriedLock.expired(operation) != NONE) {
-        hindsight.client(TriedLock.expired(operation)).isNamed = true;
+      if (isExpiry(operation) && expired(operation) != NONE) {
+        hindsight.client(expired(operation)).isNamed = true;
       }
     }
     List<Operation> result = new ArrayList<>(operations);
@@ -196,6 +196,15 @@ final class LockHindsight {
 
   static boolean isGrant(Operation operation) {
     return operation.function().equals("acquire") || operation.function().equals("tryAcquire");
+  }
+
+  static boolean isExpiry(Operation operation) {
+    return operation.function().equals("expire");
+  }
+
+  /** The process whose hold an {@code expire} ends; {@link LockValue#NONE} for any holder. */
+  static long expired(Operation operation) {
+    return operation.input() instanceof LockValue lock ? lock.owner() : NONE;
   }
 
   private Client client(long process) {

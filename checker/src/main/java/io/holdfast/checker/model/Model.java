@@ -3,6 +3,7 @@ package io.holdfast.checker.model;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.vocabulary.BuiltIn;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -42,10 +43,11 @@ public interface Model<S> {
   /**
    * Whether the operation has an effect or has observed anything. The check leaves out those that
    * have not, and never asks for those that were {@link Outcome#NOT_DONE}; by default operations
-   * that failed are left out.
+   * that failed are left out, unless the model {@linkplain #usesRecordedValues uses recorded
+   * values}.
    */
   default boolean isRelevant(Operation operation) {
-    return operation.outcome() != Outcome.FAIL;
+    return operation.outcome() != Outcome.FAIL || usesRecordedValues();
   }
 
   /**
@@ -53,7 +55,7 @@ public interface Model<S> {
    * then gets a note.
    */
   default boolean ignoresOutput(Operation operation) {
-    return false;
+    return this instanceof BuiltIn builtIn && builtIn.vocabulary().ignores(operation);
   }
 
   /**
@@ -62,7 +64,19 @@ public interface Model<S> {
    * others get the objects that were recorded.
    */
   default boolean usesPlainValues() {
-    return Models.isBuiltIn(this);
+    return this instanceof BuiltIn;
+  }
+
+  /**
+   * Whether the model gets names, outcomes and values exactly as they were recorded, and failed
+   * operations too. From a file, whole numbers are {@code Long} or {@code BigInteger}, numbers with
+   * a fraction or an exponent {@code BigDecimal}, and objects {@code Map}s. New models should
+   * return true. Otherwise a file's operations with well-known names, such as {@code dequeue} or
+   * {@code acquire}, arrive interpreted: an empty or false result may have become a failure, and a
+   * map a {@link io.holdfast.checker.history.LockValue}.
+   */
+  default boolean usesRecordedValues() {
+    return false;
   }
 
   /**

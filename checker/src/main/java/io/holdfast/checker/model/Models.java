@@ -1,14 +1,10 @@
 package io.holdfast.checker.model;
 
-import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.history.HistoryException;
-import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.vocabulary.BuiltIn;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The models by their names. */
@@ -67,7 +63,7 @@ public final class Models {
 
   /** Whether the model is one of those that {@link #named} returns. */
   public static boolean isBuiltIn(Model<?> model) {
-    return model.getClass().getPackageName().equals(Models.class.getPackageName());
+    return model instanceof BuiltIn;
   }
 
   private static Model<?> withoutParameter(String name) {
@@ -115,105 +111,9 @@ public final class Models {
 
   /**
    * The name of the model that the history seems to be about, by its functions and values; empty
-   * when nothing fits.
+   * when no model fits their shapes.
    */
   public static Optional<String> guess(History recorded) {
-    Draft draft;
-    try {
-      draft = recorded.rereadAs(Functions::usual).normalized();
-    } catch (HistoryException leftToTheCheck) {
-      draft = recorded.normalized();
-    }
-    draft.renameFunctions(Functions::usual);
-    History history = draft.build();
-    Set<String> functions = Set.copyOf(history.functions());
-    if (functions.contains("acquire") || functions.contains("tryAcquire")) {
-      return Optional.of(guessLock(history, functions));
-    }
-    if (functions.contains("txn") || readsBySteps(history)) {
-      return Optional.of("multi-register");
-    }
-    if (functions.contains("enqueue") || functions.contains("dequeue")) {
-      return Optional.of("queue");
-    }
-    if (functions.contains("increment")
-        || functions.contains("decrement")
-        || functions.contains("addAndGet")) {
-      return Optional.of("counter");
-    }
-    if (functions.contains("add") || functions.contains("contains")) {
-      return Optional.of(readsNumber(history) ? "counter" : "set");
-    }
-    if (Stream.of("get", "put", "append", "delete").anyMatch(functions::contains)) {
-      return Optional.of("kv");
-    }
-    if (functions.contains("cas")) {
-      return Optional.of("cas-register");
-    }
-    return functions.contains("write") || functions.contains("read")
-        ? Optional.of("register")
-        : Optional.empty();
-  }
-
-  /** Whether the first read is invoked with steps of a transaction, as {@code [[:r :x nil]]}. */
-  private static boolean readsBySteps(History history) {
-    int read = history.functions().indexOf("read");
-    for (int id = 0; read >= 0 && id < history.size(); id++) {
-      if (history.functionId(id) == read) {
-        return history.operation(id).input() instanceof List<?> steps
-            && !steps.isEmpty()
-            && steps.get(0) instanceof List<?> step
-            && step.size() == 3
-            && ("r".equals(step.get(0)) || "read".equals(step.get(0)));
-      }
-    }
-    return false;
-  }
-
-  private static boolean readsNumber(History history) {
-    int read = Math.max(history.functions().indexOf("read"), history.functions().indexOf("get"));
-    for (int id = 0; read >= 0 && id < history.size(); id++) {
-      if (history.functionId(id) == read && history.operation(id).output() instanceof Long) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Whether the value has a token that is no number: the model must reject it, not ignore it. */
-  private static boolean speaksOfToken(@Nullable Object output) {
-    return output instanceof Map<?, ?> map && map.containsKey("token");
-  }
-
-  private static String guessLock(History history, Set<String> functions) {
-    boolean tokens = false;
-    boolean leases = functions.contains("keepAlive");
-    for (int id = 0; id < history.size(); id++) {
-      tokens |= history.outputToken(id) > 0;
-      leases |= history.outputTtlMillis(id) != LockValue.NONE;
-      tokens |= !history.outputsPlainLock(id) && speaksOfToken(history.operation(id).output());
-      if (history.inputsPlainLock(id)) {
-        continue;
-      }
-      if (history.operation(id).input() instanceof LockValue lock) {
-        if (lock.mode() != null) {
-          return "rw-lock";
-        }
-        if (lock.permits() != LockValue.NONE || lock.limit() != LockValue.NONE) {
-          return "semaphore";
-        }
-      } else if (history.operation(id).input() instanceof Map<?, ?> fields) {
-        if (fields.get("mode") != null) {
-          return "rw-lock";
-        }
-        if (fields.get("permits") != null || fields.get("limit") != null) {
-          return "semaphore";
-        }
-      }
-    }
-    if (!tokens) {
-      return "owner-mutex";
-    }
-    return leases && history.isTimed() ? "leased-lock" : "fenced-lock";
+    return Guess.of(recorded);
   }
 }

@@ -5,6 +5,9 @@ import static io.holdfast.checker.history.PlainValues.shown;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -21,8 +24,13 @@ import org.jspecify.annotations.Nullable;
  * register, value]}. A read of {@code null} matches any value, and one of {@link Nil} only {@code
  * null}.
  */
-final class MultiRegister implements Overwriting<Table> {
-  private static final Set<String> FUNCTIONS = Set.of("txn", "read", "write");
+final class MultiRegister implements Overwriting<Table>, BuiltIn {
+  private static final Vocabulary VOCABULARY =
+      Vocabulary.NONE
+          .with("txn", Returns.STEPS)
+          .with("read", Returns.STEPS, "get")
+          .with("write", Returns.STEPS, "put");
+
   private static final Set<String> ACCESSES = Set.of("read", "r", "write", "w");
   private static final String FORM = "a list of [\"read\" or \"write\", register, value]";
   private static final int SHOWN_MAX = 10;
@@ -32,6 +40,11 @@ final class MultiRegister implements Overwriting<Table> {
 
   MultiRegister(@Nullable Object initial) {
     this.initial = initial;
+  }
+
+  @Override
+  public Vocabulary vocabulary() {
+    return VOCABULARY;
   }
 
   @Override
@@ -162,8 +175,8 @@ final class MultiRegister implements Overwriting<Table> {
 
   @Override
   public @Nullable String problem(Operation operation) {
-    if (!FUNCTIONS.contains(operation.function())) {
-      return Problems.unknownFunction(this, operation, "txn, read or write");
+    if (VOCABULARY.returns(operation.function()) == null) {
+      return Problems.unknownFunction(name(), vocabulary(), operation);
     }
     if (!isTransaction(operation.input())) {
       return Problems.badInput(operation, FORM);

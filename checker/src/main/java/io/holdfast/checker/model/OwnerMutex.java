@@ -72,8 +72,8 @@ public final class OwnerMutex
   public Step<Hold> step(Hold state, Operation operation) {
     long process = operation.process();
     boolean failed = operation.outcome() == Outcome.FAIL;
-    if (TriedLock.isExpiry(operation)) {
-      long owner = TriedLock.expired(operation);
+    if (LockHindsight.isExpiry(operation)) {
+      long owner = LockHindsight.expired(operation);
       return (owner == LockValue.NONE ? state.count() > 0 : state.by(owner))
           ? Step.to(FREE)
           : Step.refused(
@@ -118,8 +118,8 @@ public final class OwnerMutex
 
   @Override
   public Object signature(Operation operation) {
-    if (TriedLock.isExpiry(operation)) {
-      return TriedLock.expired(operation);
+    if (LockHindsight.isExpiry(operation)) {
+      return LockHindsight.expired(operation);
     }
     boolean release = operation.function().equals("release");
     return Arrays.asList(operation.process(), release, operation.outcome() == Outcome.FAIL);

@@ -7,6 +7,9 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.queues.QueueOrder;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +22,12 @@ import org.jspecify.annotations.Nullable;
  * A first-in, first-out queue: {@code enqueue v}, and {@code dequeue} returning the oldest element.
  * A {@code dequeue} that failed found the queue empty.
  */
-public final class Queue implements Divisible<List<Object>>, Decidable<List<Object>> {
+public final class Queue implements Divisible<List<Object>>, Decidable<List<Object>>, BuiltIn {
+  private static final Vocabulary VOCABULARY =
+      Vocabulary.NONE
+          .with("enqueue", Returns.NOTHING, "put", "add")
+          .with("dequeue", Returns.ELEMENT, "get", "remove");
+
   /** The only elements that count; empty for all. */
   private final Set<Object> only;
 
@@ -64,6 +72,11 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
       case INVALID -> Optional.of(new Conflict<>(of(found.contradicting()), ids, new int[0]));
       case NEEDS_SEARCH -> Optional.empty();
     };
+  }
+
+  @Override
+  public Vocabulary vocabulary() {
+    return VOCABULARY;
   }
 
   @Override
@@ -117,11 +130,6 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
   }
 
   @Override
-  public boolean ignoresOutput(Operation operation) {
-    return operation.function().equals("enqueue") && Answers.saysMore(operation);
-  }
-
-  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "enqueue" ->
@@ -130,7 +138,7 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
           operation.outcome() == Outcome.OK && operation.output() == null
               ? Problems.badOutput(operation, "the element; or type fail when it was empty")
               : null;
-      default -> Problems.unknownFunction(this, operation, "enqueue or dequeue");
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
   }
 

@@ -8,6 +8,11 @@ import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.registers.Zones;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Observed;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +23,12 @@ import org.jspecify.annotations.Nullable;
  * A register with {@code read} and {@code write}, and with {@code cas [from, to]} if it has
  * compare-and-set. A compare-and-set that failed observed another value than {@code from}.
  */
-public final class Register implements Decidable<Register.Value>, Overwriting<Register.Value> {
+public final class Register
+    implements Decidable<Register.Value>, Overwriting<Register.Value>, BuiltIn {
+  private static final Vocabulary PLAIN =
+      Vocabulary.NONE.with("read", Returns.READ, "get").with("write", Returns.REPLACED, "put");
+  private static final Vocabulary WITH_CAS = PLAIN.with("cas", Returns.COMPARED);
+
   /**
    * The state of the register.
    *
@@ -49,6 +59,11 @@ public final class Register implements Decidable<Register.Value>, Overwriting<Re
   }
 
   @Override
+  public Vocabulary vocabulary() {
+    return withCas ? WITH_CAS : PLAIN;
+  }
+
+  @Override
   public String name() {
     return name;
   }
@@ -60,6 +75,16 @@ public final class Register implements Decidable<Register.Value>, Overwriting<Re
 
   @Override
   public Step<Value> step(Value state, Operation operation) {
+    Observed previous = Observed.of(operation, Meaning.PREVIOUS);
+    if (previous != null && !Objects.equals(previous.value(), state.value())) {
+      return Step.refused(
+          Violation.STALE_READ,
+          () ->
+              "it found "
+                  + Texts.unlike(previous.value(), state.value())
+                  + " while the register holds "
+                  + Texts.unlike(state.value(), previous.value()));
+    }
     return switch (operation.function()) {
       case "read" ->
           operation.outcome() == Outcome.UNKNOWN
@@ -103,6 +128,12 @@ public final class Register implements Decidable<Register.Value>, Overwriting<Re
 
   @Override
   public Optional<Decision<Value>> decide(History history, int[] ids) {
+    for (int id : ids) {
+      if (!history.outputsPlainLock(id)
+          && Observed.of(history.operation(id), Meaning.PREVIOUS) != null) {
+        return Optional.empty();
+      }
+    }
     return Zones.decide(history, ids, initial.value())
         .map(
             found ->
@@ -113,18 +144,22 @@ public final class Register implements Decidable<Register.Value>, Overwriting<Re
 
   @Override
   public Footprint footprint(Operation operation) {
-    if (operation.function().equals("write")) {
-      return Footprint.blind(List.of(new Write(WHOLE, operation.input(), false)));
-    }
+    Observed previous = Observed.of(operation, Meaning.PREVIOUS);
     List<?> pair = operation.function().equals("cas") ? (List<?>) operation.input() : null;
-    Object found = pair == null ? operation.output() : pair.get(0);
+    List<Write> writes =
+        isReadOnly(operation)
+            ? List.of()
+            : List.of(new Write(WHOLE, pair == null ? operation.input() : pair.get(1), false));
+    if (operation.function().equals("write") && previous == null) {
+      return Footprint.blind(writes);
+    }
+    Object found =
+        previous != null ? previous.value() : pair == null ? operation.output() : pair.get(0);
     return new Footprint(
         List.of(WHOLE),
         write -> Objects.equals(write.value(), found),
-        operation.outcome() == Outcome.FAIL,
-        pair == null || isReadOnly(operation)
-            ? List.of()
-            : List.of(new Write(WHOLE, pair.get(1), false)));
+        operation.outcome() == Outcome.FAIL && previous == null,
+        writes);
   }
 
   @Override
@@ -161,24 +196,17 @@ public final class Register implements Decidable<Register.Value>, Overwriting<Re
   }
 
   @Override
-  public boolean ignoresOutput(Operation operation) {
-    return !operation.function().equals("read") && Answers.saysMore(operation);
-  }
-
-  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "read", "write" -> null;
       case "cas" -> {
         if (!withCas) {
-          yield Problems.unknownFunction(this, operation, "read or write");
+          yield Problems.unknownFunction(name(), vocabulary(), operation);
         }
         boolean pair = operation.input() instanceof List<?> list && list.size() == 2;
         yield pair ? null : Problems.badInput(operation, "a list of two values, [from, to]");
       }
-      default ->
-          Problems.unknownFunction(
-              this, operation, withCas ? "read, write or cas" : "read or write");
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
   }
 
@@ -191,7 +219,7 @@ public final class Register implements Decidable<Register.Value>, Overwriting<Re
           + shown(pair.get(0))
           + " to "
           + shown(pair.get(1))
-          + Problems.ending(operation);
+          + Problems.result(operation);
     }
     return Decidable.super.describe(operation);
   }

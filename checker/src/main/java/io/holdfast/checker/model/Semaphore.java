@@ -7,6 +7,8 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * takes no permit away.
  */
 public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Semaphore.State> {
+  private static final Vocabulary VOCABULARY =
+      WITHOUT_TOKENS.with("resize", Returns.NOTHING).needing("permits", "limit");
+
   /**
    * The permits of one process.
    *
@@ -92,6 +97,11 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   }
 
   @Override
+  public Vocabulary vocabulary() {
+    return VOCABULARY;
+  }
+
+  @Override
   public String name() {
     return "semaphore";
   }
@@ -104,7 +114,7 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   @Override
   public Step<State> step(State state, Operation operation) {
     boolean failed = operation.outcome() == Outcome.FAIL;
-    if (TriedLock.isExpiry(operation)) {
+    if (LockHindsight.isExpiry(operation)) {
       return expire(state, operation);
     }
     if (isResize(operation)) {
@@ -150,7 +160,7 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   }
 
   private static Step<State> expire(State state, Operation operation) {
-    long owner = TriedLock.expired(operation);
+    long owner = LockHindsight.expired(operation);
     List<State> after = new ArrayList<>();
     for (Share share : state.shares()) {
       long left = namesPermits(operation) ? share.permits() - permits(operation) : 0;
@@ -172,7 +182,7 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   @Override
   public List<Operation> withoutNames(List<Operation> operations) {
     return operations.stream()
-            .anyMatch(it -> TriedLock.isExpiry(it) && TriedLock.expired(it) == NONE)
+            .anyMatch(it -> LockHindsight.isExpiry(it) && LockHindsight.expired(it) == NONE)
         ? operations
         : KnownLock.super.withoutNames(operations);
   }
@@ -195,8 +205,8 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
 
   @Override
   public Object signature(Operation operation) {
-    if (TriedLock.isExpiry(operation)) {
-      return List.of(TriedLock.expired(operation), namesPermits(operation), permits(operation));
+    if (LockHindsight.isExpiry(operation)) {
+      return List.of(LockHindsight.expired(operation), namesPermits(operation), permits(operation));
     }
     if (isResize(operation)) {
       return List.of(operation.outcome() == Outcome.FAIL, limit(operation));
@@ -210,9 +220,10 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
         tokenOf(operation.output()));
   }
 
+  /** A token tells whether an answer repeats a grant, so it is not ignored. */
   @Override
   public boolean ignoresOutput(Operation operation) {
-    return Answers.saysMoreOfLock(operation);
+    return !LockHindsight.isGrant(operation) && VOCABULARY.ignores(operation);
   }
 
   @Override
@@ -238,7 +249,7 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
 
   @Override
   public String describe(Operation operation) {
-    if (TriedLock.isExpiry(operation)) {
+    if (LockHindsight.isExpiry(operation)) {
       return TriedLock.super.describe(operation);
     }
     if (isResize(operation)) {

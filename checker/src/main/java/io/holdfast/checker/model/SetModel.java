@@ -5,6 +5,9 @@ import static io.holdfast.checker.history.PlainValues.shown;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -18,7 +21,14 @@ import org.jspecify.annotations.Nullable;
  * contains v} returning true or false; {@code read} returning all elements as a list, each once.
  */
 public final class SetModel
-    implements Divisible<Elements>, Lookahead<Elements>, Overwriting<Elements> {
+    implements Divisible<Elements>, Lookahead<Elements>, Overwriting<Elements>, BuiltIn {
+  private static final Vocabulary VOCABULARY =
+      Vocabulary.NONE
+          .with("add", Returns.CHANGED)
+          .with("remove", Returns.CHANGED, "delete")
+          .with("contains", Returns.MEMBERSHIP)
+          .with("read", Returns.READ, "get");
+
   /** Of larger sets only the size is told. */
   private static final int SHOWN_MAX = 10;
 
@@ -67,6 +77,11 @@ public final class SetModel
 
   private boolean concerns(Object element) {
     return only == null || only.equals(element);
+  }
+
+  @Override
+  public Vocabulary vocabulary() {
+    return VOCABULARY;
   }
 
   @Override
@@ -213,15 +228,6 @@ public final class SetModel
   }
 
   @Override
-  public boolean ignoresOutput(Operation operation) {
-    return switch (operation.function()) {
-      case "read" -> false;
-      case "contains" -> !(operation.output() instanceof Boolean);
-      default -> !(operation.output() instanceof Boolean) && Answers.saysMore(operation);
-    };
-  }
-
-  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "add", "remove", "contains" ->
@@ -230,7 +236,7 @@ public final class SetModel
           operation.outcome() == Outcome.OK && !(operation.output() instanceof List)
               ? Problems.badOutput(operation, "a list of all elements")
               : null;
-      default -> Problems.unknownFunction(this, operation, "add, remove, contains or read");
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
   }
 

@@ -8,6 +8,8 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.SharedHolds.Hold;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * all before. A {@code tryAcquire} that failed found the lock held: a shared request may be refused
  * beside shared holders, since it waits behind an exclusive one.
  */
-public final class SharedLock implements KnownLock<SharedHolds> {
+public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
+  private static final Vocabulary VOCABULARY = FencedLock.WITH_TOKENS.needing("token", "mode");
+
   /** Makes the model. */
   public SharedLock() {}
+
+  @Override
+  public Vocabulary vocabulary() {
+    return VOCABULARY;
+  }
 
   @Override
   public String name() {
@@ -186,7 +195,7 @@ public final class SharedLock implements KnownLock<SharedHolds> {
 
   @Override
   public boolean ignoresOutput(Operation operation) {
-    return Answers.saysMoreOfLock(operation);
+    return VOCABULARY.ignores(operation);
   }
 
   @Override
@@ -203,9 +212,7 @@ public final class SharedLock implements KnownLock<SharedHolds> {
           operation.outcome() == Outcome.OK && tokenOf(operation.output()) < 0
               ? Problems.badOutput(operation, "{\"token\": n}, with 0 when the lock is free")
               : null;
-      default ->
-          Problems.unknownFunction(
-              this, operation, "acquire, tryAcquire, release, read, keepAlive or expire");
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
   }
 

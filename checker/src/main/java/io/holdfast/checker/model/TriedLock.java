@@ -3,12 +3,27 @@ package io.holdfast.checker.model;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A lock whose failed tries and releases tell its state; a failed {@code acquire} tells nothing.
  */
-interface TriedLock<S> extends Model<S> {
+interface TriedLock<S> extends Model<S>, BuiltIn {
+  Vocabulary WITHOUT_TOKENS =
+      Vocabulary.NONE
+          .with("acquire", Returns.GRANT)
+          .with("tryAcquire", Returns.GRANT)
+          .with("release", Returns.HOLD)
+          .with("expire", Returns.NOTHING);
+
+  @Override
+  default Vocabulary vocabulary() {
+    return WITHOUT_TOKENS;
+  }
+
   @Override
   default boolean isReadOnly(Operation operation) {
     return operation.outcome() == Outcome.FAIL;
@@ -17,13 +32,7 @@ interface TriedLock<S> extends Model<S> {
   @Override
   default boolean isRelevant(Operation operation) {
     return operation.outcome() != Outcome.FAIL
-        || !(operation.function().equals("acquire") || isExpiry(operation));
-  }
-
-  @Override
-  default boolean ignoresOutput(Operation operation) {
-    return Answers.saysMoreOfLock(operation)
-        || (LockHindsight.isGrant(operation) && LockValue.tokenOf(operation.output()) > 0);
+        || !(operation.function().equals("acquire") || LockHindsight.isExpiry(operation));
   }
 
   @Override
@@ -36,17 +45,7 @@ interface TriedLock<S> extends Model<S> {
                       && (lock.owner() != LockValue.NONE || lock.token() == LockValue.NONE))
               ? null
               : Problems.badInput(operation, "{\"owner\": process}, or no value for any holder");
-      default ->
-          Problems.unknownFunction(this, operation, "acquire, tryAcquire, release or expire");
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
-  }
-
-  static boolean isExpiry(Operation operation) {
-    return operation.function().equals("expire");
-  }
-
-  /** The process whose hold an {@code expire} ends; {@link LockValue#NONE} for any holder. */
-  static long expired(Operation operation) {
-    return operation.input() instanceof LockValue lock ? lock.owner() : LockValue.NONE;
   }
 }

@@ -5,6 +5,8 @@ import static io.holdfast.checker.history.PlainValues.shown;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -20,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The state maps each element to the number of its copies.
  */
-final class UnorderedQueue implements Hindsight<Table> {
+final class UnorderedQueue implements Hindsight<Table>, BuiltIn {
   private final Queue form = new Queue();
+
+  @Override
+  public Vocabulary vocabulary() {
+    return form.vocabulary();
+  }
 
   @Override
   public String name() {
@@ -108,15 +115,10 @@ final class UnorderedQueue implements Hindsight<Table> {
   }
 
   @Override
-  public boolean ignoresOutput(Operation operation) {
-    return form.ignoresOutput(operation);
-  }
-
-  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "enqueue", "dequeue" -> form.problem(operation);
-      default -> Problems.unknownFunction(this, operation, "enqueue or dequeue");
+      default -> Problems.unknownFunction(name(), vocabulary(), operation);
     };
   }
 

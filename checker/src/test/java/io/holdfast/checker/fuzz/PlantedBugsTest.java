@@ -48,7 +48,11 @@ class PlantedBugsTest {
         new Bug("kv", "KeyValue", "state.is(text(", "state.isBeginningOf(text("),
         new Bug("queue", "Queue", "state.get(0).equals(", "state.contains("),
         new Bug("set", "SetModel", "&& !said.add(element)", "&& said.add(element) && false"),
-        new Bug("counter", "Counter", "said != after", "said > after"),
+        new Bug(
+            "counter",
+            "Counter",
+            "said != (before ? state : after)",
+            "said > (before ? state : after)"),
         new Bug(
             "mutex",
             "Mutex",

@@ -1,10 +1,12 @@
 package io.holdfast.checker.input;
 
+import static io.holdfast.checker.history.LockValue.NONE;
 import static io.holdfast.checker.verdict.Conclusion.INVALID;
 import static io.holdfast.checker.verdict.Conclusion.VALID;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.LinearizabilityChecker;
@@ -14,6 +16,7 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.input.HistoryReader.Reading;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -24,16 +27,19 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -127,15 +133,102 @@ class ReviewTest {
   }
 
   @Test
-  void aCasThatReturnsOneOfItsBooleansCountsAsSuccessfulWithANote() {
+  void aCasThatMayHaveReturnedTheValueItFoundHasNoVerdictUntilThatIsStated() {
     ok("cas", List.of(false, true), false);
     ok("read", null, true);
     History history = built();
     Model<?> model = Register.withCas(false);
-    assertThat(judge(model, history)).isEqualTo(VALID);
-    assertThat(Review.of(model, history).notes())
-        .extracting(Note::kind)
-        .containsExactly(Note.Kind.UNREAD_OUTPUTS);
+    assertThatThrownBy(() -> judge(model, history))
+        .isInstanceOf(HistoryException.class)
+        .hasMessageContainingAll("ambiguous", "cas=previous", "cas=status");
+    Review previous = Review.of(model, history, OPTIONS.withResult("compareAndSet", "previous"));
+    assertThat(judge(model, previous.history())).isEqualTo(VALID);
+    Review status = Review.of(model, history, OPTIONS.withResult("cas", "status"));
+    assertThat(judge(model, status.history())).isEqualTo(INVALID);
+  }
+
+  @Test
+  void aStoreOfTextsTellsApartValuesThatPrintAlike() {
+    for (String read : List.of("old", "new")) {
+      ok("put", buffer("old"), null);
+      assertThat(gets(buffer("new"), buffer(read))).isEqualTo(read.equals("new") ? VALID : INVALID);
+    }
+  }
+
+  private static ByteBuffer buffer(String text) {
+    return ByteBuffer.wrap(text.getBytes(UTF_8)).asReadOnlyBuffer();
+  }
+
+  @Test
+  void aStoreOfTextsMayReturnAValueOrItsRecordedText() {
+    for (Object value : List.of(1.0, new BigDecimal("2.50"), new TreeSet<>(List.of("b", "ab")))) {
+      assertThat(gets(value, value.toString())).as("%s", value).isEqualTo(VALID);
+      assertThat(gets(value, PlainValues.of(value))).as("%s", value).isEqualTo(VALID);
+    }
+    assertThat(gets("1.0", "1")).isEqualTo(INVALID);
+    ok("append", 1.0, null);
+    ok("append", 2.0, null);
+    ok("get", null, "1.02.0");
+    assertThat(judge(Models.named("kv"))).isEqualTo(VALID);
+  }
+
+  @Test
+  void aModelThatAsksForRecordedValuesGetsEveryCompletedOperationOfAFile() {
+    String text =
+        """
+        client,op,key,input,output,outcome,call,return
+        0,dequeue,a,,,,0,1
+        0,cas,b,"[1.50,2]",false,,2,3
+        0,get,a,,7,,4,5
+        0,put,a,TRUE,ok,,6,7
+        0,acquire,a,"{""limit"":3}",exclusive,,8,9
+        0,write,a,1,full,fail,10,11
+        """;
+    List<Operation> seen = new ArrayList<>();
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    assertThat(judge(observer(seen, true), history)).isEqualTo(VALID);
+    assertThat(seen.stream().distinct().sorted(Comparator.comparing(Operation::id)))
+        .extracting(Operation::key, Operation::input, Operation::output, Operation::outcome)
+        .containsExactly(
+            tuple("a", null, null, Outcome.OK),
+            tuple("b", List.of(new BigDecimal("1.50"), 2L), false, Outcome.OK),
+            tuple("a", null, 7L, Outcome.OK),
+            tuple("a", true, "ok", Outcome.OK),
+            tuple("a", Map.of("limit", 3L), "exclusive", Outcome.OK),
+            tuple("a", 1L, "full", Outcome.FAIL));
+  }
+
+  @Test
+  void aModelThatDoesNotAskGetsTheFormsOfTheReleases() {
+    String text =
+        """
+        client,op,input,output,call,return
+        0,dequeue,,,0,1
+        0,cas,"[1.50,2]",1,2,3
+        0,get,,7,4,5
+        0,put,1.50,ok,6,7
+        0,acquire,"{""limit"":3}",yes,8,9
+        0,acquire,exclusive,,10,11
+        """;
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    LockValue limit = new LockValue(NONE, NONE, NONE, null, NONE, 3);
+    assertThat(Review.of(observer(new ArrayList<>(), false), history).history().operations())
+        .extracting(Operation::input, Operation::output, Operation::outcome)
+        .containsExactly(
+            tuple(null, null, Outcome.FAIL),
+            tuple(List.of(1.5, 2L), true, Outcome.OK),
+            tuple(null, "7", Outcome.OK),
+            tuple("1.50", null, Outcome.OK),
+            tuple(limit, true, Outcome.OK),
+            tuple(null, null, Outcome.OK));
+  }
+
+  @Test
+  void readingReportsItsProgressInBytes() {
+    String text = "0 :invoke :write 1\n0 :ok :write 1\n".repeat(10_000);
+    List<Long> seen = new ArrayList<>();
+    HistoryReader.readStream("h", stream(text), OPTIONS.withProgress(seen::add));
+    assertThat(seen).isSorted().hasSizeGreaterThan(2).endsWith((long) text.length());
   }
 
   /** Invalid histories whose meaning depends on the names of their operations. */
@@ -194,7 +287,7 @@ class ReviewTest {
     assertThat(Models.guess(history)).contains("owner-mutex");
     assertThatThrownBy(() -> judge(Models.named("mutex"), history))
         .isInstanceOf(HistoryException.class)
-        .hasMessageContaining("h:2: tryAcquire returned -1");
+        .hasMessageContaining("tryAcquire returned -1");
   }
 
   @ParameterizedTest
@@ -301,7 +394,7 @@ class ReviewTest {
     ok("cas", input, false);
     ok("Acquire", fields, bytes);
     List<Operation> seen = new ArrayList<>();
-    assertThat(judge(observer(seen))).isEqualTo(VALID);
+    assertThat(judge(observer(seen, false))).isEqualTo(VALID);
     assertThat(seen.get(0).input()).isSameAs(input);
     assertThat(seen.get(0).output()).isEqualTo(false);
     Operation last = seen.get(seen.size() - 1);
@@ -323,13 +416,18 @@ class ReviewTest {
         .containsExactly(
             Note.Kind.UNREAD_OUTPUTS, Note.Kind.FALSE_OUTCOMES, Note.Kind.IGNORED_FAILURES);
     assertThat(history.operations()).isEqualTo(before);
-    assertThat(Review.of(observer(new ArrayList<>()), history).notes())
+    assertThat(Review.of(observer(new ArrayList<>(), false), history).notes())
         .extracting(Note::kind)
         .containsExactly(Note.Kind.IGNORED_FAILURES);
   }
 
-  private static Model<Integer> observer(List<Operation> seen) {
+  private static Model<Integer> observer(List<Operation> seen, boolean recorded) {
     return new Model<>() {
+      @Override
+      public boolean usesRecordedValues() {
+        return recorded;
+      }
+
       @Override
       public String name() {
         return "cas-register";

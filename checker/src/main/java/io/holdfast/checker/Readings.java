@@ -1,0 +1,135 @@
+package io.holdfast.checker;
+
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.input.Question;
+import io.holdfast.checker.input.Review;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.model.Models;
+import io.holdfast.checker.verdict.Conclusion;
+import io.holdfast.checker.verdict.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Checks each reading that a history leaves open, and combines their verdicts. */
+final class Readings {
+  private final Model<?> model;
+  private final Function<History, Verdict> check;
+
+  /** A review that leaves nothing open, with the answers that led to it. */
+  private record Checked(List<Question.Reading> answers, Review review, Verdict verdict) {
+    boolean is(Conclusion conclusion) {
+      return verdict.conclusion() == conclusion;
+    }
+
+    /** The assumptions that the other reading does not share, and their options. */
+    String unlike(Checked other) {
+      List<String> shared = other.answers.stream().map(Question.Reading::option).toList();
+      List<Question.Reading> own =
+          answers.stream().filter(answer -> !shared.contains(answer.option())).toList();
+      return own.stream().map(Question.Reading::text).collect(Collectors.joining(" and "))
+          + own.stream().map(Question.Reading::option).collect(Collectors.joining(" ", " (", ")"));
+    }
+  }
+
+  Readings(Model<?> model, Function<History, Verdict> check) {
+    this.model = model;
+    this.check = check;
+  }
+
+  Judgement judge(Review review) {
+    List<Checked> all = check(review, List.of());
+    Checked first = all.get(0);
+    if (all.stream().allMatch(one -> one.is(first.verdict().conclusion()))) {
+      return new Judgement(first.verdict(), first.review(), Optional.empty(), true);
+    }
+    Optional<Checked> valid = find(all, Conclusion.VALID);
+    Optional<Checked> invalid = find(all, Conclusion.INVALID);
+    Optional<Checked> unknown = find(all, Conclusion.UNKNOWN);
+    boolean convicted = invalid.isPresent() && wasInvalid(review, first);
+    Checked shown =
+        (convicted || (valid.isPresent() && invalid.isPresent()) ? invalid : unknown).orElseThrow();
+    Checked one = valid.or(() -> unknown).orElseThrow();
+    Checked other = invalid.or(() -> unknown).orElseThrow();
+    String text =
+        "%s if %s, but %s if %s"
+            .formatted(
+                valid.isPresent() ? "linearizable" : "undecided",
+                one.unlike(other),
+                invalid.isPresent() ? "not linearizable" : "undecided",
+                other.unlike(one));
+    return new Judgement(
+        shown.verdict(),
+        shown.review(),
+        Optional.of(text),
+        convicted || shown.is(Conclusion.UNKNOWN));
+  }
+
+  private static Optional<Checked> find(List<Checked> all, Conclusion conclusion) {
+    return all.stream().filter(one -> one.is(conclusion)).findFirst();
+  }
+
+  /** Scripts rely on the exit code of a history that was invalid before readings were compared. */
+  private boolean wasInvalid(Review review, Checked first) {
+    if (!Models.isBuiltIn(model)) {
+      return first.is(Conclusion.INVALID);
+    }
+    try {
+      return review.formerReading().map(check).map(Verdict::conclusion).orElse(null)
+          == Conclusion.INVALID;
+    } catch (HistoryException rejected) {
+      return false;
+    }
+  }
+
+  /** The readings that count, at least one. */
+  private List<Checked> check(Review review, List<Question.Reading> answers) {
+    Question question = review.question().orElse(null);
+    if (question == null) {
+      return List.of(new Checked(answers, review, check.apply(review.history())));
+    }
+    List<Checked> all = new ArrayList<>();
+    List<RuntimeException> objections = new ArrayList<>();
+    for (Question.Reading reading : question.readings()) {
+      List<Question.Reading> longer = new ArrayList<>(answers);
+      longer.add(reading);
+      List<Checked> found;
+      try {
+        found = check(Review.of(model, review.history(), reading.options()), longer);
+      } catch (RuntimeException ruledOut) {
+        // A user's model has no other way to reject values of a shape that it was not written for.
+        boolean ofShape = ruledOut instanceof ClassCastException || !all.isEmpty();
+        if (!(ruledOut instanceof HistoryException) && (Models.isBuiltIn(model) || !ofShape)) {
+          throw ruledOut;
+        }
+        objections.add(ruledOut);
+        continue;
+      }
+      boolean fits = found.stream().allMatch(one -> one.is(Conclusion.VALID));
+      switch (question.kind()) {
+        case OPEN -> all.addAll(found);
+        case BEFORE_CONVICTING -> {
+          if (fits && all.isEmpty()) {
+            return found;
+          }
+          all.addAll(found);
+        }
+        case BEST_FIT -> {
+          if (fits) {
+            return found;
+          }
+          if (all.isEmpty() || !found.stream().allMatch(one -> one.is(Conclusion.INVALID))) {
+            all = new ArrayList<>(found);
+          }
+        }
+      }
+    }
+    if (all.isEmpty()) {
+      throw objections.get(0);
+    }
+    return all;
+  }
+}

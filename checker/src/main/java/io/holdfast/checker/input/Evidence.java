@@ -1,0 +1,305 @@
+package io.holdfast.checker.input;
+
+import static io.holdfast.checker.history.PlainValues.truth;
+import static io.holdfast.checker.input.Question.Kind.BEFORE_CONVICTING;
+import static io.holdfast.checker.input.Question.Kind.BEST_FIT;
+import static io.holdfast.checker.input.Question.Kind.OPEN;
+import static io.holdfast.checker.vocabulary.Meaning.ECHO;
+import static io.holdfast.checker.vocabulary.Meaning.EXISTED;
+import static io.holdfast.checker.vocabulary.Meaning.IGNORED;
+import static io.holdfast.checker.vocabulary.Meaning.PREVIOUS;
+import static io.holdfast.checker.vocabulary.Meaning.STATUS;
+import static io.holdfast.checker.vocabulary.Meaning.VALUE;
+
+import io.holdfast.checker.history.Draft;
+import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Returns;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what the results of one update or lock operation mean, from all of them together. Where
+ * several meanings remain, it raises a {@link Question}.
+ */
+final class Evidence {
+  private final Draft draft;
+  private final Recording recording;
+  private final WrittenValues written;
+  private final Questions questions;
+  private final Returns returns;
+  private final String function;
+
+  /** The successful operations of the function, and those of them that have a result. */
+  private final int[] all;
+
+  private final int[] answered;
+
+  Evidence(
+      Draft draft,
+      Recording recording,
+      WrittenValues written,
+      Questions questions,
+      Returns returns,
+      int[] all) {
+    this.draft = draft;
+    this.recording = recording;
+    this.written = written;
+    this.questions = questions;
+    this.returns = returns;
+    this.all = all;
+    function = all.length == 0 ? "" : draft.function(all[0]);
+    answered = Arrays.stream(all).filter(id -> draft.output(id) != null).toArray();
+  }
+
+  /** Whether a result, read as a status, says success; {@code null} if it says neither. */
+  static @Nullable Boolean says(@Nullable Object result) {
+    long number = Values.integer(result);
+    return number == 0 || number == 1 ? Boolean.valueOf(number == 1) : truth(result);
+  }
+
+  /** The same for the answer to a question, which a word such as "ok" is not. */
+  static @Nullable Boolean answers(@Nullable Object result) {
+    boolean other =
+        result instanceof String word
+            && (Values.outcomeNamed(word) != null
+                || word.strip().toLowerCase(Locale.ROOT).equals("busy"));
+    return other ? null : says(result);
+  }
+
+  Meaning meaning() {
+    if (answered.length == 0) {
+      return ECHO;
+    }
+    return switch (returns) {
+      case READ, ELEMENT, NEW_COUNT -> VALUE;
+      case NOTHING, STEPS -> ofUpdate();
+      case REPLACED, REMOVED -> ofOverwrite();
+      case COMPARED -> ofCompareAndSet();
+      case ANY_COUNT -> ofCount();
+      case CHANGED, MEMBERSHIP -> ofSet();
+      case GRANT, HOLD -> ofLock();
+    };
+  }
+
+  /** A result is a status, or repeats the input. */
+  private Meaning ofUpdate() {
+    if (some(id -> isEcho(id) && isFailureWord(draft.output(id)))) {
+      boolean statuses = some(id -> !isEcho(id) && truth(draft.output(id)) != null);
+      boolean echoes =
+          some(id -> isEcho(id) && !isStatus(draft.output(id)))
+              || (!statuses && (varies(answered) || some(this::isStated)));
+      return statuses == echoes ? ask(OPEN, ECHO, STATUS) : echoes ? ECHO : STATUS;
+    }
+    if (returns == Returns.STEPS) {
+      return ECHO;
+    }
+    if (some(id -> isNumber(id, 0) && !isEcho(id)) && every(this::isBit)) {
+      // 0 is a refusal to some programs, and success or "was there already" to others.
+      if (!some(id -> isNumber(id, 1))) {
+        return ask(BEFORE_CONVICTING, IGNORED, STATUS);
+      }
+      return mayTellFirstWrite()
+          ? ask(OPEN, IGNORED, STATUS)
+          : ask(BEFORE_CONVICTING, STATUS, IGNORED);
+    }
+    boolean contradicted =
+        some(id -> isStated(id) && Boolean.FALSE.equals(answers(draft.output(id))) && !isBit(id));
+    if (returns == Returns.REPLACED && contradicted && mayTellFirstWrite()) {
+      return ask(OPEN, IGNORED, STATUS);
+    }
+    // An update that is always false may fill in a field that it does not use.
+    boolean never =
+        answered.length == all.length
+            && every(id -> Boolean.FALSE.equals(answers(draft.output(id))) && !isEcho(id));
+    return never ? ask(BEFORE_CONVICTING, STATUS, IGNORED) : ECHO;
+  }
+
+  /** Whether the answers may say that a key was new: all but the first of each key are alike. */
+  private boolean mayTellFirstWrite() {
+    Map<String, Integer> firsts = new HashMap<>();
+    long[] later = new long[2];
+    for (int id : answered) {
+      Integer first = firsts.putIfAbsent(draft.key(id), id);
+      if (first != null && draft.precedes(first, id)) {
+        later[Boolean.TRUE.equals(says(draft.output(id))) ? 1 : 0]++;
+      }
+    }
+    long deletes =
+        IntStream.range(0, draft.size()).filter(id -> draft.function(id).equals("delete")).count();
+    return Math.min(later[0], later[1]) <= deletes;
+  }
+
+  /** Results that vary and were all written are previous values. */
+  private Meaning ofOverwrite() {
+    boolean previous =
+        varies(all)
+            && some(id -> !isEcho(id))
+            && Arrays.stream(all).allMatch(id -> written.contains(draft.output(id)));
+    if (previous) {
+      boolean fromStart = Arrays.stream(all).anyMatch(id -> written.isInitial(draft.output(id)));
+      boolean clear = some(id -> !isEcho(id) && !isStatus(draft.output(id)) && !isBit(id));
+      if (clear && (fromStart || some(id -> Values.integer(draft.output(id)) == LockValue.NONE))) {
+        return PREVIOUS;
+      }
+      if (!clear && fromStart) {
+        // A program that reports statuses reports one for every operation.
+        return answered.length < all.length
+            ? ask(BEFORE_CONVICTING, PREVIOUS, STATUS)
+            : ask(OPEN, every(this::isBit) ? IGNORED : STATUS, PREVIOUS);
+      }
+    }
+    if (returns == Returns.REMOVED
+        && some(id -> Boolean.TRUE.equals(answers(draft.output(id))))
+        && some(id -> Boolean.FALSE.equals(answers(draft.output(id))))
+        && every(id -> says(draft.output(id)) != null)
+        && !written.hasEmptyText()) {
+      return ask(BEFORE_CONVICTING, EXISTED, STATUS);
+    }
+    return ofUpdate();
+  }
+
+  private Meaning ofCompareAndSet() {
+    if (every(this::isEcho)) {
+      return ECHO;
+    }
+    boolean found = every(id -> written.contains(draft.output(id)));
+    if (every(id -> isEcho(id) || isStatus(draft.output(id)) || isBit(id))) {
+      List<Meaning> meanings = new ArrayList<>(List.of(STATUS));
+      if (found) {
+        meanings.add(PREVIOUS);
+      }
+      boolean newValues = every(id -> isOperand(id, 1) && answers(draft.output(id)) == null);
+      if (newValues || every(id -> isNumber(id, 0))) {
+        meanings.add(IGNORED);
+      }
+      return questions.ask(function, newValues ? OPEN : BEFORE_CONVICTING, meanings);
+    }
+    if (found) {
+      return some(id -> isOperand(id, 0) && !isOperand(id, 1))
+          ? PREVIOUS
+          : ask(OPEN, IGNORED, PREVIOUS);
+    }
+    return ECHO;
+  }
+
+  /** Integers that vary, and that the updates can add up to, are counts. */
+  private Meaning ofCount() {
+    double reach = 0;
+    for (int id = 0; id < draft.size(); id++) {
+      reach += draft.input(id) instanceof Long amount ? Math.abs((double) amount) : 1;
+    }
+    double most = reach;
+    if (!varies(answered)
+        || every(this::isEcho)
+        || every(this::isBit)
+        || !every(
+            id -> draft.output(id) instanceof Long count && Math.abs((double) count) <= most)) {
+      return ofUpdate();
+    }
+    return some(id -> isNumber(id, 0))
+        ? ask(BEST_FIT, PREVIOUS, VALUE)
+        : ask(BEST_FIT, VALUE, PREVIOUS);
+  }
+
+  private Meaning ofSet() {
+    if (every(this::isEcho)) {
+      boolean booleans = every(id -> draft.output(id) instanceof Boolean);
+      if (booleans && returns == Returns.MEMBERSHIP) {
+        return VALUE;
+      }
+      return booleans ? ask(BEFORE_CONVICTING, VALUE, IGNORED) : ECHO;
+    }
+    if (!some(this::isBit)) {
+      return VALUE;
+    }
+    if (!every(this::isBit)) {
+      return ECHO;
+    }
+    // An update that always returns the same number only acknowledges.
+    return returns == Returns.MEMBERSHIP
+        ? VALUE
+        : varies(answered) ? ask(BEFORE_CONVICTING, VALUE, IGNORED) : IGNORED;
+  }
+
+  /** 1 and 0 are statuses if lock operations return both and no other number. */
+  private Meaning ofLock() {
+    if (!some(id -> draft.output(id) instanceof Long)) {
+      return ECHO;
+    }
+    boolean[] seen = new boolean[3];
+    for (int id = 0; id < draft.size(); id++) {
+      if (LockValues.FUNCTIONS.contains(draft.function(id))) {
+        // Those that were read already have become true, or failures.
+        seen[0] |= draft.outcome(id) == Outcome.FAIL && recording.history.outcome(id) == Outcome.OK;
+        seen[1] |= Boolean.TRUE.equals(draft.output(id));
+        if (draft.output(id) instanceof Long number && (number <= 1 || !isEcho(id))) {
+          seen[number == 0 || number == 1 ? number.intValue() : 2] = true;
+        }
+      }
+    }
+    boolean bits = seen[0] && seen[1] && !seen[2];
+    if (!some(id -> isNumber(id, 0) && !isEcho(id)) || !some(this::isStated)) {
+      return bits ? STATUS : ECHO;
+    }
+    // A release may return how many holds are left.
+    return bits && (returns == Returns.GRANT || varies(answered))
+        ? ask(BEFORE_CONVICTING, STATUS, IGNORED)
+        : ask(BEFORE_CONVICTING, IGNORED, STATUS);
+  }
+
+  private Meaning ask(Question.Kind kind, Meaning first, Meaning second) {
+    return questions.ask(function, kind, List.of(first, second));
+  }
+
+  private boolean some(IntPredicate test) {
+    return Arrays.stream(answered).anyMatch(test);
+  }
+
+  private boolean every(IntPredicate test) {
+    return Arrays.stream(answered).allMatch(test);
+  }
+
+  private boolean varies(int[] ids) {
+    return Arrays.stream(ids)
+        .anyMatch(id -> !Objects.equals(draft.output(id), draft.output(ids[0])));
+  }
+
+  private boolean isStated(int id) {
+    return !recording.is(id, Recording.UNSTATED);
+  }
+
+  private boolean isEcho(int id) {
+    return Objects.equals(draft.output(id), draft.input(id));
+  }
+
+  private boolean isOperand(int id, int place) {
+    List<?> operands = Values.pair(draft.input(id));
+    return operands != null && written.areSame(operands.get(place), draft.output(id));
+  }
+
+  private boolean isNumber(int id, long number) {
+    return Values.integer(draft.output(id)) == number;
+  }
+
+  private boolean isBit(int id) {
+    return isNumber(id, 0) || isNumber(id, 1);
+  }
+
+  private static boolean isStatus(@Nullable Object result) {
+    return truth(result) != null || Values.outcomeNamed(result) != null;
+  }
+
+  private static boolean isFailureWord(@Nullable Object result) {
+    return isStatus(result) && !Boolean.TRUE.equals(truth(result));
+  }
+}

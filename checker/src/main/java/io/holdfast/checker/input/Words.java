@@ -1,0 +1,29 @@
+package io.holdfast.checker.input;
+
+import java.util.Arrays;
+
+/** Makes strings of a parser's characters. A short one that repeats is made only once. */
+final class Words {
+  private static final int SLOTS = 256;
+  private static final int LENGTH_MAX = 32;
+
+  private final char[][] spellings = new char[SLOTS][];
+  private final String[] words = new String[SLOTS];
+
+  String of(char[] text, int from, int length) {
+    if (length > LENGTH_MAX) {
+      return new String(text, from, length);
+    }
+    int hash = 0;
+    for (int i = from; i < from + length; i++) {
+      hash = 31 * hash + text[i];
+    }
+    int slot = (hash ^ (hash >>> 8)) & (SLOTS - 1);
+    char[] known = spellings[slot];
+    if (known == null || !Arrays.equals(known, 0, known.length, text, from, from + length)) {
+      spellings[slot] = Arrays.copyOfRange(text, from, from + length);
+      words[slot] = new String(text, from, length);
+    }
+    return words[slot];
+  }
+}

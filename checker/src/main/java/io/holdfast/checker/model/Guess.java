@@ -1,0 +1,150 @@
+package io.holdfast.checker.model;
+
+import io.holdfast.checker.history.Draft;
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Operation;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a model by the names of a history's operations, and keeps it if their values fit it. */
+final class Guess {
+  private final History history;
+
+  private Guess(History history) {
+    this.history = history;
+  }
+
+  static Optional<String> of(History recorded) {
+    Draft draft;
+    try {
+      draft = recorded.rereadAs(Functions::usual).normalized();
+    } catch (HistoryException leftToTheCheck) {
+      draft = recorded.normalized();
+    }
+    draft.renameFunctions(Functions::usual);
+    return Optional.ofNullable(new Guess(draft.build()).name());
+  }
+
+  private @Nullable String name() {
+    if (has("acquire", "tryAcquire")) {
+      return lock();
+    }
+    if (has("txn") || all("read").limit(1).anyMatch(read -> readsBySteps(read.input()))) {
+      return "multi-register";
+    }
+    if (has("enqueue", "dequeue")) {
+      // A "take" that returns something, with nothing put in, is no queue's.
+      return has("enqueue", "put", "add")
+              || all("dequeue").allMatch(it -> it.output() == null || it.input() == null)
+          ? "queue"
+          : null;
+    }
+    if (has("increment", "decrement", "addAndGet")) {
+      return "counter";
+    }
+    if (has("add", "contains")) {
+      return reads(Long.class::isInstance) ? "counter" : "set";
+    }
+    if (namesKeysInArguments()
+        || (has("append") && reads(it -> it instanceof List || it instanceof Map))) {
+      return null;
+    }
+    if (has("get", "put", "append", "delete")) {
+      return "kv";
+    }
+    return has("cas") ? "cas-register" : has("write", "read") ? "register" : null;
+  }
+
+  private boolean has(String... functions) {
+    return Stream.of(functions).anyMatch(history.functions()::contains);
+  }
+
+  private Stream<Operation> all(String... functions) {
+    int[] ids = Stream.of(functions).mapToInt(history.functions()::indexOf).toArray();
+    return IntStream.range(0, has(functions) ? history.size() : 0)
+        .filter(
+            id -> history.functionId(id) == ids[0] || history.functionId(id) == ids[ids.length - 1])
+        .mapToObj(history::operation);
+  }
+
+  private boolean reads(Predicate<@Nullable Object> shape) {
+    return all("read", "get").anyMatch(read -> shape.test(read.output()));
+  }
+
+  /** Whether a read is invoked with steps of a transaction, as {@code [[:r :x nil]]}. */
+  private static boolean readsBySteps(@Nullable Object input) {
+    return input instanceof List<?> steps
+        && !steps.isEmpty()
+        && steps.get(0) instanceof List<?> step
+        && step.size() == 3
+        && ("r".equals(step.get(0)) || "read".equals(step.get(0)));
+  }
+
+  /** Whether it is a map, in which {@code put [k v]} is followed by {@code get k} returning v. */
+  private boolean namesKeysInArguments() {
+    if (!all("write", "put").allMatch(write -> write.input() instanceof List)) {
+      return false;
+    }
+    Set<@Nullable Object> pairs = new HashSet<>();
+    all("write", "put").forEach(write -> pairs.add(write.input()));
+    return all("read", "get")
+        .anyMatch(
+            read ->
+                read.input() != null
+                    && read.output() != null
+                    && pairs.contains(List.of(read.input(), read.output())));
+  }
+
+  private String lock() {
+    boolean tokens = false;
+    boolean leases = has("keepAlive");
+    for (int id = 0; id < history.size(); id++) {
+      tokens |= history.outputToken(id) > 0;
+      leases |= history.outputTtlMillis(id) != LockValue.NONE;
+      if (history.inputsPlainLock(id) && history.outputsPlainLock(id)) {
+        continue;
+      }
+      Operation operation = history.operation(id);
+      for (String name : List.of("token", "fence")) {
+        // The model must reject a token that is no number, not ignore it.
+        Object token = field(operation.output(), name);
+        tokens |= token != null && !(token instanceof Long number && number <= 0);
+      }
+      leases |= field(operation.output(), "ttl") != null;
+      LockValue asked = operation.input() instanceof LockValue lock ? lock : LockValue.token(0);
+      if (asked.mode() != null || field(operation.input(), "mode") != null) {
+        return "rw-lock";
+      }
+      if (asked.permits() != LockValue.NONE
+          || asked.limit() != LockValue.NONE
+          || field(operation.input(), "permits") != null
+          || field(operation.input(), "limit") != null) {
+        return "semaphore";
+      }
+    }
+    if (!tokens) {
+      return "owner-mutex";
+    }
+    return leases && history.isTimed() ? "leased-lock" : "fenced-lock";
+  }
+
+  private static @Nullable Object field(@Nullable Object value, String name) {
+    if (value instanceof Map<?, ?> map) {
+      for (Map.Entry<?, ?> field : map.entrySet()) {
+        if (String.valueOf(field.getKey()).strip().equalsIgnoreCase(name)) {
+          return field.getValue();
+        }
+      }
+    }
+    return null;
+  }
+}
