@@ -8,16 +8,10 @@ public final class Limits {
   /** The only protocol version there is. */
   public static final int PROTOCOL_VERSION = 1;
 
-  /**
-   * The features of this version beyond the first release, which is level 0. Level 1: {@code
-   * waiter}, {@code holdMillis}, {@code keepMillis}. Level 2: idle locks make room in a state that
-   * has nearly reached its bound in bytes. Level 3: the log names the address of a client without
-   * credentials. Level 4: an acquire's answer is remembered while its hold lasts, and the log
-   * records how long timed holds and waits have run. Level 5: cached holds.
-   */
+  /** The highest level of a {@link Feature}, which is that of this version. */
   public static final int FEATURE_LEVEL = 6;
 
-  /** The feature level of {@code cached} and {@code using}. */
+  /** The level of {@link Feature#CACHING}. */
   public static final int CACHE_LEVEL = 5;
 
   /**

@@ -74,7 +74,7 @@ public sealed interface Request {
     return this;
   }
 
-  /** The same request without the fields of {@link Limits#CACHE_LEVEL}. */
+  /** The same request without the fields of {@link Feature#CACHING}. */
   default Request withoutCaching() {
     return this;
   }

@@ -4,7 +4,7 @@ import static io.holdfast.client.Script.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Event;
-import io.holdfast.api.Limits;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import java.time.Duration;
@@ -60,7 +60,7 @@ class RecallRaceTest {
 
   @Test
   void anOlderPeerGetsAPlainAcquireAndEveryRelease() {
-    script.level = Limits.CACHE_LEVEL - 1;
+    script.level = Feature.CACHING.level() - 1;
     Lease lease = script.held(lock);
     Request asked = script.line().last(Request.Acquire.class).request();
     assertThat(asked).isEqualTo(asked.withoutCaching());

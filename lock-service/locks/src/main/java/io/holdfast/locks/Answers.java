@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
 import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
@@ -72,7 +73,7 @@ final class Answers {
     }
   }
 
-  /** Remembers an answer by the rules below {@link Command#RETENTION_LEVEL}. */
+  /** Remembers an answer by the rules below {@link Feature#RETENTION}. */
   void put(RequestId id, Answer answer, LimitsInForce limits) {
     put(id, answer, limits, null);
   }

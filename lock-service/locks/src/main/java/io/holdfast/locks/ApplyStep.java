@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Answers.Answer;
@@ -51,8 +52,7 @@ final class ApplyStep {
   /**
    * Makes room for a command that adds this many bytes. The locks that were idle longest are
    * forgotten when the state has nearly reached its bound: the rest is for the answers that live
-   * sessions need remembered. Peers of feature level 1 forget none for bytes, so all wait for level
-   * 2.
+   * sessions need remembered.
    *
    * @param needed by the command; not forgotten
    * @return the refusal if the state would grow above its bound
@@ -60,7 +60,10 @@ final class ApplyStep {
   CommandResult.@Nullable LimitExceeded makeRoom(long more, @Nullable LockRecord... needed) {
     long max = state.limits.get(Limit.STATE_BYTES);
     long before = state.bytes;
-    int left = state.level < 2 ? 0 : State.FORGET_PER_LOCK_MAX * Math.max(1, needed.length);
+    int left =
+        Feature.EVICTION_BY_BYTES.isIn(state.level)
+            ? State.FORGET_PER_LOCK_MAX * Math.max(1, needed.length)
+            : 0;
     LockRecord idle = state.locks.oldestIdle();
     while (idle != null && left > 0 && state.bytes + more > max - max / 8) {
       idle = forget(idle, needed);

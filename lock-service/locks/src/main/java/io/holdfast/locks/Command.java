@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Limits;
 import io.holdfast.api.LockMode;
@@ -72,37 +73,6 @@ public sealed interface Command {
 
   /** Bytes of a client's address at most. */
   int ADDRESS_BYTES_MAX = 64;
-
-  /** The feature level from which on a session tells the address of its client. */
-  int ADDRESS_LEVEL = 3;
-
-  /**
-   * The feature level of {@link RecordTime}, of {@link EndHolds#sparesKept}, and of a {@code
-   * keepMillis} that does not depend on the TTL ceiling.
-   */
-  int TIMERS_LEVEL = 4;
-
-  /**
-   * The feature level from which on the state retains grants while their holds last, the keys of
-   * dropped answers, and the holds that sessions lost.
-   */
-  int RETENTION_LEVEL = 4;
-
-  /** The feature level of {@link Resize}. */
-  int RESIZE_LEVEL = 4;
-
-  /** The feature level of {@link Acquire#cached} and {@link Acquire#using}. */
-  int CACHE_LEVEL = Limits.CACHE_LEVEL;
-
-  /**
-   * The feature level from which on a try that waits for a recall neither hides a deadlock nor
-   * makes another try fail, and a resize finds deadlocks through cached holds. It changes decisions
-   * only, and no format.
-   */
-  int TRIES_LEVEL = 6;
-
-  /** The feature level from which on a reused request id is also noticed for a similar request. */
-  int FINGERPRINT_LEVEL = 6;
 
   /**
    * Opens a session; its id is the index of this entry. The same nonce from the same principal
@@ -338,8 +308,8 @@ public sealed interface Command {
    *
    * @param owner that of the hold, which peers of the first release compare
    * @param keepMillis how long the lock stays taken after its holder is done, even if the session
-   *     ends; 0 frees it now. At most {@link Limits#KEEP_MILLIS_MAX}; below {@link #TIMERS_LEVEL},
-   *     at most the configured ceiling of a TTL
+   *     ends; 0 frees it now. At most {@link Limits#KEEP_MILLIS_MAX}; below {@link
+   *     Feature#RECORDED_TIMERS}, at most the configured ceiling of a TTL
    */
   record Release(Request request, LockName lock, String owner, FencingToken token, long keepMillis)
       implements Command {

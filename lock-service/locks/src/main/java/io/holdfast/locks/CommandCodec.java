@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Limits;
 import io.holdfast.locks.Command.AcquireAll;
@@ -36,18 +37,18 @@ public final class CommandCodec {
   /** The feature level that must be in force before the command may stand in the log. */
   public static int levelOf(Command command) {
     if (command instanceof Command.OpenSession open && !open.address().isEmpty()) {
-      return Command.ADDRESS_LEVEL;
+      return Feature.ADDRESSES.level();
     }
     if (command instanceof Command.RecordTime
         || (command instanceof Command.EndHolds end && end.sparesKept())) {
-      return Command.TIMERS_LEVEL;
+      return Feature.RECORDED_TIMERS.level();
     }
     if (command instanceof Command.Resize) {
-      return Command.RESIZE_LEVEL;
+      return Feature.RESIZING.level();
     }
     if ((command instanceof Command.Acquire one && (one.cached() || !one.using().isEmpty()))
         || (command instanceof AcquireAll all && !all.using().isEmpty())) {
-      return Command.CACHE_LEVEL;
+      return Feature.CACHING.level();
     }
     boolean isNew =
         switch (command.kind()) {
@@ -75,7 +76,7 @@ public final class CommandCodec {
               RAISE_TOKEN_FLOOR ->
               false;
         };
-    return isNew ? 1 : 0;
+    return isNew ? Feature.SEPARATE_HOLDS.level() : 0;
   }
 
   public static byte[] encode(Command command) {
@@ -92,27 +93,27 @@ public final class CommandCodec {
       case ACQUIRE -> {
         Command.Acquire acquire = (Command.Acquire) command;
         acquire(out, acquire);
-        if (level > 0) {
+        if (Feature.SEPARATE_HOLDS.isIn(level)) {
           Fields.actor(out.number(acquire.holdMillis()), acquire.actor());
         }
-        if (level >= Command.CACHE_LEVEL) {
+        if (Feature.CACHING.isIn(level)) {
           Fields.using(out.flag(acquire.cached()), acquire.using());
         }
       }
       case ACQUIRE_ALL -> {
         AcquireAll acquire = (AcquireAll) command;
         acquireAll(out, acquire);
-        if (level > 0) {
+        if (Feature.SEPARATE_HOLDS.isIn(level)) {
           Fields.actor(out.number(acquire.holdMillis()), acquire.actor());
         }
-        if (level >= Command.CACHE_LEVEL) {
+        if (Feature.CACHING.isIn(level)) {
           Fields.using(out, acquire.using());
         }
       }
       case RELEASE -> {
         Command.Release release = (Command.Release) command;
         hold(out, release.request(), release.lock(), release.owner(), release.token());
-        if (level > 0) {
+        if (Feature.SEPARATE_HOLDS.isIn(level)) {
           out.number(release.keepMillis());
         }
       }
@@ -217,7 +218,7 @@ public final class CommandCodec {
               in.number("ttlMillis"),
               in.text("metadata", (int) Limit.METADATA_BYTES.max()),
               in.text("principal", Command.PRINCIPAL_BYTES_MAX),
-              level < Command.ADDRESS_LEVEL ? "" : in.text("address", Command.ADDRESS_BYTES_MAX));
+              !Feature.ADDRESSES.isIn(level) ? "" : in.text("address", Command.ADDRESS_BYTES_MAX));
       case CLOSE_SESSION -> new Command.CloseSession(in.number("session"));
       case EXPIRE_SESSIONS -> expireSessions(in);
       case ACQUIRE -> {
@@ -226,7 +227,7 @@ public final class CommandCodec {
         String owner = Fields.owner(in);
         AcquireMode mode = Fields.mode(in);
         long waitMillis = Fields.waitMillis(in);
-        yield level == 0
+        yield !Feature.SEPARATE_HOLDS.isIn(level)
             ? new Command.Acquire(request, lock, owner, mode, waitMillis)
             : new Command.Acquire(
                 request,
@@ -236,7 +237,7 @@ public final class CommandCodec {
                 waitMillis,
                 in.number("holdMillis"),
                 Fields.actor(in),
-                level >= Command.CACHE_LEVEL && in.flag("cached"),
+                Feature.CACHING.isIn(level) && in.flag("cached"),
                 using(level, in));
       }
       case ACQUIRE_ALL -> acquireAll(level, in);
@@ -246,7 +247,7 @@ public final class CommandCodec {
               Fields.lock(in),
               Fields.owner(in),
               Fields.token(in),
-              level == 0 ? 0 : in.number("keepMillis"));
+              !Feature.SEPARATE_HOLDS.isIn(level) ? 0 : in.number("keepMillis"));
       case CANCEL_WAIT ->
           new Command.CancelWait(
               in.number("session"),
@@ -294,7 +295,7 @@ public final class CommandCodec {
     for (int at = 0; at < count; at++) {
       holds.add(new HoldRef(Fields.lock(in), Fields.token(in)));
     }
-    return new Command.EndHolds(term, holds, level == Command.TIMERS_LEVEL);
+    return new Command.EndHolds(term, holds, level == Feature.RECORDED_TIMERS.level());
   }
 
   private static Command acquireAll(int level, WireReader in) {
@@ -302,7 +303,7 @@ public final class CommandCodec {
     String owner = Fields.owner(in);
     List<Item> items = Fields.items(in);
     long waitMillis = Fields.waitMillis(in);
-    return level == 0
+    return !Feature.SEPARATE_HOLDS.isIn(level)
         ? new AcquireAll(request, owner, items, waitMillis)
         : new AcquireAll(
             request,
@@ -315,7 +316,7 @@ public final class CommandCodec {
   }
 
   private static List<HoldRef> using(int level, WireReader in) {
-    return level < Command.CACHE_LEVEL ? List.of() : Fields.using(in);
+    return !Feature.CACHING.isIn(level) ? List.of() : Fields.using(in);
   }
 
   private static Command configure(WireReader in) {

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -109,8 +110,8 @@ final class DeadlockSearch {
    * @param level the feature level in force
    */
   DeadlockSearch(int level) {
-    this.former = level == 0;
-    this.looksPastTries = level >= Command.TRIES_LEVEL;
+    this.former = !Feature.SEPARATE_HOLDS.isIn(level);
+    this.looksPastTries = Feature.TRANSPARENT_TRIES.isIn(level);
   }
 
   CommandResult.@Nullable Deadlock refusal(AcquireRequest acquire, @Nullable LockRecord[] locks) {

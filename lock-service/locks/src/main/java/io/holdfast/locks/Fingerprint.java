@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -23,7 +24,7 @@ enum Fingerprint {
 
   /** The one that a cluster stores at this feature level. */
   static Fingerprint at(int level) {
-    return level >= Command.FINGERPRINT_LEVEL ? SCRAMBLED : LINEAR;
+    return Feature.SCRAMBLED_FINGERPRINTS.isIn(level) ? SCRAMBLED : LINEAR;
   }
 
   /** Whether this command was remembered, at the present feature level or an earlier one. */

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
@@ -99,7 +100,7 @@ final class LockCommands {
   }
 
   private @Nullable CommandResult refusalOfKeeping(long keepMillis) {
-    if (step.state().level < Command.TIMERS_LEVEL) {
+    if (!Feature.RECORDED_TIMERS.isIn(step.state().level)) {
       return step.state().over(Limit.TTL_CEILING_MILLIS, keepMillis);
     }
     return keepMillis > Limits.KEEP_MILLIS_MAX
@@ -275,7 +276,8 @@ final class LockCommands {
 
   /** The answer to a publish does not name its value, so it must not stand in for another one. */
   private boolean hasNewValue(SessionRecord session, Command command) {
-    if (step.state().level >= Command.FINGERPRINT_LEVEL && command instanceof Command.Publish it) {
+    if (Feature.SCRAMBLED_FINGERPRINTS.isIn(step.state().level)
+        && command instanceof Command.Publish it) {
       Hold hold = hold(it.lock(), session, it.owner(), it.token());
       return hold != null && !it.value().equals(hold.value);
     }

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
 import io.holdfast.api.LockMode;
@@ -105,7 +106,7 @@ final class LockRecord {
    * @param level the feature level in force
    */
   boolean fitsAfterRecall(AcquireMode wanted, int level) {
-    boolean outwaitsTries = level >= Command.TRIES_LEVEL;
+    boolean outwaitsTries = Feature.TRANSPARENT_TRIES.isIn(level);
     boolean fitsNow = outwaitsTries && fits(wanted);
     boolean allCached = cachedCount > 0 && cachedCount == holdCount;
     if (!(fitsNow || allCached) || waiterCount > RECALL_QUEUE_MAX) {

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
@@ -274,7 +275,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
    * @param inFlight the acquires that are proposed and not applied yet, as they were proposed
    */
   public Command worded(Command command, Collection<Command> inFlight) {
-    if (command instanceof Command.OpenSession open && state.level < Command.ADDRESS_LEVEL) {
+    if (command instanceof Command.OpenSession open && !Feature.ADDRESSES.isIn(state.level)) {
       return new Command.OpenSession(
           open.nonce(), open.ttlMillis(), open.metadata(), open.principal());
     }

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.WaitEnd;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +99,7 @@ final class Resizing {
       Actor actor = requester.session().actor(requester.actor());
       boolean mayBeNeeded =
           entry.wait.entries.length > 1
-              || (level >= Command.TRIES_LEVEL && !entry.wait.using.isEmpty())
+              || (Feature.TRANSPARENT_TRIES.isIn(level) && !entry.wait.using.isEmpty())
               || (actor != null && actor.holdCount + actor.waitCount() > 1);
       if (mayBeNeeded
           && searches++ < DEADLOCK_SEARCHES_MAX

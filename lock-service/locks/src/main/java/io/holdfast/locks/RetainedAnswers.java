@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.Answers.Answer;
 import io.holdfast.raft.wire.WireException;
@@ -13,9 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a session remembers outside the windows of {@link Answers}, from {@link
- * Command#RETENTION_LEVEL} on: grants whose holds last, answers to keys that peers generated, and
- * the keys of dropped answers.
+ * What a session remembers outside the windows of {@link Answers}, from {@link Feature#RETENTION}
+ * on: grants whose holds last, answers to keys that peers generated, and the keys of dropped
+ * answers.
  */
 final class RetainedAnswers {
   /** A full state still leaves a session this many forgotten keys. */

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.locks.Answers.Answer;
 import io.holdfast.raft.wire.WireWriter;
 import java.util.List;
@@ -44,20 +45,20 @@ final class SnapshotFormat {
 
   byte[] begin() {
     WireWriter out = new WireWriter(16).raw(MAGIC);
-    return out.u8(level == 0 ? FORMER_VERSION : VERSION).toByteArray();
+    return out.u8(!Feature.SEPARATE_HOLDS.isIn(level) ? FORMER_VERSION : VERSION).toByteArray();
   }
 
   byte[] header(State state) {
     WireWriter out = new WireWriter(128);
     ResultCodec.limits(out, state.limits);
     out.number(state.tokenFloor).number(state.raisedFloor).number(state.tokenMax);
-    if (level > 0) {
+    if (Feature.SEPARATE_HOLDS.isIn(level)) {
       out.number(state.level);
     }
-    if (level >= Command.TIMERS_LEVEL) {
+    if (Feature.RECORDED_TIMERS.isIn(level)) {
       out.number(state.time.recordedAt);
     }
-    if (level >= Command.RETENTION_LEVEL) {
+    if (Feature.RETENTION.isIn(level)) {
       state.adminAnswers.forgotten.write(out);
     }
     return frame(HEADER, out);
@@ -88,21 +89,21 @@ final class SnapshotFormat {
       out.int32(wait.fingerprint).text(wait.requester.owner()).flag(wait.all);
       Fields.waitMillis(out, wait.waitMillis);
       Fields.items(out, wait.requested());
-      if (level > 0) {
+      if (Feature.SEPARATE_HOLDS.isIn(level)) {
         Fields.actor(out.number(wait.holdMillis), wait.requester.actor());
       }
-      if (level >= Command.TIMERS_LEVEL) {
+      if (Feature.RECORDED_TIMERS.isIn(level)) {
         time.write(out, wait.start);
       }
-      if (level >= Command.CACHE_LEVEL) {
+      if (Feature.CACHING.isIn(level)) {
         Fields.using(out.flag(wait.cached), wait.using);
         out.flag(wait.trying);
       }
     }
-    if (level >= Command.ADDRESS_LEVEL) {
+    if (Feature.ADDRESSES.isIn(level)) {
       out.text(session.address());
     }
-    if (level >= Command.RETENTION_LEVEL) {
+    if (Feature.RETENTION.isIn(level)) {
       session.answers.writeRetained(out);
       session.lost.write(out);
     }
@@ -129,7 +130,7 @@ final class SnapshotFormat {
   byte[] lock(LockRecord lock) {
     WireWriter out = new WireWriter(96).text(lock.name.value());
     out.number(lock.semaphoreLimit).number(lock.lastToken).number(lock.changedAt);
-    if (level >= Command.RESIZE_LEVEL && lock.kind() == LockKind.SEMAPHORE) {
+    if (Feature.RESIZING.isIn(level) && lock.kind() == LockKind.SEMAPHORE) {
       out.flag(lock.resized);
     }
     out.number(lock.holdCount);
@@ -137,14 +138,14 @@ final class SnapshotFormat {
       out.number(hold.session.id).text(hold.owner).number(hold.token).number(hold.grantedAt);
       out.number(Fields.numberOf(hold.mode));
       value(out, hold.value);
-      if (level > 0) {
+      if (Feature.SEPARATE_HOLDS.isIn(level)) {
         Fields.actor(out.number(hold.endsAfterMillis), hold.actor);
         out.flag(hold.session.isKeeper());
       }
-      if (level >= Command.TIMERS_LEVEL && hold.start != null) {
+      if (Feature.RECORDED_TIMERS.isIn(level) && hold.start != null) {
         time.write(out, hold.start);
       }
-      if (level >= Command.CACHE_LEVEL) {
+      if (Feature.CACHING.isIn(level)) {
         out.flag(hold.cached);
       }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.RequestId;
@@ -93,7 +94,7 @@ final class State {
 
   /** Whether a peer of the first release may apply the same entries. */
   boolean isFormer() {
-    return level == 0;
+    return !Feature.SEPARATE_HOLDS.isIn(level);
   }
 
   /**
@@ -135,7 +136,7 @@ final class State {
   }
 
   boolean retains() {
-    return level >= Command.RETENTION_LEVEL;
+    return Feature.RETENTION.isIn(level);
   }
 
   private Predicate<HoldRef> heldBy(SessionRecord session) {

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
 import io.holdfast.api.RequestId;
@@ -92,14 +93,14 @@ final class StateBuilder {
     state.tokenMax = in.number("tokenMax");
     if (!former) {
       state.level = in.number("level", Integer.MAX_VALUE);
-      if (state.level == 0) {
+      if (!Feature.SEPARATE_HOLDS.isIn(state.level)) {
         throw new WireException("feature level 0 is not valid in this format version");
       }
       if (state.level > CommandCodec.LEVEL_MAX) {
         throw new UnknownVersionException("a snapshot", state.level);
       }
     }
-    if (state.level >= Command.TIMERS_LEVEL) {
+    if (Feature.RECORDED_TIMERS.isIn(state.level)) {
       state.time.recordedAt = in.number("timeRecordedAt");
     }
     if (state.retains()) {
@@ -108,7 +109,7 @@ final class StateBuilder {
   }
 
   private RecordedTime.Start start(WireReader in) {
-    return state.level < Command.TIMERS_LEVEL ? state.time.start() : state.time.read(in);
+    return !Feature.RECORDED_TIMERS.isIn(state.level) ? state.time.start() : state.time.read(in);
   }
 
   private void ended(WireReader in) {
@@ -163,7 +164,7 @@ final class StateBuilder {
     }
     int addressMax = session.nonce.principal().isEmpty() ? Command.ADDRESS_BYTES_MAX : 0;
     String address =
-        state.level < Command.ADDRESS_LEVEL ? "" : in.text("address", Command.ADDRESS_BYTES_MAX);
+        !Feature.ADDRESSES.isIn(state.level) ? "" : in.text("address", Command.ADDRESS_BYTES_MAX);
     if (state.retains()) {
       session.answers.readRetained(in);
       session.lost = LostHolds.read(in);
@@ -218,7 +219,7 @@ final class StateBuilder {
       throw new WireException("request " + request + " waits for " + items.size() + " locks");
     }
     RecordedTime.Start start = start(in);
-    boolean caches = state.level >= Command.CACHE_LEVEL;
+    boolean caches = Feature.CACHING.isIn(state.level);
     boolean cached = caches && in.flag("cached");
     List<HoldRef> using = caches ? Fields.using(in) : List.of();
     return new ReadWait(
@@ -243,7 +244,7 @@ final class StateBuilder {
     LockRecord lock = state.addLock(name, in.number("limit", Integer.MAX_VALUE));
     lock.lastToken = in.number("lastToken");
     lock.changedAt = in.number("changedAt");
-    if (state.level >= Command.RESIZE_LEVEL && lock.kind() == LockKind.SEMAPHORE) {
+    if (Feature.RESIZING.isIn(state.level) && lock.kind() == LockKind.SEMAPHORE) {
       lock.resized = in.flag("resized");
     }
     int holds = in.number("holders", Integer.MAX_VALUE);
@@ -278,7 +279,7 @@ final class StateBuilder {
     hold.value = value;
     hold.endsAfterMillis = endsAfterMillis;
     hold.start = endsAfterMillis > 0 ? start(in) : null;
-    hold.cached = state.level >= Command.CACHE_LEVEL && in.flag("cached");
+    hold.cached = Feature.CACHING.isIn(state.level) && in.flag("cached");
 
     state.link(hold);
   }

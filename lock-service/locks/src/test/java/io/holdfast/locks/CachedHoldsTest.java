@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Limits;
@@ -28,7 +29,7 @@ class CachedHoldsTest {
     x = m.open();
     y = m.open();
     z = m.open();
-    m.apply(new Command.Activate(Command.CACHE_LEVEL));
+    m.apply(new Command.Activate(Feature.CACHING.level()));
   }
 
   private Command.Acquire cached(
@@ -187,7 +188,7 @@ class CachedHoldsTest {
   void theCommandNeedsItsFeatureLevelAndAnUnlimitedHold() {
     Machine older = new Machine();
     older.open();
-    older.apply(new Command.Activate(Command.CACHE_LEVEL - 1));
+    older.apply(new Command.Activate(Feature.CACHING.level() - 1));
     assertThat(older.apply(cached(x, "a", EXCLUSIVE, 0)))
         .isInstanceOf(CommandResult.Malformed.class);
     assertThatThrownBy(() -> cached(x, "a", AcquireMode.semaphore(2, 1), 0))

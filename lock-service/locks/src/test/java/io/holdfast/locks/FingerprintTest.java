@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import java.util.HashSet;
@@ -32,7 +33,7 @@ class FingerprintTest {
 
   @Test
   void anIdReusedForANameWithTheSameHashCodeIsRefused() {
-    activate(Command.FINGERPRINT_LEVEL);
+    activate(Feature.SCRAMBLED_FINGERPRINTS.level());
     long session = m.open();
     acquire(session, "Aa");
 
@@ -42,7 +43,7 @@ class FingerprintTest {
 
   @Test
   void anIdReusedToPublishAnotherValueIsRefused() {
-    activate(Command.FINGERPRINT_LEVEL);
+    activate(Feature.SCRAMBLED_FINGERPRINTS.level());
     long session = m.open();
     acquire(session, "a");
     CommandResult first = publish(session, "x");
@@ -63,7 +64,7 @@ class FingerprintTest {
 
   @Test
   void anEarlierLevelDecidesAsItsPeersDo() {
-    activate(Command.FINGERPRINT_LEVEL - 1);
+    activate(Feature.SCRAMBLED_FINGERPRINTS.level() - 1);
     long session = m.open();
     CommandResult first = acquire(session, "Aa");
 
@@ -72,12 +73,12 @@ class FingerprintTest {
 
   @Test
   void aRetryIsRecognisedAfterTheLevelRose() {
-    activate(Command.FINGERPRINT_LEVEL - 1);
+    activate(Feature.SCRAMBLED_FINGERPRINTS.level() - 1);
     long holder = m.open();
     long waiter = m.open();
     CommandResult granted = acquire(holder, "a");
     CommandResult queued = acquire(waiter, "a");
-    activate(Command.FINGERPRINT_LEVEL);
+    activate(Feature.SCRAMBLED_FINGERPRINTS.level());
 
     assertThat(acquire(holder, "a")).isEqualTo(new CommandResult.Repeated(granted));
     assertThat(acquire(waiter, "a")).isInstanceOf(CommandResult.Queued.class).isEqualTo(queued);

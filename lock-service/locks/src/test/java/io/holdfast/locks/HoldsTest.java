@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
 import java.util.List;
@@ -108,7 +109,7 @@ class HoldsTest {
     assertThat(release(x, "a", 1, 86_400_000)).isInstanceOf(CommandResult.Released.class);
 
     Machine mixed = new Machine();
-    mixed.apply(new Command.Activate(Command.TIMERS_LEVEL - 1));
+    mixed.apply(new Command.Activate(Feature.RECORDED_TIMERS.level() - 1));
     mixed.limit(Limit.TTL_CEILING_MILLIS, 20_000);
     long session = mixed.open();
     mixed.lock(session, "a");

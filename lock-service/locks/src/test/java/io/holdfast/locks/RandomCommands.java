@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.RequestId;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ final class RandomCommands {
     boolean fresh = random.nextInt(3) > 0;
     String word = "nonce" + (fresh ? nonce++ : Math.max(0, nonce - random.nextInt(8)));
     String principal = random.nextInt(5) == 0 ? "eve" : "";
-    boolean tellsAddress = principal.isEmpty() && machine.level() >= Command.ADDRESS_LEVEL;
+    boolean tellsAddress = principal.isEmpty() && Feature.ADDRESSES.isIn(machine.level());
     String address = tellsAddress ? "10.0.0." + random.nextInt(3) : "";
     return new Command.OpenSession(
         word, 1 + random.nextInt(100_000_000), "host", principal, address);

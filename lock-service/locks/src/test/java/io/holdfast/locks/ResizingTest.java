@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.CommandResult.Granted;
 import io.holdfast.locks.CommandResult.LimitMismatch;
@@ -23,7 +24,7 @@ class ResizingTest {
 
   @BeforeEach
   void activate() {
-    m.apply(new Command.Activate(Command.RESIZE_LEVEL));
+    m.apply(new Command.Activate(Feature.RESIZING.level()));
   }
 
   private CommandResult resize(int limit) {
@@ -151,7 +152,7 @@ class ResizingTest {
   @Test
   void itHasNoEffectBelowItsFeatureLevel() {
     Machine old = new Machine();
-    old.apply(new Command.Activate(Command.RESIZE_LEVEL - 1));
+    old.apply(new Command.Activate(Feature.RESIZING.level() - 1));
     assertThat(old.apply(new Command.Resize("n", S, 2)))
         .isInstanceOf(CommandResult.Malformed.class);
     assertThat(old.machine.lock(S)).isEmpty();

@@ -3,6 +3,7 @@ package io.holdfast.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,7 +79,7 @@ class TriesTest {
 
   @Test
   void aTryHidesNoDeadlock() {
-    start(Command.TRIES_LEVEL);
+    start(Feature.TRANSPARENT_TRIES.level());
     ask(x, EXCLUSIVE, FOR_EVER, "a");
     ask(y, EXCLUSIVE, FOR_EVER, "b");
     ask(x, EXCLUSIVE, FOR_EVER, "b");
@@ -88,7 +89,7 @@ class TriesTest {
 
   @Test
   void aLoweredLimitFindsADeadlockThroughACachedHold() {
-    for (int level : new int[] {Command.CACHE_LEVEL, Command.TRIES_LEVEL}) {
+    for (int level : new int[] {Feature.CACHING.level(), Feature.TRANSPARENT_TRIES.level()}) {
       start(level);
       ask(x, EXCLUSIVE, FOR_EVER, "a");
       ask(y, AcquireMode.semaphore(2, 1), FOR_EVER, "s");
@@ -96,13 +97,13 @@ class TriesTest {
       ask(x, AcquireMode.semaphore(2, 1), FOR_EVER, "s");
       ask(y, EXCLUSIVE, FOR_EVER, "a");
       m.apply(new Command.Resize("resize", LockName.of("s"), 1));
-      assertThat(waits(x)).isEqualTo(level < Command.TRIES_LEVEL);
+      assertThat(waits(x)).isEqualTo(!Feature.TRANSPARENT_TRIES.isIn(level));
     }
   }
 
   @Test
   void aFailingTryOfSeveralLocksFailsNoTryOfAFreeOrIdleOne() {
-    start(Command.TRIES_LEVEL);
+    start(Feature.TRANSPARENT_TRIES.level());
     ask(x, EXCLUSIVE, FOR_EVER, "a");
     ask(x, EXCLUSIVE, FOR_EVER, "b");
     ask(y, EXCLUSIVE, 0, "a", "b", "c");
@@ -116,7 +117,7 @@ class TriesTest {
 
   @Test
   void aFailingExclusiveTryFailsNoSharedOne() {
-    start(Command.TRIES_LEVEL);
+    start(Feature.TRANSPARENT_TRIES.level());
     ask(x, SHARED, FOR_EVER, "a");
     ask(y, EXCLUSIVE, 0, "a");
     ask(z, SHARED, 0, "a");
@@ -126,7 +127,7 @@ class TriesTest {
 
   @Test
   void aTryIsRefusedAtOnceIfTheRecallWouldServeAnEarlierOne() {
-    start(Command.TRIES_LEVEL);
+    start(Feature.TRANSPARENT_TRIES.level());
     ask(x, EXCLUSIVE, FOR_EVER, "a");
     ask(y, EXCLUSIVE, 0, "a");
     assertThat(ask(z, EXCLUSIVE, 0, "a")).isInstanceOf(CommandResult.Busy.class);
@@ -134,8 +135,8 @@ class TriesTest {
 
   @Test
   void everyAdmittedWaitEnds() {
-    assertThat(stuckSeeds(Command.TRIES_LEVEL)).isEmpty();
-    assertThat(stuckSeeds(Command.CACHE_LEVEL)).as("the control").isNotEmpty();
+    assertThat(stuckSeeds(Feature.TRANSPARENT_TRIES.level())).isEmpty();
+    assertThat(stuckSeeds(Feature.CACHING.level())).as("the control").isNotEmpty();
   }
 
   /** The expected value was computed by the code of release 783c1caa. */
@@ -143,7 +144,7 @@ class TriesTest {
   void aLogOfLevelFiveReplaysAsItsReleaseDid() {
     StringBuilder digests = new StringBuilder();
     for (int seed = 0; seed < SEEDS; seed++) {
-      play(Command.CACHE_LEVEL, seed);
+      play(Feature.CACHING.level(), seed);
       digests.append(m.machine.stateDigest());
     }
     assertThat(digests.toString().hashCode()).isEqualTo(-1_063_629_593);

@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Op;
@@ -110,10 +111,10 @@ final class Commands {
    */
   static Command of(Call call, long session, LockStateMachine machine, boolean ownerAsWaiter) {
     Command command = checked(() -> build(call, session, machine.limits(), ownerAsWaiter));
-    if (machine.level() == 0) {
+    if (!Feature.SEPARATE_HOLDS.isIn(machine.level())) {
       requireFormer(command);
     }
-    if (command instanceof Command.Resize && machine.level() < Command.RESIZE_LEVEL) {
+    if (command instanceof Command.Resize && !Feature.RESIZING.isIn(machine.level())) {
       throw new RefusedException(Op.RESIZE.notInForce());
     }
     return command;

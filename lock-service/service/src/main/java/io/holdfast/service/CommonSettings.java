@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Feature;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandCodec;
 import io.holdfast.locks.Limit;
@@ -11,9 +12,6 @@ import java.util.List;
  * configuration. The leader puts both in force through the log.
  */
 final class CommonSettings {
-  /** From this feature level on, every member accepts any entry as the index of an answer. */
-  private static final int ANY_INDEX_LEVEL = 6;
-
   private final PeerContext context;
   private final LeaderDeadlines.Proposer proposer;
   private boolean activating;
@@ -24,7 +22,7 @@ final class CommonSettings {
   }
 
   void lead(int levelOfAll) {
-    if (context.isAsRestored() && context.machine().level() < ANY_INDEX_LEVEL) {
+    if (context.isAsRestored() && !Feature.ANY_ANSWER_INDEX.isIn(context.machine().level())) {
       proposeNoChange();
     }
     putLimitsInForce();

@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
@@ -39,7 +40,10 @@ final class FirstRelease {
     LockStateMachine machine = context.machine();
     if (meant instanceof Command.ForceRelease force) {
       Command.ForceRelease former = new Command.ForceRelease(formerNonce(call), force.lock());
-      boolean isFree = machine.level() == 0 && !isUsed(force.nonce()) && !isUsed(former.nonce());
+      boolean isFree =
+          !Feature.SEPARATE_HOLDS.isIn(machine.level())
+              && !isUsed(force.nonce())
+              && !isUsed(former.nonce());
       // The first attempt may follow the entry that raises the level, and not be applied yet.
       return isFree || inFlight.contains(former) ? former : force;
     }
@@ -59,7 +63,7 @@ final class FirstRelease {
   }
 
   void proposed(Command command) {
-    if (context.machine().level() == 0) {
+    if (!Feature.SEPARATE_HOLDS.isIn(context.machine().level())) {
       inFlight.add(command);
     }
   }

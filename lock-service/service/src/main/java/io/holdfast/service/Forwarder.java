@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Op;
 import io.holdfast.api.ProtocolCodec;
 import io.holdfast.api.ProtocolException;
@@ -9,7 +10,6 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.api.ServerMessage;
-import io.holdfast.locks.Command;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Role;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ final class Forwarder {
     call.setMayHaveEffect(true);
     underWay.put(correlation, call);
     byte[] bytes = ProtocolCodec.encodeRequest(new RequestMessage(correlation, call.request()));
-    String address = context.machine().level() >= Command.ADDRESS_LEVEL ? call.address() : "";
+    String address = Feature.ADDRESSES.isIn(context.machine().level()) ? call.address() : "";
     Long term = askTerms.put(leader, context.term());
     if (term != null && term != context.term()) {
       sendAsks(leader, term);

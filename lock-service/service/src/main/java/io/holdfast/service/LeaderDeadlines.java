@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Feature;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockEvent;
@@ -90,7 +91,7 @@ final class LeaderDeadlines {
       expire(due);
     }
     timers.waits().takeDue(TIMEOUTS_UNDER_WAY_MAX - timeoutsUnderWay).forEach(this::endWait);
-    endHolds(timers.holds(), context.machine().level() >= Command.TIMERS_LEVEL);
+    endHolds(timers.holds(), Feature.RECORDED_TIMERS.isIn(context.machine().level()));
     endHolds(timers.kept(), false);
     if (!paused) {
       recordTime();

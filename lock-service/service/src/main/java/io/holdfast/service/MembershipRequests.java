@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.MemberRole;
 import io.holdfast.api.MemberRow;
 import io.holdfast.api.Op;
@@ -38,9 +39,6 @@ final class MembershipRequests {
       Pattern.compile("([^:/\\s\\[\\]]+|\\[[0-9a-fA-F:.]+]):(?<port>[0-9]{1,5})");
 
   private static final int PORT_MAX = 65_535;
-
-  /** From this feature level on, a member that missed a move learns of it by an introduction. */
-  private static final int MOVE_LEVEL = 6;
 
   private final PeerContext context;
   private final CallSink sink;
@@ -118,7 +116,7 @@ final class MembershipRequests {
 
   /** Followers answer a moved leader at its new address, so the leader leaves that to another. */
   private void move(Call call, Member to) {
-    if (context.machine().level() < MOVE_LEVEL) {
+    if (!Feature.MEMBER_MOVES.isIn(context.machine().level())) {
       finish(call, Op.MOVE_MEMBER.notInForce());
     } else if (ClusterView.founding(context) == 0) { // and so its members send no introductions
       finish(call, refusal(null, "the upgrade is complete once every member responds; retry then"));

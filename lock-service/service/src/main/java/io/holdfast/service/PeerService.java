@@ -2,13 +2,13 @@ package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Holder;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
-import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockStateMachine;
@@ -403,7 +403,7 @@ public final class PeerService implements EventLoop {
     if (call.isDone()) {
       return;
     }
-    if (leader != null && context.machine().level() < Command.CACHE_LEVEL) {
+    if (leader != null && !Feature.CACHING.isIn(context.machine().level())) {
       call.setRequest(call.request().withoutCaching()); // The hold will be an ordinary one.
     }
     if (context.isReady()) {

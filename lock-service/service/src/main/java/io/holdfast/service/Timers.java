@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Feature;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockEvent;
@@ -176,7 +177,7 @@ final class Timers {
   }
 
   long untilRecordNanos() {
-    if (proposed || context.machine().level() < Command.TIMERS_LEVEL) {
+    if (proposed || !Feature.RECORDED_TIMERS.isIn(context.machine().level())) {
       return Long.MAX_VALUE;
     }
     long oldest = Math.max(waits.oldestNanos(), Math.max(holds.oldestNanos(), kept.oldestNanos()));

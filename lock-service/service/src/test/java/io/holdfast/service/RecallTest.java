@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Limits;
@@ -187,7 +188,7 @@ class RecallTest {
 
   @Test
   void whileAPeerIsOlderTheHoldIsAnOrdinaryOne() {
-    for (int level : new int[] {0, Limits.CACHE_LEVEL - 1}) {
+    for (int level : new int[] {0, Feature.CACHING.level() - 1}) {
       AtomicInteger started = new AtomicInteger();
       ServiceCluster mixed =
           new ServiceCluster(

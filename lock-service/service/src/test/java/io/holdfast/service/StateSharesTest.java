@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
-import io.holdfast.locks.Command;
 import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockName;
 import java.util.ArrayList;
@@ -148,7 +148,7 @@ class StateSharesTest {
   /** The second request comes by another peer and from another address than its session. */
   @Test
   void withoutCredentialsTheAddressThatOpenedASessionAnswersForIt() {
-    cluster.world.runUntil(() -> leader.machine().level() == Command.ADDRESS_LEVEL, 10_000);
+    cluster.world.runUntil(() -> leader.machine().level() == Feature.ADDRESSES.level(), 10_000);
     ServiceCluster.Client greedy = cluster.client(cluster.follower());
     greedy.address = "10.0.0.7";
     long greedySession = open(greedy, "b");

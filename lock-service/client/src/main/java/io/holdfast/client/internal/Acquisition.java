@@ -1,6 +1,7 @@
 package io.holdfast.client.internal;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
@@ -67,9 +68,6 @@ public final class Acquisition {
 
   /** After this time a wait for a lock that the same session holds may be a mistake. */
   private static final long LONG_WAIT_NANOS = 30_000_000_000L;
-
-  /** From this level on, a peer says whether a grant still stands. */
-  private static final int LEVEL_OF_HELD = 4;
 
   private final ClientRuntime runtime;
   private final CoreSettings settings;
@@ -221,10 +219,10 @@ public final class Acquisition {
     HoldTerms terms = wish.terms();
     long waitMillis = waitMillisLeft();
     // A peer of the first release refuses fields that it does not know.
-    boolean former = session.level() == 0;
+    boolean former = !Feature.SEPARATE_HOLDS.isIn(session.level());
     String named = former ? null : waiter;
     String trace = former ? null : wish.traceparent();
-    boolean caches = session.level() >= Limits.CACHE_LEVEL;
+    boolean caches = Feature.CACHING.isIn(session.level());
     using = caches && waitMillis != 0 ? session.leases().cachedInUseBy(waiter) : List.of();
     if (wish.all()) {
       return new Request.AcquireAll(
@@ -259,7 +257,8 @@ public final class Acquisition {
     @Override
     public void succeeded(Reply reply) {
       // A leader of the first release does not mark the answers that it repeats.
-      boolean repeated = reply.repeated() || (attempts > 1 && session.level() < LEVEL_OF_HELD);
+      boolean repeated =
+          reply.repeated() || (attempts > 1 && !Feature.RETENTION.isIn(session.level()));
       if (reply instanceof Reply.Granted one) {
         List<Grant> grants = List.of(new Grant(one.lock(), one.token()));
         GrantReport report = GrantReport.ofAnswer(grants, one.index(), one.held(), repeated);

@@ -2,6 +2,7 @@ package io.holdfast.client.internal;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
@@ -22,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class Line implements Connector.Listener {
   /** The number of the greeting; requests are numbered above it. */
   private static final long HELLO_ID = 1;
-
-  /** From this level on, a peer names its cluster as soon as it knows it. */
-  private static final int LEVEL_OF_IDENTITY = 4;
 
   /** Receives the events of a line. */
   interface Owner {
@@ -115,7 +113,7 @@ final class Line implements Connector.Listener {
 
   /** Whether the peer could name a cluster, but did not know one at its welcome. */
   boolean isOfNoClusterYet() {
-    return cluster == null && level >= LEVEL_OF_IDENTITY;
+    return cluster == null && Feature.CLUSTER_IDENTITY.isIn(level);
   }
 
   int requestsInFlightMax() {

@@ -1,5 +1,6 @@
 package io.holdfast.server.backup;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
@@ -48,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Every session ends, and with it every hold and wait. The backup cannot know which of them
  *       ended later and who holds their locks since; a client that renews its session but has long
  *       forgotten a lock would keep that lock for ever. Locks that were kept after their release
- *       are freed too. Only a state below {@link Command#TIMERS_LEVEL} keeps them, as it does when
- *       its own version restores it.
+ *       are freed too. Only a state below {@link Feature#RECORDED_TIMERS} keeps them, as it does
+ *       when its own version restores it.
  * </ul>
  */
 public final class BackupRestore {
@@ -206,7 +207,7 @@ public final class BackupRestore {
   /** After the sessions, so that no waiter is left to be granted these locks. */
   private void endKeptHolds() {
     List<HoldRef> kept = machine.timedHolds().stream().map(TimedHold::hold).toList();
-    if (machine.level() < Command.TIMERS_LEVEL) {
+    if (!Feature.RECORDED_TIMERS.isIn(machine.level())) {
       locksKept = kept.size();
       return;
     }

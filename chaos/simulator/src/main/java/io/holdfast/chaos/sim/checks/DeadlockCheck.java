@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Asked;
 import io.holdfast.chaos.sim.cluster.Ledger.Entry;
@@ -35,7 +36,7 @@ final class DeadlockCheck implements Ledger.Listener {
   @Override
   public void began(Stake stake, Entry entry) {
     changed = true;
-    if (blocks(stake) && ledger.level() < Command.TRIES_LEVEL) {
+    if (blocks(stake) && !Feature.TRANSPARENT_TRIES.isIn(ledger.level())) {
       unsearched.add(stake);
     }
   }

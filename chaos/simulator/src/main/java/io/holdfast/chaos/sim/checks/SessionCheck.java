@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientHost;
@@ -255,9 +256,9 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     if (keepAlive.peerIndex() < end.index()) {
       world.coverage().exempt("lease: keep-alive at a peer behind the revocation");
-    } else if (keepAlive.attaching() && hold.endedAtLevel < Command.RETENTION_LEVEL) {
+    } else if (keepAlive.attaching() && !Feature.RETENTION.isIn(hold.endedAtLevel)) {
       world.coverage().exempt("lease: keep-alive during an attach, at a former level");
-    } else if (hold.endedAtLevel < Command.RETENTION_LEVEL
+    } else if (!Feature.RETENTION.isIn(hold.endedAtLevel)
         && keepAlive.client().access().wasEverRefused()) {
       world.coverage().exempt("lease: revocation at a former level, and a refused client");
     } else {

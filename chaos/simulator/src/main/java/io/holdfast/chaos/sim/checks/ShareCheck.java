@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientHost;
@@ -258,7 +259,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   @Override
   public void arrived(ServicePeer peer, Request request) {
     if (request instanceof Request.OpenSession opening
-        && peer.machine().level() < Command.ADDRESS_LEVEL) {
+        && !Feature.ADDRESSES.isIn(peer.machine().level())) {
       withoutAddress.add(opening.nonce());
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.chaos.sim.cluster.Ledger;
@@ -232,7 +233,7 @@ final class TimedEnds implements Ledger.Listener {
   }
 
   private boolean recordsTime(ServicePeer leader) {
-    return ledger.level() >= Command.TIMERS_LEVEL
+    return Feature.RECORDED_TIMERS.isIn(ledger.level())
         && !leader.isStopping()
         && leader.degraded().isEmpty();
   }

@@ -1,10 +1,10 @@
 package io.holdfast.chaos.sim.clients;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.chaos.sim.cluster.Backup;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.locks.Command;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.BackupSink;
 import io.holdfast.service.PeerService;
@@ -109,7 +109,8 @@ public final class BackupDownload implements BackupSink {
       world.coverage().mark("backup: from a " + (peer.isReadyLeader() ? "leader" : "follower"));
       // Below level 4 a restore leaves kept locks taken, which the new cluster's checks do not
       // expect. Another backup is requested after the timeout.
-      if (read.machine().level() >= Command.TIMERS_LEVEL || read.machine().timedHolds().isEmpty()) {
+      if (Feature.RECORDED_TIMERS.isIn(read.machine().level())
+          || read.machine().timedHolds().isEmpty()) {
         over = true;
         then.accept(new Backup(world, read.header(), read.machine()));
       }

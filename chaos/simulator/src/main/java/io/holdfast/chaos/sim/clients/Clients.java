@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.clients;
 
+import io.holdfast.api.Feature;
 import io.holdfast.chaos.sim.checks.CacheCheck;
 import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.checks.HistoryRecorder;
@@ -13,7 +14,6 @@ import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.client.ClientListener;
-import io.holdfast.locks.Command;
 import io.holdfast.raft.sim.PeerClock;
 import io.holdfast.raft.sim.SeededRandom;
 import io.holdfast.raft.sim.SimWorld;
@@ -167,7 +167,8 @@ public final class Clients {
 
   /** Whether the service finds every deadlock, so that a thread may wait without a limit. */
   boolean detectsDeadlocks() {
-    return ledger.level() >= Command.TRIES_LEVEL && !plan.faults().contains(Fault.FORMER_VERSION);
+    return Feature.TRANSPARENT_TRIES.isIn(ledger.level())
+        && !plan.faults().contains(Fault.FORMER_VERSION);
   }
 
   HistoryRecorder history() {

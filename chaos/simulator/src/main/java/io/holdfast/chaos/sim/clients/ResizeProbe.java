@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim.clients;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -11,7 +12,6 @@ import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.chaos.sim.plan.Tenancy;
 import io.holdfast.checker.history.HistoryBuilder;
-import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
@@ -80,7 +80,7 @@ final class ResizeProbe implements Ledger.Listener {
 
   /** Few stay open in the history: one is in flight, and one is sent below the feature level. */
   private void resize(int newLimit) {
-    boolean tooEarly = cluster.ledger().level() < Command.RESIZE_LEVEL;
+    boolean tooEarly = !Feature.RESIZING.isIn(cluster.ledger().level());
     if (inFlight || cluster.isHealing() || (tooEarly && triedTooEarly)) {
       return;
     }
