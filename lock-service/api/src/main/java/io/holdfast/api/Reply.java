@@ -25,14 +25,27 @@ public sealed interface Reply {
    *     refuse newer fields
    * @param cluster the identity of the cluster, drawn when it was bootstrapped or restored; null if
    *     the peer does not know it yet, or is below level 4
+   * @param enabledLevel the feature level that the cluster has enabled, as far as the peer has
+   *     applied the log; 0 if the peer does not say
    */
   record Welcome(
       String peer,
       @Nullable LeaderHint leader,
       ServerLimits limits,
       int level,
-      @Nullable String cluster)
+      @Nullable String cluster,
+      int enabledLevel)
       implements Reply {
+    /** Without the enabled level. */
+    public Welcome(
+        String peer,
+        @Nullable LeaderHint leader,
+        ServerLimits limits,
+        int level,
+        @Nullable String cluster) {
+      this(peer, leader, limits, level, cluster, 0);
+    }
+
     /** Without the identity of the cluster. */
     public Welcome(String peer, @Nullable LeaderHint leader, ServerLimits limits, int level) {
       this(peer, leader, limits, level, null);

@@ -131,6 +131,7 @@ final class ReplyJson {
     json.writeEndObject();
     RequestJson.optional(json, "level", welcome.level());
     RequestJson.optional(json, "cluster", welcome.cluster());
+    RequestJson.optional(json, "enabledLevel", welcome.enabledLevel());
   }
 
   static void held(JsonGenerator json, @Nullable Boolean held) throws IOException {
@@ -441,7 +442,8 @@ final class ReplyJson {
             limits.requiredInt("requestsInFlightMax", 1, Integer.MAX_VALUE),
             limits.requiredInt("frameBytesMax", 1, Integer.MAX_VALUE)),
         fields.optionalInt("level", 0, Integer.MAX_VALUE, 0),
-        takeCluster(fields));
+        takeCluster(fields),
+        fields.optionalInt("enabledLevel", 0, Integer.MAX_VALUE, 0));
   }
 
   private static Reply takeLockState(JsonFields fields) {

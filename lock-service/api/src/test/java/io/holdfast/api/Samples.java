@@ -92,6 +92,7 @@ final class Samples {
           new Reply.SessionOpened(5, 10_000, false),
           new Reply.SessionOpened(5, 10_000, true),
           new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 4, "00ff"),
+          new Reply.Welcome("p1", null, new ServerLimits(1_000, 86_400_000, 9, 99), 7, "00ff", 6),
           new Reply.KeptAlive(5, 10_000),
           new Reply.KeptAlive(5, 10_000, 77),
           new Reply.KeptAlive(

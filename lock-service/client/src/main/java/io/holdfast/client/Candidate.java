@@ -86,6 +86,10 @@ public final class Candidate implements AutoCloseable {
       won.onEnd(
           () -> {
             lease = null;
+            if (won.loss() != null) {
+              // A deposed leader need not resign. It gets a TTL to stop.
+              context.calls().later(won.session().ttlNanos(), won::leaveLost);
+            }
             context.calls().inside(Candidate.this::campaign);
           });
     }

@@ -38,6 +38,9 @@ public final class Lease implements AutoCloseable {
   /** Whether the lease was invalid when its release began, or the release found the hold gone. */
   private volatile boolean lapsed;
 
+  /** Whether it was released after its loss. Inside the core. */
+  private boolean leftLost;
+
   Lease(Calls calls, Holding core) {
     this.calls = calls;
     this.core = core;
@@ -281,6 +284,10 @@ public final class Lease implements AutoCloseable {
     }
     core.session().checkClock();
     released = core.loss() == null;
+    if (!released && !leftLost) {
+      leftLost = true;
+      core.leaveLost();
+    }
     lapsed = !core.isValid();
     core.release(
         keepMillis,

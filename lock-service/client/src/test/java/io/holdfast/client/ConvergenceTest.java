@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
@@ -174,15 +175,62 @@ class ConvergenceTest {
     script.lostOmitted = 1;
     script.advanceMillis(KEEP_ALIVE_MILLIS);
     assertThat(lease.isValid()).isFalse();
+  }
+
+  private void omitALossThatCannotBeChecked() {
+    script.checkAnswer = FORBIDDEN;
+    script.lostOmitted++;
+    script.advanceMillis(KEEP_ALIVE_MILLIS);
+  }
+
+  @Test
+  void unconfirmedHoldStaysUntilItsLastUserHasClosedIt() {
+    Lease lease = script.held(lock);
+    Lease share = lease.share();
+    omitALossThatCannotBeChecked();
+    assertThatThrownBy(lease::release).isInstanceOf(LeaseLostException.class);
+    lease.close();
+    script.reconnect();
+    script.advanceMillis(3 * TTL_MILLIS);
+    assertThat(released()).isEmpty();
+    assertThatThrownBy(share::release).isInstanceOf(LeaseLostException.class);
     assertThat(released()).containsExactly(4L);
   }
 
   @Test
-  void listedHoldThatBelongsToNothingIsReleased() {
+  void unconfirmedCachedHoldStaysOnlyWhileItIsUsed() {
+    CompletableFuture<Lease> used = lock.cached().acquireAsync();
+    script.line().answer(Request.Acquire.class, CACHED);
+    CompletableFuture<Lease> idle = client.lock("y").cached().acquireAsync();
+    script
+        .line()
+        .answer(Request.Acquire.class, new Reply.Granted("y", 7, SESSION, 100, false, null, true));
+    idle.join().close();
+    omitALossThatCannotBeChecked();
+    assertThat(released()).containsExactly(7L);
+    used.join().close();
+    assertThat(released()).containsExactly(7L, 4L);
+  }
+
+  @Test
+  void unconfirmedHoldOfWorkIsReleasedWhenTheWorkEnds() {
+    CompletableFuture<String> work = new CompletableFuture<>();
+    CompletableFuture<String> result = lock.callAsync(MINUTE, lease -> work);
+    script.line().answer(Request.Acquire.class, granted("x", 4));
+    omitALossThatCannotBeChecked();
+    assertThat(released()).isEmpty();
+    work.complete("done");
+    assertFails(result, LeaseLostException.class);
+    assertThat(released()).containsExactly(4L);
+  }
+
+  @Test
+  void listedHoldThatTheClientDidNotAskForIsLeftAlone() {
     Lease lease = script.held(lock);
     script.holds = List.of(new Grant("x", 4), new Grant("y", 9));
     script.reconnect();
-    assertThat(released()).containsExactly(9L);
+    script.advanceMillis(TTL_MILLIS);
+    assertThat(released()).isEmpty();
     assertThat(lease.isValid()).isTrue();
   }
 
@@ -200,26 +248,28 @@ class ConvergenceTest {
   }
 
   @Test
-  void listedHoldIsReleasedOnceTheAcquireOfItsLockIsKnownToWait() {
-    CompletableFuture<Lease> unused = lock.acquireAsync();
-    script.holds = List.of(new Grant("x", 3));
+  void acquireOfWhichTheServiceRetainsNoGrantReleasesNothing() {
+    script.enabledLevel = Feature.RETENTION.level();
+    script.held(client.lock("y"), 7);
+    script.holds = List.of(new Grant("x", 4), new Grant("y", 7));
     script.reconnect();
-    script.line().answer(Request.Acquire.class, QUEUED);
-    script.advanceMillis(KEEP_ALIVE_MILLIS);
+    lock.shared().acquireAsync().cancel(false);
+    script.line().answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "old"));
+    script.advanceMillis(TTL_MILLIS);
+    assertThat(script.line().all(Request.GetLock.class)).isEmpty();
     assertThat(released()).isEmpty();
-    script.line().answer(Request.Acquire.class, QUEUED);
-    script.advanceMillis(KEEP_ALIVE_MILLIS);
-    assertThat(released()).containsOnly(3L);
   }
 
   @Test
-  void forgottenGrantIsReleasedWithoutThePermissionToRead() {
-    CompletableFuture<Lease> acquiring = lock.acquireAsync();
-    acquiring.cancel(false);
-    script.holds = List.of(new Grant("x", 4));
-    script.line().answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "old"));
-    script.line().answer(Request.GetLock.class, FORBIDDEN);
-    assertThat(released()).containsExactly(4L);
+  void idleSessionStaysOpenForAHoldThatTheClientDidNotAskFor() {
+    script.held(lock.sessionTtl(Duration.ofMillis(TTL_MILLIS + 1))).releaseAsync();
+    script.line().answer(Request.Release.class, new Reply.Released("x"));
+    script.holds = List.of(new Grant("y", 9));
+    script.advanceMillis(3 * TTL_MILLIS);
+    assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
+    script.holds = List.of();
+    script.advanceMillis(KEEP_ALIVE_MILLIS);
+    assertThat(script.line().all(Request.CloseSession.class)).hasSize(1);
   }
 
   @Test

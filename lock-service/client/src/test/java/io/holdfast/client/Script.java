@@ -38,6 +38,7 @@ final class Script implements Connector {
   final Set<String> unreachable = new LinkedHashSet<>();
   Executor callbacks = runtime.callbacks();
   int level = Limits.FEATURE_LEVEL;
+  int enabledLevel;
   boolean answersGreetings = true;
   boolean answersSessions = true;
   boolean answersKeepAlives = true;
@@ -168,7 +169,8 @@ final class Script implements Connector {
             leader,
             new ServerLimits(TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX, 1_024, Limits.FRAME_BYTES_MAX),
             level,
-            cluster);
+            cluster,
+            enabledLevel);
       }
       if (request instanceof Request.OpenSession opening && answersSessions) {
         return new Reply.SessionOpened(++sessionsOpened, opening.ttlMillis(), false);

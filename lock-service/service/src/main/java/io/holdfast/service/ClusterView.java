@@ -35,7 +35,8 @@ final class ClusterView {
             told.requestsInFlightMax(),
             told.frameBytesMax()),
         io.holdfast.api.Limits.FEATURE_LEVEL,
-        identity(founding(context)));
+        identity(founding(context)),
+        context.machine().level());
   }
 
   /** The number that the cluster drew, once it is committed: until then it may be replaced. */

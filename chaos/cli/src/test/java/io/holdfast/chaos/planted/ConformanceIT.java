@@ -25,8 +25,11 @@ class ConformanceIT {
   private static final Edit NEW_ID_ON_RETRY =
       new Edit(
           "lock-service/client/src/main/java/io/holdfast/client/internal/Acquisition.java",
-          List.of("    attempts++;"),
-          List.of("    if (++attempts > 1) { id = RequestId.of(sequence + 100L * attempts); }"));
+          List.of("    HoldTerms terms = wish.terms();", "    long waitMillis = waitMillisLeft();"),
+          List.of(
+              "    if (attempts > 1) { id = RequestId.of(sequence + 100L * attempts); }",
+              "    HoldTerms terms = wish.terms();",
+              "    long waitMillis = waitMillisLeft();"));
 
   private static Conformance suite;
 

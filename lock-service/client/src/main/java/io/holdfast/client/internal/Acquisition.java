@@ -97,6 +97,9 @@ public final class Acquisition {
 
   private int attempts;
 
+  /** Whether the service will know the request's id for as long as a hold of it lasts. */
+  private boolean retained;
+
   /** Whether the request was sent while a release or withdrawal of its waiter was in flight. */
   private boolean sentBesideLeftovers;
 
@@ -215,7 +218,9 @@ public final class Acquisition {
   }
 
   private Request request(RequestId id, long acknowledgedBelow) {
-    attempts++;
+    if (attempts++ == 0) {
+      retained = Feature.RETENTION.isIn(session.enabledLevel());
+    }
     HoldTerms terms = wish.terms();
     long waitMillis = waitMillisLeft();
     // A peer of the first release refuses fields that it does not know.
@@ -292,12 +297,16 @@ public final class Acquisition {
   }
 
   /**
-   * The request does not wait and will not run again, but it may have been granted. Releases a
-   * possible grant, and asks anew if the caller still wants the lock.
+   * The request does not wait and will not run again, and the service knows no grant of it.
+   * Releases one that it may have forgotten, and asks anew if the caller still wants the lock.
    */
   private void lookForGrants() {
     settle(AcquirePhase.SEARCHING);
-    session.holds().releaseHoldsOf(owner, wish.locks(), this::searched);
+    if (retained) {
+      searched(true);
+    } else {
+      session.holds().releaseHoldsOf(owner, wish.locks(), this::searched);
+    }
   }
 
   /**
@@ -453,18 +462,6 @@ public final class Acquisition {
   /** Finds a later moment to count the longest hold from, if keep-alives give none. */
   void confirmTimedWait() {
     if (phase == AcquirePhase.QUEUED && hasCaller() && wish.terms().holdMillis() != 0) {
-      session.sequence().repeat(sequence);
-    }
-  }
-
-  /** Whether it may have been granted this lock by that time. */
-  boolean mayHaveGot(String lock, long nanos) {
-    Moment waiting = session.sequence().waitingAsOf(sequence);
-    return wish.locks().contains(lock) && (waiting == null || waiting.nanos() - nanos <= 0);
-  }
-
-  void confirmWaitFor(String lock) {
-    if (wish.locks().contains(lock)) {
       session.sequence().repeat(sequence);
     }
   }

@@ -117,6 +117,20 @@ final class CachedHold {
     lock.serve();
   }
 
+  /** Ends a lease of a hold that is lost. */
+  void leaveLost(LocalLease lease) {
+    synchronized (lock) {
+      leases.remove(lease);
+    }
+    leaveIfUnused();
+  }
+
+  private void leaveIfUnused() {
+    if (leases().isEmpty()) {
+      core.leaveLost();
+    }
+  }
+
   private boolean remove(LocalLease lease, long nowNanos) {
     lease.markReleased();
     lastUsedNanos = nowNanos;
@@ -189,6 +203,7 @@ final class CachedHold {
   private void lost(Loss why) {
     core.session().leases().removeCached(core.grant());
     retire(); // First, so that no lease begins that would not hear of the loss.
+    leaveIfUnused();
     leases().forEach(lease -> lease.lost(why));
   }
 

@@ -43,6 +43,8 @@ public sealed interface Holding permits LeaseCore, LocalLease {
 
   void releasedAgain();
 
+  void leaveLost();
+
   void endAfter(long millis, Completion<Holding> completion);
 
   void publish(String value, Completion<Reply> completion);

@@ -64,6 +64,9 @@ public final class LeaseCore implements Holding {
   /** Whether a caller waits to hear that the lock cannot be kept, and then has the lease back. */
   private boolean takesRefusal;
 
+  /** Whether it is lost although the service may still have its hold. */
+  private boolean unconfirmed;
+
   private @Nullable Loss lossWhileReleasing;
   private volatile @Nullable WeakReference<Object> user;
   private @Nullable List<Runnable> atRiskListeners;
@@ -105,7 +108,6 @@ public final class LeaseCore implements Holding {
   /** It is held from now on. */
   void begin() {
     session.leases().add(this);
-    session.holds().claimed(grant);
     HoldEnd first = end;
     if (first != null) {
       scheduleEnd(first);
@@ -212,11 +214,31 @@ public final class LeaseCore implements Holding {
   }
 
   /** The lease is lost, and the hold is released in case the service still has it. */
-  void giveUp(Loss why) {
+  private void giveUp(Loss why) {
     if (state == State.HELD) {
       session.leases().remove(this);
       session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
       lost(why);
+    }
+  }
+
+  /**
+   * The hold may have been taken away, so the lease is lost. But the hold may also stand, and keep
+   * others out while the work runs: it stays until the last user has {@linkplain #leaveLost left}.
+   */
+  void loseUnconfirmed() {
+    if (state == State.HELD) {
+      unconfirmed = true;
+      lost(Loss.REVOKED);
+    }
+  }
+
+  /** Removes a user of a lost lease. Each user calls it once. */
+  @Override
+  public void leaveLost() {
+    if (unconfirmed && --users == 0) {
+      session.leases().remove(this);
+      session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
     }
   }
 
@@ -278,14 +300,18 @@ public final class LeaseCore implements Holding {
     user = new WeakReference<>(handle);
   }
 
-  /** Whether the application has dropped the lease without a release; true once. */
+  /**
+   * Whether the application has dropped a held lease without a release; true once. It need not
+   * release a lost one, so dropping that ends its use.
+   */
   boolean wasDropped() {
     WeakReference<Object> handle = user;
-    boolean dropped = state == State.HELD && handle != null && handle.refersTo(null);
-    if (dropped) {
-      user = null;
+    if (handle == null || !handle.refersTo(null)) {
+      return false;
     }
-    return dropped;
+    user = null;
+    leaveLost();
+    return state == State.HELD;
   }
 
   /** Adds a user. The lock is free when the last one has released it. */

@@ -54,6 +54,7 @@ final class Line implements Connector.Listener {
   private String peer = "";
   private @Nullable LeaderHint leader;
   private int level;
+  private int enabledLevel;
   private @Nullable String cluster;
   private int requestsInFlightMax = 1;
   private long ttlMillisMin = Limits.TTL_MILLIS_MIN;
@@ -100,6 +101,10 @@ final class Line implements Connector.Listener {
 
   long allowedTtl(long millis) {
     return Math.min(ttlMillisMax, Math.max(ttlMillisMin, millis));
+  }
+
+  int enabledLevel() {
+    return enabledLevel;
   }
 
   int level() {
@@ -204,6 +209,7 @@ final class Line implements Connector.Listener {
     peer = welcome.peer();
     leader = welcome.leader();
     level = welcome.level();
+    enabledLevel = welcome.enabledLevel();
     cluster = welcome.cluster();
     requestsInFlightMax = welcome.limits().requestsInFlightMax();
     ttlMillisMin = welcome.limits().ttlMillisMin();

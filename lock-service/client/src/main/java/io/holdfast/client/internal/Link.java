@@ -96,6 +96,11 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     return active == null ? millis : active.allowedTtl(millis);
   }
 
+  /** The feature level that was enabled when the connected peer sent its welcome. */
+  int enabledLevel() {
+    return active == null ? 0 : active.enabledLevel();
+  }
+
   /** The feature level of the connected peer. */
   int level() {
     return active == null ? 0 : active.level();

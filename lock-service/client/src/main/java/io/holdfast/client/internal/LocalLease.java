@@ -160,6 +160,11 @@ public final class LocalLease implements Holding {
     reportEnd();
   }
 
+  @Override
+  public void leaveLost() {
+    hold.leaveLost(this);
+  }
+
   /** Under the monitor of the {@link CachedLock}, before another lease can begin. */
   void markReleased() {
     released = true;

@@ -1,15 +1,14 @@
 package io.holdfast.client.internal;
 
 import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
-import io.holdfast.api.Limits;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.LeaseCore.Loss;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the leases of a session and its holds at the service converge. Every hold belongs to a
- * lease, to a pending acquire or to a {@link Release}, and every report of the service about holds
- * comes here.
+ * Makes the leases of a session and its holds at the service converge. Every hold that this client
+ * asked for belongs to a lease, to a pending acquire or to a {@link Release}. Any other hold of the
+ * session was taken by someone who knows its id, and is left alone.
  *
  * <table>
  *   <caption>Reports and their effects</caption>
@@ -27,33 +26,17 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>a hold is gone<td>event, keep-alive, list of holds, check, {@code not-holder}
  *       <td>its lease is lost, and no pending acquire accepts it
  *   <tr><td>losses that it does not name<td>keep-alive
- *       <td>a lease that cannot be confirmed is lost and released
- *   <tr><td>a hold that belongs to nothing<td>list of holds, read of a lock<td>it is released
+ *       <td>a lease that cannot be confirmed is lost, and its hold stays until it is closed
  * </table>
  */
 final class Reconciler {
-  /**
-   * When a list of holds arrived.
-   *
-   * @param nextSequence requests from this number on were sent later
-   */
-  private record Listing(long nanos, long nextSequence) {}
-
   private final SessionCore session;
   private final Map<Grant, Release> releases = new HashMap<>();
-
-  /** Listed holds without a lease or release, while a pending acquire may still claim them. */
-  private final Map<Grant, Listing> unclaimed = new LinkedHashMap<>();
 
   /** How many losses keep-alives have omitted, and how many of them a comparison has covered. */
   private long omitted;
 
   private long omittedCompared;
-
-  /** The same for acquires that may have left a hold which could not be read. */
-  private long unread;
-
-  private long unreadCompared;
   private @Nullable HoldCheck check;
 
   Reconciler(SessionCore session) {
@@ -61,16 +44,11 @@ final class Reconciler {
   }
 
   boolean isIdle() {
-    return releases.isEmpty() && unclaimed.isEmpty();
+    return releases.isEmpty();
   }
 
   boolean isReleasing(Grant hold) {
     return releases.containsKey(hold);
-  }
-
-  /** A lease accounts for this hold from now on. */
-  void claimed(Grant hold) {
-    unclaimed.remove(hold);
   }
 
   void release(Release release) {
@@ -79,7 +57,6 @@ final class Reconciler {
 
   private void release(Release release, Runnable ended) {
     Grant hold = release.grant();
-    unclaimed.remove(hold);
     releases.put(hold, release);
     release.start(
         () -> {
@@ -111,10 +88,7 @@ final class Reconciler {
       revoked(new Grant(lost.lock(), lost.token()), lost.reason());
     }
     omitted = Math.max(omitted, kept.lostOmitted());
-    releaseUnclaimed();
-    unclaimed.keySet().forEach(hold -> session.waits().confirmWaitsFor(hold.lock()));
-    boolean mayGetList = session.level() > 0 && session.leases().size() < Limits.HOLDS_TOLD_MAX;
-    if (check == null && (omitted > omittedCompared || (unread > unreadCompared && mayGetList))) {
+    if (check == null && omitted > omittedCompared) {
       session.compareHolds();
     }
   }
@@ -128,24 +102,28 @@ final class Reconciler {
   final class Comparison {
     private final Set<Grant> believed = session.leases().grants();
     private final long omittedBefore = omitted;
-    private final long unreadBefore = unread;
+    private final boolean mayClose = session.isUnneeded();
 
     void listed(List<Grant> holds) {
       omittedCompared = Math.max(omittedCompared, omittedBefore);
-      unreadCompared = Math.max(unreadCompared, unreadBefore);
-      Set<Grant> leased = session.leases().grants();
-      Listing now = new Listing(session.nanoTime(), session.sequence().next());
-      for (Grant hold : holds) {
-        if (!believed.remove(hold) && !leased.contains(hold) && !isReleasing(hold)) {
-          unclaimed.putIfAbsent(hold, now);
-        }
-      }
+      holds.forEach(believed::remove);
       believed.forEach(hold -> gone(hold, Loss.REVOKED));
-      releaseUnclaimed();
+      if (holds.isEmpty()) {
+        closeIfUnneeded();
+      }
+    }
+
+    private void closeIfUnneeded() {
+      if (mayClose && session.isUnneeded()) {
+        session.close(Ignored.INSTANCE);
+      }
     }
 
     /** The session has too many holds for a list, or the peer is of the first release. */
     void notListed() {
+      if (!Feature.SEPARATE_HOLDS.isIn(session.level())) {
+        closeIfUnneeded();
+      }
       if (check != null) {
         check.stop();
       }
@@ -161,25 +139,15 @@ final class Reconciler {
         Set<Grant> doubtful = Set.copyOf(unchecked);
         for (LeaseCore lease : session.leases().all()) {
           if (doubtful.contains(lease.grant())) {
-            lease.giveUp(Loss.REVOKED);
+            lease.loseUnconfirmed();
           }
         }
       }
     }
   }
 
-  private void releaseUnclaimed() {
-    for (Grant hold : List.copyOf(unclaimed.keySet())) {
-      Listing listing = unclaimed.get(hold);
-      if (listing != null
-          && !session.waits().mayClaim(hold.lock(), listing.nextSequence(), listing.nanos())) {
-        releaseOrphan(hold, Release.ANY_OWNER, () -> {});
-      }
-    }
-  }
-
   /** Until it is gone, the service would give the same hold to a new acquire of its owner. */
-  private void releaseOrphan(Grant hold, String owner, Runnable ended) {
+  private void releaseLeftover(Grant hold, String owner, Runnable ended) {
     release(
         new Release(session, hold, owner, null, 0, Ignored.INSTANCE),
         () -> {
@@ -189,11 +157,12 @@ final class Reconciler {
   }
 
   /**
-   * Releases the holds of an acquire that has ended with an unknown outcome. They are never used,
-   * because the start of their maximum hold time is unknown.
+   * Releases the holds of an acquire whose outcome the service may have forgotten, as it does
+   * without {@link Feature#RETENTION}. They are known by their owner, which no other acquire of
+   * this client shares. They are never used, because the start of their maximum hold time is
+   * unknown.
    *
-   * @param done gets true if the owner holds none of the locks any more. Otherwise a later list of
-   *     holds reveals them
+   * @param done gets true if the owner holds none of the locks any more
    */
   void releaseHoldsOf(String owner, List<String> locks, Consumer<Boolean> done) {
     if (locks.isEmpty() || session.hasEnded()) {
@@ -214,7 +183,7 @@ final class Reconciler {
                 for (Holder holder : session.holdersIn(reply)) {
                   Grant hold = new Grant(lock, holder.token().value());
                   if (holder.owner().equals(owner) && !session.leases().has(hold)) {
-                    releaseOrphan(hold, owner, next);
+                    releaseLeftover(hold, owner, next);
                     return;
                   }
                 }
@@ -224,10 +193,6 @@ final class Reconciler {
               /** A principal may have the permission to acquire a lock but not to read it. */
               @Override
               public void failed(CallFailure failure) {
-                unread++;
-                if (!session.hasEnded()) {
-                  session.compareHolds();
-                }
                 done.accept(false);
               }
             });

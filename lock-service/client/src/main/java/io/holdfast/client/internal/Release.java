@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Release implements Completion<Reply> {
   /** For a hold whose owner is unknown. Above feature level 0, the token alone identifies it. */
-  static final String ANY_OWNER = "unknown";
+  private static final String ANY_OWNER = "unknown";
 
   private final SessionCore session;
   private final Grant grant;

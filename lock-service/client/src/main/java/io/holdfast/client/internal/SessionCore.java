@@ -73,6 +73,7 @@ public final class SessionCore {
   private volatile boolean alive;
   private boolean atRisk;
   private boolean closesWhenIdle;
+  private boolean idleAtKeepAlive;
   private @Nullable Cancellable lifeTimer;
   private @Nullable Cancellable keepAliveTimer;
   private @Nullable Runnable onEnd;
@@ -154,6 +155,15 @@ public final class SessionCore {
   /** Closes the session after it has held nothing for a third of its TTL. */
   void closeWhenIdle() {
     closesWhenIdle = true;
+  }
+
+  private boolean isIdle() {
+    return leases.isEmpty() && waits.isEmpty() && sequence.isEmpty() && holds.isIdle();
+  }
+
+  /** Whether to close it if it has no hold at the service. */
+  boolean isUnneeded() {
+    return idleAtKeepAlive && isIdle();
   }
 
   void onEnd(Runnable action) {
@@ -270,13 +280,9 @@ public final class SessionCore {
       leases.lookForDropped(listener);
       waits.lookForOwnHolds(leases.locks(), listener);
     }
-    if (closesWhenIdle
-        && leases.isEmpty()
-        && waits.isEmpty()
-        && sequence.isEmpty()
-        && holds.isIdle()) {
-      close(Ignored.INSTANCE);
-      return;
+    idleAtKeepAlive = closesWhenIdle && isIdle();
+    if (idleAtKeepAlive) {
+      compareHolds(); // It stays open for the holds of others who know its id.
     }
     long sentNanos = runtime.nanoTime();
     long wallAhead = wallAheadNanos();
@@ -477,6 +483,11 @@ public final class SessionCore {
   /** The feature level of the connected peer. */
   int level() {
     return link.level();
+  }
+
+  /** A feature level that the cluster has certainly enabled. */
+  int enabledLevel() {
+    return link.enabledLevel();
   }
 
   /** Why the service cannot be reached, as part of a sentence; empty if it can. */

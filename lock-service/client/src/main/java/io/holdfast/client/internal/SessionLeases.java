@@ -137,7 +137,7 @@ final class SessionLeases {
 
   /** Reports the leases that the application can no longer release. */
   void lookForDropped(CoreListener listener) {
-    for (LeaseCore lease : leases) {
+    for (LeaseCore lease : all()) {
       if (lease.wasDropped()) {
         listener.leaseDropped(lease.lock(), lease.token());
       }

@@ -34,17 +34,6 @@ final class SessionWaits {
     List.copyOf(acquisitions.values()).forEach(Acquisition::confirmTimedWait);
   }
 
-  /** Whether a request below this number may have been granted the lock by that time. */
-  boolean mayClaim(String lock, long belowNumber, long nanos) {
-    return acquisitions.entrySet().stream()
-        .anyMatch(it -> it.getKey() < belowNumber && it.getValue().mayHaveGot(lock, nanos));
-  }
-
-  /** Asks whether the requests for this lock still wait. */
-  void confirmWaitsFor(String lock) {
-    List.copyOf(acquisitions.values()).forEach(it -> it.confirmWaitFor(lock));
-  }
-
   /** Whether the waiter of this acquisition has another one that it still wants. */
   boolean hasOtherOf(Acquisition acquisition) {
     return acquisitions.values().stream().anyMatch(it -> it.waitsBeside(acquisition));
