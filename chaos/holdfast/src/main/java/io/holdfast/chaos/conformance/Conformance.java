@@ -28,9 +28,12 @@ public final class Conformance implements AutoCloseable {
   private static final int AT_ONCE_MAX = 8;
 
   private static final List<Scenario> CONCURRENT =
-      Stream.of(LockScenarios.ALL, LeaseScenarios.ALL, RetryScenarios.ALL)
+      Stream.of(LockScenarios.ALL, LeaseScenarios.ALL, RetryScenarios.ALL, OwnershipScenarios.ALL)
           .flatMap(List::stream)
           .toList();
+
+  private static final List<Scenario> ALONE =
+      List.of(RetryScenarios.LEADER_KILLED, OwnershipScenarios.UNCONFIRMED);
 
   /**
    * How long the wear scenarios and the random one run.
@@ -100,11 +103,7 @@ public final class Conformance implements AutoCloseable {
   }
 
   private static Stream<Scenario> all() {
-    return Stream.of(
-            CONCURRENT,
-            List.of(RetryScenarios.LEADER_KILLED),
-            WearScenarios.all(1),
-            List.of(RandomScenario.of(1)))
+    return Stream.of(CONCURRENT, ALONE, WearScenarios.all(1), List.of(RandomScenario.of(1)))
         .flatMap(List::stream);
   }
 
@@ -138,10 +137,9 @@ public final class Conformance implements AutoCloseable {
       for (Future<Result> play : plays) {
         results.add(play.get());
       }
-      if (only.contains(RetryScenarios.LEADER_KILLED.name())) {
-        results.add(play(RetryScenarios.LEADER_KILLED, subject));
-      }
-      for (Scenario scenario : WearScenarios.all(effort.repeat())) {
+      List<Scenario> alone = new ArrayList<>(ALONE);
+      alone.addAll(WearScenarios.all(effort.repeat()));
+      for (Scenario scenario : alone) {
         if (only.contains(scenario.name())) {
           results.add(play(scenario, subject));
         }

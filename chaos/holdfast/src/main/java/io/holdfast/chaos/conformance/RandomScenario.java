@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One client meets every fault once, in the middle of {@link RandomSteps}. After each fault, its
@@ -41,7 +42,7 @@ final class RandomScenario {
     DISK_LOW,
     QUEUE_FULL,
     SESSIONS_USED_UP,
-    UNASKED_HOLD,
+    SHARED_SESSION,
     PARTITION
   }
 
@@ -67,16 +68,7 @@ final class RandomScenario {
 
   static Scenario of(long seed) {
     return Scenario.ofVersion2(NAME, stage -> new RandomScenario(stage, seed).play(), "token")
-        .using(
-            Set.of(
-                "shared",
-                "semaphore",
-                "election",
-                "read",
-                "scoped",
-                "observe",
-                "setToken",
-                "stream"));
+        .using(Set.of("shared", "semaphore", "election", "read", "scoped", "observe", "setToken"));
   }
 
   private RandomScenario(Stage stage, long seed) throws IOException, InterruptedException {
@@ -127,7 +119,7 @@ final class RandomScenario {
       case DISK_LOW -> this::lowDisk;
       case QUEUE_FULL -> this::fillQueue;
       case SESSIONS_USED_UP -> this::useUpSessions;
-      case UNASKED_HOLD -> this::grantUnasked;
+      case SHARED_SESSION -> this::shareSession;
       case PARTITION -> this::partition;
     };
   }
@@ -197,21 +189,24 @@ final class RandomScenario {
     peer.freeSessions();
   }
 
-  /** The client finds the hold when it attaches its session to the next connection. */
-  private void grantUnasked() throws InterruptedException {
-    if (!stage.subject().offers("stream")) {
-      return;
-    }
+  /** The client sees a job's hold when it attaches its session to the next connection. */
+  private void shareSession() throws InterruptedException {
     String lock = freshName();
-    ledger.include(lock);
+    AtomicLong session = new AtomicLong();
     Stage.await(
         () -> {
           List<LockInfo.Holder> own = peer.witness().reads().lock(freshLease().lock()).holders();
-          return !own.isEmpty() && peer.acquireUnasked(lock, own.get(0).session(), token);
+          session.set(own.isEmpty() ? 0 : own.get(0).session());
+          return !own.isEmpty() && peer.acquireInSession(lock, session.get(), token);
         },
         "the client keeps no session");
     client.wire().disconnect();
     steps.take(STEPS_DURING_FAULT);
+    freshLease();
+    Violation.require(
+        !peer.witness().reads().lock(lock).holders().isEmpty() || !peer.isLiving(session.get()),
+        "the client released a hold that someone else took in its session");
+    peer.witness().forceRelease(lock);
   }
 
   /** Outlasts the request timeout, or the session if its TTL is short. */

@@ -157,18 +157,22 @@ final class StrictPeer {
         .toList();
   }
 
+  boolean isLiving(long session) throws InterruptedException {
+    return testedSessions().stream().anyMatch(it -> it.id() == session);
+  }
+
   /**
-   * Takes a free lock in a session of a client under test, as a request does that arrives after its
-   * sender has forgotten it. Returns false if the session has ended.
+   * Takes a free lock in a session of a client under test, as its job may. Returns false if the
+   * session has ended.
    */
-  boolean acquireUnasked(String lock, long session, String token) throws InterruptedException {
-    JsonNode acquire = HttpApi.object().put("session", session).put("owner", "unasked");
+  boolean acquireInSession(String lock, long session, String token) throws InterruptedException {
+    JsonNode acquire = HttpApi.object().put("session", session).put("owner", "job");
     try {
       return Peers.http(cluster.clientAddress(1), token)
           .call("POST", HttpApi.lockPath(lock) + "/acquire", acquire, Duration.ZERO)
           .has("token");
     } catch (Problem problem) {
-      if (testedSessions().stream().anyMatch(it -> it.id() == session)) {
+      if (isLiving(session)) {
         throw problem;
       }
       return false;
