@@ -38,7 +38,9 @@ public enum Feature {
   /** Every member accepts any entry as the index of an answer. */
   ANY_ANSWER_INDEX(6),
   /** A member can move to another address. */
-  MEMBER_MOVES(6);
+  MEMBER_MOVES(6),
+  /** A request can overtake waiting multi-locks, so waiting behind one closes no cycle. */
+  OVERTAKING(7);
 
   private final int level;
 

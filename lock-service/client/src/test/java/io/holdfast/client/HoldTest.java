@@ -187,6 +187,7 @@ class HoldTest {
       script.line().answer(Request.Release.class, new Reply.Released(lease.lock()));
       assertThat(releasing).isCompleted();
     }
+    script.holds = List.of();
     script.advanceMillis(Script.TTL_MILLIS);
     assertThat(last(Request.CloseSession.class).session()).isEqualTo(quick.session());
     assertThat(usual.isValid()).isTrue();

@@ -255,7 +255,23 @@ final class ApplyStep {
     return true;
   }
 
-  private void grantWaiting(Wait wait, LockRecord handedOver) {
+  /** Grants the request if only multi-locks are in its way. */
+  CommandResult overtake(Wait wait) {
+    for (QueueEntry entry : wait.entries) {
+      QueueEntry ahead = entry.previous;
+      while (ahead != null && ahead.wait.canBeOvertaken()) {
+        ahead = ahead.previous;
+      }
+      if (ahead != null || !entry.lock.fits(entry.mode)) {
+        return new CommandResult.Queued(wait.position());
+      }
+    }
+    CommandResult granted = grantWaiting(wait, null);
+    handOverAll();
+    return granted;
+  }
+
+  private CommandResult grantWaiting(Wait wait, @Nullable LockRecord handedOver) {
     LockEvent.RequestRef request = wait.ref();
     unlink(wait);
     List<Hold> holds = new ArrayList<>(wait.entries.length);
@@ -269,6 +285,7 @@ final class ApplyStep {
     CommandResult result = answerOf(holds, wait.all);
     answer(wait, result);
     emit(new LockEvent.WaitGranted(index, request, result));
+    return result;
   }
 
   /** The answer to a request that has these holds. */

@@ -39,7 +39,8 @@ public sealed interface Command {
     END_HOLDS(13),
     ACTIVATE(14),
     RECORD_TIME(15),
-    RESIZE(16);
+    RESIZE(16),
+    OVERTAKE(17);
 
     private final int number;
 
@@ -426,6 +427,21 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.CANCEL_WAIT;
+    }
+  }
+
+  /**
+   * Grants a waiting request out of turn, if its locks are free for it and only multi-locks are
+   * ahead of it. They keep their places. The answer is the grant, or says why there is none.
+   */
+  record Overtake(long session, RequestId waiting) implements Command {
+    public Overtake {
+      requireSession(session);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.OVERTAKE;
     }
   }
 

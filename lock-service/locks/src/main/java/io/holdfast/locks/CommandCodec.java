@@ -43,6 +43,9 @@ public final class CommandCodec {
         || (command instanceof Command.EndHolds end && end.sparesKept())) {
       return Feature.RECORDED_TIMERS.level();
     }
+    if (command instanceof Command.Overtake) {
+      return Feature.OVERTAKING.level();
+    }
     if (command instanceof Command.Resize) {
       return Feature.RESIZING.level();
     }
@@ -65,7 +68,7 @@ public final class CommandCodec {
               ((Command.Configure) command)
                   .settings().stream()
                       .anyMatch(setting -> setting.limit().number() >= Limit.FORMER_COUNT);
-          case END_HOLDS, ACTIVATE, RECORD_TIME, RESIZE -> true;
+          case END_HOLDS, ACTIVATE, RECORD_TIME, RESIZE, OVERTAKE -> true;
           case OPEN_SESSION,
               CLOSE_SESSION,
               EXPIRE_SESSIONS,
@@ -118,6 +121,10 @@ public final class CommandCodec {
         }
       }
       case CANCEL_WAIT -> cancelWait(out, (Command.CancelWait) command);
+      case OVERTAKE -> {
+        Command.Overtake overtake = (Command.Overtake) command;
+        Fields.requestId(out.number(overtake.session()), overtake.waiting());
+      }
       case PUBLISH -> {
         Command.Publish publish = (Command.Publish) command;
         hold(out, publish.request(), publish.lock(), publish.owner(), publish.token());
@@ -267,6 +274,7 @@ public final class CommandCodec {
               in.text("nonce", Command.NONCE_BYTES_MAX),
               Fields.lock(in),
               in.number("limit", Integer.MAX_VALUE));
+      case OVERTAKE -> new Command.Overtake(in.number("session"), Fields.requestId(in));
       case FORGET -> new Command.Forget(Fields.lock(in));
       case CONFIGURE -> configure(in);
       case RAISE_TOKEN_FLOOR -> new Command.RaiseTokenFloor(in.number("by"));

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * exception is a hold that a waiting request says its actor is using. A try that waits for a recall
  * ends by itself, so it needs nothing, and stands for nothing that is ahead of it.
  *
+ * <p>No request needs a multi-lock that is ahead of it, because it can {@linkplain OvertakingPolicy
+ * overtake} that. Either of the two may thus be granted first. If its actor has another wait, that
+ * grant can close a cycle, which is not found.
+ *
  * <p>The search looks at no more than {@link #STEPS_MAX} holders and queue entries, so that one
  * command has a bounded cost; it does not find a cycle that needs more, and the waits of such a
  * cycle end by their time limits.
@@ -94,6 +98,7 @@ final class DeadlockSearch {
 
   private final boolean former;
   private final boolean looksPastTries;
+  private final boolean looksPastMultiLocks;
 
   /** By actor, or by wait if it has none. */
   private final Map<Object, Node> nodes = new LinkedHashMap<>();
@@ -112,6 +117,7 @@ final class DeadlockSearch {
   DeadlockSearch(int level) {
     this.former = !Feature.SEPARATE_HOLDS.isIn(level);
     this.looksPastTries = Feature.TRANSPARENT_TRIES.isIn(level);
+    this.looksPastMultiLocks = Feature.OVERTAKING.isIn(level);
   }
 
   CommandResult.@Nullable Deadlock refusal(AcquireRequest acquire, @Nullable LockRecord[] locks) {
@@ -197,8 +203,10 @@ final class DeadlockSearch {
   private void addNeeds(Node node, LockRecord lock, @Nullable QueueEntry last, AcquireMode mode) {
     steps++;
     QueueEntry before = last;
-    while (looksPastTries && before != null && before.wait.trying && steps++ <= stepsMax()) {
-      addNeed(node, before);
+    while (before != null && isLookedPast(before.wait) && steps++ <= stepsMax()) {
+      if (before.wait.trying) {
+        addNeed(node, before);
+      }
       before = before.previous;
     }
     if (before != null) {
@@ -229,6 +237,10 @@ final class DeadlockSearch {
       }
     }
     node.needs.add(need);
+  }
+
+  private boolean isLookedPast(Wait ahead) {
+    return ahead.trying ? looksPastTries : looksPastMultiLocks && ahead.canBeOvertaken();
   }
 
   private void addNeed(Node node, QueueEntry ahead) {

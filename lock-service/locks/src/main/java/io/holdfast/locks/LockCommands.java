@@ -152,6 +152,15 @@ final class LockCommands {
     return answer == null ? new CommandResult.NoSuchWait(cancel.waiting()) : answer.result();
   }
 
+  CommandResult overtake(Command.Overtake overtake) {
+    SessionRecord session = step.state().sessions.get(overtake.session());
+    if (session == null) {
+      return step.state().absent(overtake.session());
+    }
+    Wait wait = session.waitOf(overtake.waiting());
+    return wait == null ? new CommandResult.NoSuchWait(overtake.waiting()) : step.overtake(wait);
+  }
+
   CommandResult forceRelease(Command.ForceRelease force) {
     return once(force.nonce(), () -> takeFromHolders(force.lock()));
   }

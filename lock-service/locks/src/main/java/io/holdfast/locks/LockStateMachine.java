@@ -87,6 +87,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
       case ACQUIRE_ALL -> lockCommands.acquireAll((Command.AcquireAll) command);
       case RELEASE -> lockCommands.release((Command.Release) command);
       case CANCEL_WAIT -> lockCommands.cancel((Command.CancelWait) command);
+      case OVERTAKE -> lockCommands.overtake((Command.Overtake) command);
       case PUBLISH -> lockCommands.publish((Command.Publish) command);
       case FORCE_RELEASE -> lockCommands.forceRelease((Command.ForceRelease) command);
       case RESIZE -> lockCommands.resize((Command.Resize) command);
@@ -215,6 +216,16 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     SessionRecord live = state.sessions.get(session);
     Wait wait = live == null ? null : live.waitOf(request);
     return wait != null && wait.trying;
+  }
+
+  /** The waits that can be overtaken at the feature level in force, in no order. */
+  Collection<Wait> multiLocks() {
+    return Feature.OVERTAKING.isIn(state.level) ? state.multiLocks : List.of();
+  }
+
+  /** The index of the last command. */
+  long lastIndex() {
+    return step.index();
   }
 
   /** The holds that end by themselves. */

@@ -54,6 +54,11 @@ final class State {
   /** Locks with a queue, by the time since when they have one. Other peers may differ. */
   final Set<LockRecord> awaited = new LinkedHashSet<>();
 
+  /**
+   * The waits that {@linkplain Wait#canBeOvertaken can be overtaken}. Other peers' order differs.
+   */
+  final Set<Wait> multiLocks = new LinkedHashSet<>();
+
   /** By client; never iterated. */
   final Map<String, Account> accounts = new LinkedHashMap<>();
 
@@ -322,6 +327,9 @@ final class State {
       count(wait.requester.session(), entry.lock, 0, 1);
     }
     wait.requester.session().addWait(wait);
+    if (wait.canBeOvertaken()) {
+      multiLocks.add(wait);
+    }
     waitCount++;
     weigh(wait.requester.session(), Weight.of(wait));
   }
@@ -335,6 +343,9 @@ final class State {
       count(wait.requester.session(), entry.lock, 0, -1);
     }
     wait.requester.session().removeWait(wait);
+    if (wait.entries.length > 1) {
+      multiLocks.remove(wait);
+    }
     waitCount--;
     weigh(wait.requester.session(), -Weight.of(wait));
   }

@@ -67,6 +67,11 @@ final class Wait {
     return true;
   }
 
+  /** Whether it is a multi-lock, and not a try, which soon ends by itself. */
+  boolean canBeOvertaken() {
+    return entries.length > 1 && !trying;
+  }
+
   boolean isFor(LockRecord lock) {
     for (QueueEntry entry : entries) {
       if (entry.lock == lock) {

@@ -151,13 +151,14 @@ class CodecTest {
   void whatANewerVersionWroteIsNeverPassedOver() {
     LockStateMachine machine = new LockStateMachine();
     byte[] command = CommandCodec.encode(new Command.CloseSession(5));
-    command[0] = 9;
+    int newer = CommandCodec.LEVEL_MAX + 1;
+    command[0] = (byte) (1 + newer);
     assertThatThrownBy(() -> machine.apply(new EntryId(1, 1), command))
         .isInstanceOf(UnknownVersionException.class)
-        .hasMessageContaining("feature level 8");
-    assertThatThrownBy(() -> machine.apply(new EntryId(1, 1), new Command.Activate(7)))
+        .hasMessageContaining("feature level " + newer);
+    assertThatThrownBy(() -> machine.apply(new EntryId(1, 1), new Command.Activate(newer)))
         .isInstanceOf(UnknownVersionException.class)
-        .hasMessageContaining("feature level 7");
+        .hasMessageContaining("feature level " + newer);
     byte[] snapshot = Snapshots.bytes(machine);
     snapshot[4] = 9;
     assertThatThrownBy(() -> Snapshots.restore(snapshot))

@@ -83,6 +83,15 @@ final class RandomCommands {
       LockName lock = random.nextInt(50) == 0 ? lock() : LockName.of("s1");
       return new Command.Resize("r" + (count - random.nextInt(60)), lock, 1 + random.nextInt(6));
     }
+    if (isActive() && random.nextInt(12) == 0) {
+      long session = session();
+      List<WaitView> waits = machine.waits(session);
+      return new Command.Overtake(
+          session,
+          waits.isEmpty()
+              ? RequestId.of(sequence)
+              : waits.get(random.nextInt(waits.size())).request());
+    }
     int dice = random.nextInt(1000);
     if (dice < 400) {
       return remember("acquire", acquire());

@@ -172,6 +172,8 @@ final class ReferenceModel {
       return once(publish.request(), command, () -> publish(publish));
     } else if (command instanceof Command.CancelWait cancel) {
       return cancel(cancel);
+    } else if (command instanceof Command.Overtake overtake) {
+      return overtake(overtake);
     } else if (command instanceof Command.ForceRelease force) {
       return once(force.nonce(), () -> force(force));
     } else if (command instanceof Command.Resize resize) {
@@ -732,19 +734,49 @@ final class ReferenceModel {
             wait.items().stream()
                 .allMatch(item -> queue(item.lock()).get(0).equals(wait) && fits(item));
         if (ready) {
-          waits.remove(wait);
-          RequestRef ref = new RequestRef(wait.session(), wait.request());
-          List<Held> held = wait.items().stream().map(item -> grant(item, wait, true)).toList();
-          CommandResult result = granted(held, wait.all());
-          events.add(new LockEvent.WaitGranted(index, ref, result));
-          remember(
-              java.util.Objects.requireNonNull(session(wait.session())),
-              new Remembered(wait.request(), wait.command(), result));
+          grantWaiting(wait);
           again = true;
           break;
         }
       }
     }
+  }
+
+  private CommandResult grantWaiting(Waiting wait) {
+    waits.remove(wait);
+    RequestRef ref = new RequestRef(wait.session(), wait.request());
+    List<Held> held = wait.items().stream().map(item -> grant(item, wait, true)).toList();
+    CommandResult result = granted(held, wait.all());
+    events.add(new LockEvent.WaitGranted(index, ref, result));
+    remember(
+        java.util.Objects.requireNonNull(session(wait.session())),
+        new Remembered(wait.request(), wait.command(), result));
+    return result;
+  }
+
+  private CommandResult overtake(Command.Overtake overtake) {
+    if (session(overtake.session()) == null) {
+      return absent(overtake.session());
+    }
+    for (Waiting wait : List.copyOf(waits)) {
+      if (wait.session() == overtake.session() && wait.request().equals(overtake.waiting())) {
+        for (Item item : wait.items()) {
+          if (!fits(item) || waits.stream().anyMatch(it -> mustPrecede(it, wait, item))) {
+            return new CommandResult.Queued(position(wait));
+          }
+        }
+        CommandResult granted = grantWaiting(wait);
+        grantWhatCanBe();
+        return granted;
+      }
+    }
+    return new CommandResult.NoSuchWait(overtake.waiting());
+  }
+
+  private boolean mustPrecede(Waiting before, Waiting wait, Item item) {
+    return before.place() < wait.place()
+        && before.names(item.lock())
+        && (level < 7 || before.items().size() == 1);
   }
 
   private void free(Held held, FreeCause cause) {
@@ -1002,8 +1034,7 @@ final class ReferenceModel {
     Set<Who> found = new LinkedHashSet<>();
     for (Waiting wait : waits.stream().filter(it -> it.who().equals(who)).toList()) {
       for (Item item : wait.items()) {
-        List<Waiting> queue = queue(item.lock());
-        queue.subList(0, queue.indexOf(wait)).forEach(before -> found.add(before.who()));
+        waits.stream().filter(it -> mustPrecede(it, wait, item)).forEach(it -> found.add(it.who()));
         if (!canEverFit(item, stuck)) {
           holders(item.lock()).forEach(held -> found.add(held.who()));
         }
@@ -1049,11 +1080,11 @@ final class ReferenceModel {
     return new CommandResult.Configured(limits);
   }
 
-  /** Whether the request is among those that can never be granted, by striking out all others. */
   private boolean wouldWaitForEver(Waiting fresh) {
-    List<Waiting> all = new ArrayList<>(waits);
-    all.add(fresh);
-    return stuck(all).contains(fresh.who());
+    waits.add(fresh);
+    boolean closesCycle = waitsForItself(fresh.who());
+    waits.remove(fresh);
+    return closesCycle;
   }
 
   private Set<Who> stuck(List<Waiting> all) {
@@ -1074,9 +1105,7 @@ final class ReferenceModel {
   private boolean canEver(Waiting wait, List<Waiting> all, Set<Who> stuck) {
     for (Item item : wait.items()) {
       for (Waiting before : all) {
-        if (before.place() < wait.place()
-            && before.names(item.lock())
-            && stuck.contains(before.who())) {
+        if (mustPrecede(before, wait, item) && stuck.contains(before.who())) {
           return false;
         }
       }

@@ -5,6 +5,7 @@ import io.holdfast.locks.Command;
 import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.locks.OvertakingPolicy;
 import io.holdfast.locks.SessionView;
 import io.holdfast.raft.driver.ProposalFailure;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * The leader's clock. It proposes the end of sessions that were not kept alive, of waits, and of
- * holds with a longest time. Only the log decides.
+ * holds with a longest time, and the overtaking of multi-locks. Only the log decides.
  */
 final class LeaderDeadlines {
   /** Sessions in one expiry command. */
@@ -37,6 +38,8 @@ final class LeaderDeadlines {
   private final SessionClock clock;
   private final Proposer proposer;
   private final Timers timers;
+  private final OvertakingPolicy overtaking;
+  private int overtakesUnderWay;
   private int endsUnderWay;
   private int expiriesUnderWay;
   private int timeoutsUnderWay;
@@ -56,6 +59,7 @@ final class LeaderDeadlines {
     this.clock = clock;
     this.proposer = proposer;
     this.timers = timers;
+    this.overtaking = new OvertakingPolicy(context.machine());
   }
 
   void lead() {
@@ -66,6 +70,8 @@ final class LeaderDeadlines {
   void rest() {
     clock.clear();
     timers.rest();
+    overtaking.rest();
+    overtakesUnderWay = 0;
     endsUnderWay = 0;
     expiriesUnderWay = 0;
     timeoutsUnderWay = 0;
@@ -96,6 +102,9 @@ final class LeaderDeadlines {
     if (!paused) {
       recordTime();
     }
+    if (!paused && overtakesUnderWay == 0) {
+      overtaking.takeDue(context.nowNanos()).forEach(this::overtake);
+    }
   }
 
   private List<Long> takeDue() {
@@ -120,6 +129,9 @@ final class LeaderDeadlines {
     long untilExpiry =
         expiriesUnderWay < EXPIRIES_UNDER_WAY_MAX ? clock.untilNextWakeNanos() : Long.MAX_VALUE;
     untilExpiry = Math.min(untilExpiry, timers.untilRecordNanos());
+    if (overtakesUnderWay == 0) {
+      untilExpiry = Math.min(untilExpiry, overtaking.untilDueNanos(context.nowNanos()));
+    }
     if (paused) {
       untilExpiry = Math.max(untilExpiry, pausedUntilNanos - context.nowNanos());
     }
@@ -169,6 +181,17 @@ final class LeaderDeadlines {
     }
   }
 
+  private void overtake(Command.Overtake due) {
+    overtakesUnderWay++;
+    proposeDue(
+        due,
+        () -> overtakesUnderWay--,
+        () -> {
+          overtaking.takeBack();
+          pause();
+        });
+  }
+
   private void endHolds(Countdowns<HoldRef> holds, boolean sparesKept) {
     while (endsUnderWay < EXPIRIES_UNDER_WAY_MAX) {
       List<HoldRef> due = holds.takeDue(Command.EndHolds.HOLDS_MAX);
@@ -192,8 +215,7 @@ final class LeaderDeadlines {
   }
 
   /**
-   * Proposes the end of sessions, holds or waits whose time is over. Only the leader of the same
-   * term learns the result.
+   * Proposes a command whose time has come. Only the leader of the same term learns the result.
    *
    * @param over the proposal is no longer under way
    * @param later it certainly had no effect and must be repeated

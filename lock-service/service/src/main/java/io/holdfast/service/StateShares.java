@@ -153,6 +153,7 @@ final class StateShares {
           EXPIRE_SESSIONS,
           RELEASE,
           CANCEL_WAIT,
+          OVERTAKE,
           FORCE_RELEASE,
           FORGET,
           RESIZE,

@@ -9,10 +9,12 @@ import io.holdfast.chaos.clients.Gate;
 import io.holdfast.chaos.clients.Relay.Direction;
 import io.holdfast.chaos.conformance.Client.Call;
 import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Modes, waits and credentials. */
 final class LockScenarios {
@@ -30,6 +32,7 @@ final class LockScenarios {
           Scenario.of("wait-timeout", LockScenarios::waitTimeout),
           Scenario.of("cancel", LockScenarios::cancel),
           Scenario.of("late-grant", LockScenarios::lateGrant),
+          Scenario.of("ordered-locks", LockScenarios::orderedLocks),
           Scenario.of("close", LockScenarios::close),
           Scenario.of("credentials", LockScenarios::credentials, "tls", "token"));
 
@@ -52,6 +55,20 @@ final class LockScenarios {
     require(other.take().token() > first.token(), "a later grant does not have a greater token");
     require(first.events().isEmpty(), "a released lease had events: " + first.events());
     one.send(one.acquiring(0).put("lock", "")).fails("invalid-request", true);
+  }
+
+  /** The rival's multi-lock stands in the queue of the second lock, which is free. */
+  private static void orderedLocks(Stage stage) throws IOException, InterruptedException {
+    Client client = stage.client();
+    String second = stage.lock() + "/second";
+    Call outer = client.take();
+    CompletableFuture<LeaseGroup> rival =
+        stage.witness().locks(stage.lock(), second).acquireAsync();
+    stage.awaitWaiters(1);
+    client.send(client.acquiring(second, NO_BOUND)).granted().release().answer();
+    outer.release().answer();
+    Stage.await(rival::isDone, "a multi-lock was not granted when its locks were released");
+    rival.join().close();
   }
 
   private static void shared(Stage stage) throws IOException, InterruptedException {

@@ -30,9 +30,10 @@ public record RaftNodeSettings(
   /**
    * The feature level of this program. A release that writes anything that the one before cannot
    * read, to the log, to snapshots or to other peers, raises it by one, and writes the new things
-   * only when every member has announced the new level.
+   * only when every member has announced the new level. The levels are defined by the API, on which
+   * this module does not depend; a test of the lock state machine compares the two.
    */
-  public static final int FEATURE_LEVEL = 6;
+  public static final int FEATURE_LEVEL = 7;
 
   public RaftNodeSettings {
     if (initialConfiguration.isJoint()) {

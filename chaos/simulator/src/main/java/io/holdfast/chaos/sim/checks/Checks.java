@@ -13,6 +13,9 @@ import java.util.List;
 
 /** The checks that follow a cluster and its clients throughout a run. */
 public final class Checks {
+  /** Jobs take this lock in the sessions of clients, and may leave it to end with those. */
+  public static final String JOB_LOCK = "job";
+
   private final SimWorld world;
   private final Cluster cluster;
   private final ReplicaCheck replicas;
@@ -42,6 +45,7 @@ public final class Checks {
     }
     recorded.addAll(List.of("rw-0", "sem-0", Observers.ELECTION));
     recorded.forEach(ledger::follow);
+    ledger.follow(JOB_LOCK);
 
     replicas = new ReplicaCheck(world, plan.hasLargeState());
     bootstrap =
@@ -76,7 +80,7 @@ public final class Checks {
     cluster.network().watch(quorum);
     TimerPaths.follow(world, cluster, plan);
     List.of(
-            new GrantCheck(world),
+            new GrantCheck(world, ledger),
             history,
             observers,
             ends,
@@ -164,10 +168,12 @@ public final class Checks {
   }
 
   /**
-   * The holds and waits that are left, but for kept locks. Once all calls have ended, no client
-   * knows of them: they were refused, withdrawn, released or never heard of.
+   * The holds and waits that are left, but for kept locks and those of jobs. Once all calls have
+   * ended, no client knows of them: they were refused, withdrawn, released or never heard of.
    */
   public List<Ledger.Stake> abandoned() {
-    return cluster.ledger().open().stream().filter(stake -> !stake.isKept()).toList();
+    return cluster.ledger().open().stream()
+        .filter(stake -> !stake.isKept() && !stake.lock.value().equals(JOB_LOCK))
+        .toList();
   }
 }

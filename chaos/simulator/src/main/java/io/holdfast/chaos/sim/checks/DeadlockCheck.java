@@ -23,7 +23,10 @@ final class DeadlockCheck implements Ledger.Listener {
   private final SimWorld world;
   private final Ledger ledger;
 
-  /** Waits that were queued at a feature level whose search misses some cycles. */
+  /**
+   * Waits that were queued at a feature level whose search misses some cycles, or whose thread was
+   * then granted another wait, in a race between a multi-lock and its overtakers.
+   */
   private final Set<Stake> unsearched = new HashSet<>();
 
   private boolean changed;
@@ -38,6 +41,13 @@ final class DeadlockCheck implements Ledger.Listener {
     changed = true;
     if (blocks(stake) && !Feature.TRANSPARENT_TRIES.isIn(ledger.level())) {
       unsearched.add(stake);
+    }
+    if (stake.isHold()
+        && Feature.OVERTAKING.isIn(ledger.level())
+        && (stake.asked.isMultiLock() || entry.command() instanceof Command.Overtake)) {
+      ledger.open().stream()
+          .filter(it -> blocks(it) && isSameThread(it.asked, stake.asked))
+          .forEach(unsearched::add);
     }
   }
 
@@ -54,15 +64,35 @@ final class DeadlockCheck implements Ledger.Listener {
       if (ledger.follows(asked.items().get(0).lock())) {
         world.coverage().mark("deadlock: refused by the log");
         if (!closesCycle(asked) && !closesCycleByUsing(asked)) {
-          world.violate("deadlock", entry.command() + " closes no cycle, and gets " + refusal);
+          judgeWithoutNewCycle(asked, entry);
         }
       }
+    }
+  }
+
+  /** A thread that already is on a cycle that the search had missed may be told now. */
+  private void judgeWithoutNewCycle(Asked asked, Entry entry) {
+    List<Stake> reached = new ArrayList<>();
+    for (Stake wait : ledger.open()) {
+      if (blocks(wait) && isSameThread(wait.asked, asked)) {
+        addAhead(wait.lock, wait.index, reached);
+      }
+    }
+    if (ledger.open().stream().anyMatch(unsearched::contains)
+        && reaches(reached, blocker -> mayBelongTo(blocker, asked))) {
+      world.coverage().exempt("deadlock: reported to a later request of the thread");
+    } else {
+      world.violate("deadlock", entry.command() + " closes no cycle, and gets " + entry.result());
     }
   }
 
   /** A try is queued only for a recall, and holds up nothing. */
   private static boolean blocks(Stake stake) {
     return !stake.isHold() && stake.asked.waitMillis() != Command.NO_WAIT;
+  }
+
+  private boolean canBeOvertaken(Stake wait) {
+    return blocks(wait) && wait.asked.isMultiLock() && Feature.OVERTAKING.isIn(ledger.level());
   }
 
   private void checkNoCycle(Entry entry) {
@@ -75,7 +105,7 @@ final class DeadlockCheck implements Ledger.Listener {
     stuck.removeAll(unsearched);
     keepStuck(stuck);
     if (stuck.isEmpty()) {
-      world.coverage().exempt("deadlock: cycle queued at a former level");
+      world.coverage().exempt("deadlock: cycle queued at a former level, or closed by a grant");
     } else {
       world.violate("deadlock", "after " + entry.command() + ", a cycle is queued: " + stuck);
     }
@@ -94,7 +124,10 @@ final class DeadlockCheck implements Ledger.Listener {
   private boolean dependsOn(Stake wait, Stake other) {
     for (Stake between : ledger.open()) {
       boolean ahead =
-          blocks(between) && between.lock.equals(wait.lock) && between.index < wait.index;
+          blocks(between)
+              && !canBeOvertaken(between)
+              && between.lock.equals(wait.lock)
+              && between.index < wait.index;
       if (ahead
           ? between.index == other.index
           : excludes(between, wait) && outlasts(between, other)) {
@@ -165,7 +198,8 @@ final class DeadlockCheck implements Ledger.Listener {
   /** A kept lock waits for no thread. */
   private void addAhead(LockName lock, long queuedAt, List<Stake> reached) {
     for (Stake stake : ledger.open()) {
-      boolean ahead = stake.isHold() ? !stake.isKept() : stake.index < queuedAt;
+      boolean ahead =
+          stake.isHold() ? !stake.isKept() : stake.index < queuedAt && !canBeOvertaken(stake);
       if (ahead && stake.lock.equals(lock) && !reached.contains(stake)) {
         reached.add(stake);
       }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim.checks;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Waiter;
 import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.locks.Command;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockView;
 import io.holdfast.raft.sim.SimWorld;
@@ -12,15 +13,24 @@ import java.util.Map;
 
 /**
  * Checks each grant: its token is higher, its holder conflicts with no other, and it passes no
- * earlier request that still waits.
+ * earlier request that still waits, except a multi-lock by order of the leader.
  */
 final class GrantCheck implements Ledger.Listener {
   private final SimWorld world;
+  private final Ledger ledger;
   private final Map<LockName, List<Waiter>> waitersBefore = new HashMap<>();
   private final Map<LockName, Long> lastTokens = new HashMap<>();
 
-  GrantCheck(SimWorld world) {
+  private boolean overtaking;
+
+  GrantCheck(SimWorld world, Ledger ledger) {
     this.world = world;
+    this.ledger = ledger;
+  }
+
+  @Override
+  public void began(Ledger.Stake stake, Ledger.Entry entry) {
+    overtaking = entry.command() instanceof Command.Overtake;
   }
 
   @Override
@@ -59,7 +69,9 @@ final class GrantCheck implements Ledger.Listener {
       if (earlier.session() == holder.session() && earlier.owner().equals(holder.owner())) {
         return;
       }
-      if (stillWaits(view, earlier)) {
+      if (overtaking && isMultiLock(earlier)) {
+        world.coverage().mark("multi-lock: overtaken");
+      } else if (stillWaits(view, earlier)) {
         world.violate(
             "S161",
             "%s is granted to %s of session %d past %s of session %d, which has waited since entry %d"
@@ -73,6 +85,11 @@ final class GrantCheck implements Ledger.Listener {
         return;
       }
     }
+  }
+
+  private boolean isMultiLock(Waiter waiter) {
+    return ledger.open().stream()
+        .anyMatch(it -> !it.isHold() && it.index == waiter.queuedAt() && it.asked.isMultiLock());
   }
 
   private static boolean stillWaits(LockView view, Waiter earlier) {

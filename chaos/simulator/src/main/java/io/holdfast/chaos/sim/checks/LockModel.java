@@ -34,6 +34,11 @@ final class LockModel {
       return request.session();
     }
 
+    /** In a queue that both are in. A multi-lock can be overtaken. */
+    boolean mustPrecede(Ask other) {
+      return index < other.index() && names.size() == 1;
+    }
+
     /** An acquire that names no waiter is a thread of its own. */
     String thread() {
       return request.waiter() == null ? "#" + index : session() + "/" + request.waiter();
@@ -73,6 +78,11 @@ final class LockModel {
     boolean admits(Ask ask) {
       List<Ask> queue = queue();
       return (queue.isEmpty() || queue.get(0).equals(ask)) && fits(ask.mode(), holds);
+    }
+
+    /** Whether only multi-locks are in the way. */
+    boolean letsOvertake(Ask wait) {
+      return queue().stream().noneMatch(it -> it.mustPrecede(wait)) && fits(wait.mode(), holds);
     }
 
     private boolean fits(AcquireMode mode, List<Hold> others) {
@@ -228,7 +238,7 @@ final class LockModel {
     for (Ask wait : waits.stream().filter(it -> it.thread().equals(thread)).toList()) {
       for (Lock lock : of(wait)) {
         lock.queue().stream()
-            .filter(ahead -> ahead.index() < wait.index() && stuck.contains(ahead.thread()))
+            .filter(ahead -> ahead.mustPrecede(wait) && stuck.contains(ahead.thread()))
             .forEach(ahead -> blockers.add(ahead.thread()));
         List<Hold> lasting =
             lock.holds.stream()

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the log to a {@link ProtocolModel}, and compares the model's locks with the real ones after
- * each entry. The log decides the order of requests and the moments of timeouts, which {@link
- * TimedEnds} judges.
+ * each entry. The log decides the order of requests and the moments of overtaking, and those of
+ * timeouts, which {@link TimedEnds} judges.
  */
 final class LogReplay implements ProtocolModel.Choices {
   /**
@@ -142,6 +142,9 @@ final class LogReplay implements ProtocolModel.Choices {
     } else if (command instanceof Command.CancelWait it
         && it.reason() == Command.CancelReason.TIMEOUT) {
       model.waitOf(it.session(), it.waiting()).ifPresent(wait -> model.withdraw(wait, false));
+      return null;
+    } else if (command instanceof Command.Overtake it) {
+      model.waitOf(it.session(), it.waiting()).ifPresent(model::overtake);
       return null;
     } else if (command instanceof Command.EndHolds it && it.term() == entry.id().term()) {
       it.holds().forEach(hold -> endTimed(hold, it.sparesKept()));

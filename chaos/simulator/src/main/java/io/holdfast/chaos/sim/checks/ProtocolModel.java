@@ -283,6 +283,14 @@ final class ProtocolModel {
     session(wait.session()).remember(new Stored(wait.request(), busy, cancelled), limits);
   }
 
+  void overtake(Ask wait) {
+    if (locks.of(wait).stream().allMatch(lock -> lock.letsOvertake(wait))) {
+      locks.waits.remove(wait);
+      Reply grant = locks.grant(wait, index);
+      session(wait.session()).remember(new Stored(wait.request(), grant, false), limits);
+    }
+  }
+
   void end(SessionModel session) {
     session.living = false;
     session.endIndex = index;

@@ -129,6 +129,11 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     noteIfRevoked(stake);
   }
 
+  /** Whether a Java client opened the session, and not a probe. */
+  public boolean isOfClient(long session) {
+    return lives.containsKey(session);
+  }
+
   private void noteIfRevoked(Stake hold) {
     Life life = lives.get(hold.session.id());
     if (life != null && hold.isRevoked() && everLeased.contains(hold)) {

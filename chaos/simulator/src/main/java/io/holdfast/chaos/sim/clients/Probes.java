@@ -34,6 +34,9 @@ public final class Probes {
   /** Starts those that share locks and limits with the simulator's own clients. */
   public void startRivals() {
     resizes.start();
+    JobProbe job = new JobProbe(world, cluster, checks.sessions());
+    cluster.ledger().listen(job);
+    job.start();
   }
 
   /** Starts those that run beside any workload. */

@@ -76,6 +76,10 @@ public final class Ledger implements ServicePeer.Listener {
       return Optional.empty();
     }
 
+    public boolean isMultiLock() {
+      return items.size() > 1;
+    }
+
     /** The owner as its client named it: at feature level 0 the log adds the request id. */
     public String name() {
       return nameOf(owner);
