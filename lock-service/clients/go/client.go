@@ -165,6 +165,7 @@ func parseEndpoints(endpoints []string) ([]string, error) {
 // Before that, it waits up to one timeout for releases that keep their lock.
 func (c *Client) Close() (err error) {
 	c.closing.Do(func() {
+		defer c.link.log.flush()
 		defer c.link.stop()
 		c.mu.Lock()
 		c.closed = true

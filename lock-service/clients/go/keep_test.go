@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 )
@@ -89,6 +90,17 @@ func TestClosingDoesNotOvertakeAKeep(t *testing.T) {
 	s.expect("release").answer(nil)
 	s.expect("closeSession").answer(nil)
 	must(t, await(t, closed))
+}
+
+func TestCloseHasLoggedAnUnconfirmedKeepWhenItReturns(t *testing.T) {
+	s := newScriptWith(t, longTTL, time.Second)
+	is(t, s.lease("a", 1).ReleaseAndKeep(cancelled(), time.Minute), ErrOutcomeUnknown)
+	s.client.Close()
+	var logged string
+	for len(s.log) > 0 {
+		logged += <-s.log
+	}
+	equal(t, strings.Contains(logged, "its work may run again"), true)
 }
 
 func TestKeptLocksOutlastTheirClient(t *testing.T) {
