@@ -109,6 +109,9 @@ func TestAWaiterIsNotNamedWhileItHasALeftover(t *testing.T) {
 				leave(s, ctx)
 				nest(ctx, s.client, []string{"during"}, nothing)
 				<-next
+				own := new(terms)
+				s.client.enterBlock(own)
+				own.waiter.settled(ctx, testTimeout) // An acquire would give up sooner on a slow machine.
 				return nest(ctx, s.client, []string{"after"}, nothing)
 			})
 			waiters := map[string]string{}
