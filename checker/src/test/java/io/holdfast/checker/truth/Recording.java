@@ -1,0 +1,129 @@
+package io.holdfast.checker.truth;
+
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.HistoryBuilder;
+import io.holdfast.checker.truth.Shape.Keys;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** A run whose results were recorded in one style, and the truth about these results. */
+public final class Recording {
+  /** The models of the objects that are run. */
+  public static final List<String> MODELS =
+      List.of(
+          "register",
+          "cas-register",
+          "multi-register",
+          "kv",
+          "queue",
+          "unordered-queue",
+          "set",
+          "counter",
+          "mutex",
+          "owner-mutex",
+          "reentrant-mutex",
+          "fenced-lock",
+          "dense-fenced-lock",
+          "reentrant-fenced-lock",
+          "leased-lock",
+          "rw-lock",
+          "semaphore:" + Lock.PERMITS);
+
+  /** A file, and the options with which a user would check it. */
+  public record File(String shape, String text, List<String> options) {}
+
+  private final Run run;
+  private final Style style;
+  private final long seed;
+
+  /** The same arguments give the same recording. */
+  public Recording(String model, long seed) {
+    this.seed = seed;
+    run = new Run(model, new Random(new SplittableRandom(seed).nextLong()));
+    style = Style.values()[(int) (seed % Style.values().length)];
+  }
+
+  /** Whether the object has no fault. A faulty one may still have had a linearizable run. */
+  public boolean isOfCorrectObject() {
+    return !run.isFaulty;
+  }
+
+  /** The truth. */
+  public boolean isLinearizable() {
+    return run.isLinearizable(style);
+  }
+
+  /** The truth if what updates returned is ignored, apart from whether they succeeded. */
+  public boolean isLinearizableWithoutResultsOfUpdates() {
+    return run.isLinearizable(Style.STATUS);
+  }
+
+  /** The run in every shape. */
+  public List<File> files() {
+    List<File> files = new ArrayList<>();
+    for (Shape shape : Shape.values()) {
+      for (Keys keys : Keys.values()) {
+        boolean hasTimes = shape != Shape.JEPSEN_TXT && shape != Shape.JEPSEN_LOG;
+        if (shape.allows(keys, run) && (hasTimes || !run.model.equals("leased-lock"))) {
+          List<String> options = new ArrayList<>(List.of("--model", run.model));
+          if (shape.isLenient() || run.model.equals("multi-register")) {
+            options.add("--strict");
+          }
+          files.add(new File(shape + " " + keys, shape.text(run, style, keys), options));
+        }
+      }
+    }
+    return files;
+  }
+
+  /**
+   * The run as a Java program records it.
+   *
+   * @param asBytes whether the values "a", "b" and "c" are buffers that all print alike
+   */
+  public History history(boolean asBytes) {
+    boolean wraps =
+        asBytes && run.exchanges.stream().noneMatch(it -> it.call.function().equals("append"));
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.checkNilInTransactions();
+    for (Map<String, @Nullable Object> event : Shape.events(run, style, Keys.COLUMN)) {
+      long process = (Long) Objects.requireNonNull(event.get("process"));
+      long time = (Long) Objects.requireNonNull(event.get("time"));
+      Object value = wraps ? wrapped(event.get("value")) : event.get("value");
+      switch (String.valueOf(event.get("type"))) {
+        case "invoke" ->
+            builder.invoke(
+                process,
+                String.valueOf(event.get("f")),
+                String.valueOf(event.get("key")),
+                value,
+                time);
+        case "ok" -> builder.ok(process, value, time);
+        case "fail" -> builder.fail(process, value, time);
+        default -> builder.info(process, time);
+      }
+    }
+    return builder.build();
+  }
+
+  private static @Nullable Object wrapped(@Nullable Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(Recording::wrapped).toList();
+    }
+    return value instanceof String text && text.matches("[abc]")
+        ? ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)).asReadOnlyBuffer()
+        : value;
+  }
+
+  @Override
+  public String toString() {
+    return run.model + " " + style + " seed " + seed;
+  }
+}

@@ -1,0 +1,69 @@
+package io.holdfast.checker.truth;
+
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** How a program records results. */
+enum Style {
+  /** As the type or outcome, {@code ok} or {@code fail}. */
+  STATUS(null, null),
+  /** The same, and the completion repeats the input, as in Jepsen. */
+  ECHOES(null, null),
+  BOOLEANS(true, false),
+  /** As 1 and 0. Counts, tokens and permits are bare numbers. */
+  NUMBERS(1L, 0L),
+  WORDS("ok", "failed"),
+  /** As Java's collections do: a write returns the value that it replaced. */
+  PREVIOUS(true, false);
+
+  /** A completion. */
+  record Answer(boolean isFailure, @Nullable Object value) {}
+
+  private final @Nullable Object yes;
+  private final @Nullable Object no;
+
+  Style(@Nullable Object yes, @Nullable Object no) {
+    this.yes = yes;
+    this.no = no;
+  }
+
+  @Nullable Object input(Call call) {
+    return this == NUMBERS && call.input() instanceof Map<?, ?> lock && !lock.containsKey("mode")
+        ? lock.values().iterator().next()
+        : call.input();
+  }
+
+  Answer answer(String model, Call call, Result result) {
+    Object value = result.value();
+    boolean isTrue = Boolean.TRUE.equals(value);
+    return switch (result.kind()) {
+      case READ -> ok(value);
+      case EMPTY -> new Answer(yes == null, null);
+      case TESTED -> status(call, isTrue);
+      case REFUSED -> this == PREVIOUS ? new Answer(true, null) : status(call, false);
+      case DONE -> this == PREVIOUS ? ok(value) : status(call, true);
+      case COUNTED -> this == NUMBERS || this == PREVIOUS ? ok(value) : status(call, true);
+      case CHANGED -> status(call, isTrue || yes == null || this == WORDS);
+      case ANSWERED -> this == NUMBERS ? status(call, isTrue) : ok(value);
+      case GRANTED -> ok(grant(model, Objects.requireNonNull(value)));
+    };
+  }
+
+  private Object grant(String model, Object token) {
+    if (model.equals("leased-lock")) {
+      return Map.of("token", token, "ttl", 60_000L);
+    }
+    return this == NUMBERS ? token : Map.of("token", token);
+  }
+
+  private Answer status(Call call, boolean succeeded) {
+    return yes == null
+        ? new Answer(!succeeded, this == ECHOES ? call.input() : null)
+        : ok(succeeded ? yes : no);
+  }
+
+  private static Answer ok(@Nullable Object value) {
+    return new Answer(false, value);
+  }
+}
