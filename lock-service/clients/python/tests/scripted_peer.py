@@ -29,6 +29,7 @@ class ScriptedPeer:
         self.holds = None
         self.members = []
         self.token = None
+        self.tls = None
         self.seen = []
         self._requests = queue.Queue()
         self._socket = None
@@ -70,6 +71,8 @@ class ScriptedPeer:
         with suppress(OSError):
             while True:
                 self._socket, _ = self._listener.accept()
+                if self.tls:
+                    self._socket = self.tls.wrap_socket(self._socket, server_side=True)
                 threading.Thread(target=self._serve, args=[self._socket], daemon=True).start()
 
     def _serve(self, connection):

@@ -1,6 +1,7 @@
-"""Blocks, decorators, groups, the leader loop and the exit of the process, against a real peer."""
+"""Blocks, groups, the leader loop and the exit of the process, against a real peer."""
 
 import asyncio
+import functools
 import json
 import queue
 import subprocess
@@ -150,6 +151,69 @@ class BlockTest(WithService):
             self.assertTrue(own.is_valid())
         self.assertEqual(self.client.read(self.name).holders, ())
 
+    def test_a_stack_that_was_handed_on_ends_its_own_block_on_any_thread(self):
+        slots = self.client.semaphore(self.name, 2)
+
+        def begin():
+            with ExitStack() as stack:
+                return stack.enter_context(slots), stack.pop_all()
+
+        with ThreadPoolExecutor(1) as thread:
+            (theirs, handed_on), (own, stack) = thread.submit(begin).result(), begin()
+        with stack:
+            handed_on.close()
+            self.assertEqual([theirs.is_valid(), own.is_valid()], [False, True])
+
+    def test_hooks_end_the_block_of_the_call_that_runs_them(self):
+        slots = self.client.semaphore(self.name, 2, wait=0)
+        before, after = lambda: slots.__enter__(), lambda: slots.__exit__(None, None, None)
+
+        def request():
+            lease, _ = before(), after()
+            return lease.is_valid()
+
+        with ThreadPoolExecutor(1) as thread:
+            slow = thread.submit(before).result()
+            self.assertEqual([request() for _ in range(3)], [False] * 3)
+            self.assertTrue(slow.is_valid())
+            thread.submit(after).result()
+        self.assertEqual(self.client.read(self.name).holders, ())
+
+    def test_hooks_end_the_block_of_their_own_task(self):
+        slots = self.client.semaphore(self.name, 2, wait=0)
+
+        async def before():
+            return await slots.__aenter__()
+
+        async def after():
+            await slots.__aexit__(None, None, None)
+
+        async def request():
+            lease = await before()
+            await after()
+            return lease.is_valid()
+
+        async def run():
+            slow = await before()
+            valid = [await asyncio.create_task(request()) for _ in range(3)]
+            valid.append(slow.is_valid())
+            await after()
+            return valid
+
+        self.assertEqual(asyncio.run(run()), [False, False, False, True])
+
+    def test_blocks_in_doubt_do_not_wait_for_other_blocks(self):
+        readers = self.client.lock(self.name, shared=True)
+        begin, end = lambda: readers.__enter__(), lambda: readers.__exit__(None, None, None)
+        with ThreadPoolExecutor(1) as thread:
+            slow = thread.submit(begin).result()
+            leases = [begin(), begin(), slow]
+            with self.assertLogs("holdfast"):
+                end()
+            end()
+            self.assertEqual([it.is_valid() for it in leases], [False, False, True])
+            thread.submit(end).result()
+
     def test_a_stack_may_end_in_another_task(self):
         readers = self.client.lock(self.name, shared=True)
 
@@ -161,39 +225,6 @@ class BlockTest(WithService):
                 return first.is_valid(), second.is_valid()
 
         self.assertEqual(asyncio.run(run()), (False, True))
-
-
-class DecoratorTest(WithService):
-    def test_each_call_of_a_plain_or_async_function_has_a_lease(self):
-        lock = self.client.lock(self.name)
-
-        @lock
-        def plain(number):
-            return number, lock.current().token, self.client.read(self.name).holders[0].token
-
-        @lock
-        async def asynchronous(number):
-            await asyncio.sleep(0)
-            return number, lock.current().token, lock.current().is_valid()
-
-        self.assertEqual(plain(7), (7, 1, 1))
-        self.assertEqual(asyncio.run(asynchronous(number=8)), (8, 2, True))
-        self.assertEqual((plain.__name__, self.client.read(self.name).holders), ("plain", ()))
-        self.assertRaisesRegex(RuntimeError, "outside", lock.current)
-
-    def test_a_call_that_outlasts_its_maximum_hold_time_fails(self):
-        lock = self.client.lock(self.name, max_hold=0.05)
-
-        @lock
-        def hang():
-            self.client.lock(self.name, wait=TIMEOUT).acquire().release()
-
-        self.assertRaisesRegex(holdfast.LeaseLostError, "maximum hold time", hang)
-
-    def test_work_that_would_run_after_the_release_is_refused(self):
-        lock = self.client.lock(self.name)
-        self.assertRaisesRegex(TypeError, "generator", lock, lambda: (yield))
-        self.assertRaisesRegex(TypeError, "without the lock", lock(lambda: asyncio.sleep(0)))
 
 
 class GroupTest(WithService):
@@ -287,6 +318,37 @@ class LeaderLoopTest(WithService):
         self.loop.run(self.steps.put)
         self.assertRaises(ZeroDivisionError, self.loop.run, lambda lease: 1 / 0)
         self.assertEqual((self.steps.qsize(), self.client.leader(self.name)), (1, None))
+
+    def test_work_that_fails_after_a_loss_is_elected_again(self):
+        def write(lease):
+            if lease.token == 1:
+                force_release(self.name)  # The storage may notice before the client does.
+                raise PermissionError("stale token")
+            self.steps.put(lease.token)
+
+        with self.assertLogs("holdfast") as logs:
+            self.loop.run(write)
+        self.assertEqual(self.steps.get_nowait(), 2)
+        self.assertIn("stale token", logs.output[-1])
+
+    def test_the_failure_of_a_returned_future_ends_the_loop(self):
+        with self.assertRaises(ZeroDivisionError):
+            self.loop.run(lambda lease: self.threads.submit(lambda: 1 / 0))
+
+    def test_work_that_a_timeout_has_abandoned_is_told_to_stop_and_awaited(self):
+        @functools.wraps(work := self.work)
+        def impatient(lease):
+            self.threads.submit(work, lease)
+            self.steps.get(timeout=TIMEOUT)
+            raise TimeoutError
+
+        self.assertRaises(TimeoutError, self.loop.run, impatient)
+        self.assertEqual(self.steps.get_nowait().token, 1)
+        self.assertIsNone(self.client.leader(self.name))
+
+    def test_a_coroutine_function_is_refused_by_the_blocking_loop(self):
+        self.assertRaisesRegex(TypeError, "without the lock", self.loop.run, self.work_async)
+        self.assertIsNone(self.client.leader(self.name))
 
     def test_a_refusal_that_will_not_pass_ends_the_loop(self):
         with self.client.semaphore(self.name, 2):

@@ -43,9 +43,6 @@ def cancelled():
 
 
 class KeepTest(WithService):
-    def is_held(self, name):
-        return bool(self.client.read(name).holders)
-
     def test_a_lock_is_kept_only_after_success_unless_asked_otherwise(self):
         outcomes = [
             ("returns", lambda: None, True),

@@ -310,6 +310,14 @@ class BadInputTest(unittest.TestCase):
             ):
                 client.lock("a").acquire()
 
+    def test_a_process_that_eventlet_has_patched_is_refused_by_name(self):
+        patcher = mock.Mock(is_monkey_patched=lambda module: module == "thread")
+        peer = ScriptedPeer()
+        self.addCleanup(peer.close)
+        with mock.patch.dict("sys.modules", {"eventlet.patcher": patcher}):
+            client = holdfast.Client(peer.address)
+            self.assertRaisesRegex(holdfast.RefusedError, "eventlet", client.read, "a")
+
     def test_bad_arguments_are_named(self):
         client = holdfast.Client("localhost")
         for message, attempt in {

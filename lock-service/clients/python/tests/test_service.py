@@ -27,6 +27,9 @@ class WithService(unittest.TestCase):
         self.addCleanup(client.close)
         return client
 
+    def is_held(self, name=None):
+        return bool(self.client.read(name or self.name).holders)
+
     def await_waiting(self, count):
         deadline = time.monotonic() + TIMEOUT
         while self.client.read(self.name).waiting != count:

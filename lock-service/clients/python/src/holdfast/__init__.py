@@ -9,6 +9,7 @@ from ._client import Client
 from ._errors import (
     AcquireTimeoutError,
     ClientClosedError,
+    DeadlockError,
     HoldfastError,
     LeaseLostError,
     LossReason,
@@ -25,6 +26,7 @@ __all__ = [
     "AcquireTimeoutError",
     "Client",
     "ClientClosedError",
+    "DeadlockError",
     "Holder",
     "HoldfastError",
     "Leader",

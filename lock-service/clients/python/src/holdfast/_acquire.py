@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from ._connection import Message
-from ._errors import AcquireTimeoutError, HoldfastError
+from ._errors import AcquireTimeoutError, HoldfastError, deadlock
 from ._holds import Hold, Keep, Pending, grants_in
 from ._link import CREDENTIAL_ERRORS, Call, Moment, SessionEndedError, failure
 from ._loop import first
@@ -31,6 +31,18 @@ class Terms:
     @property
     def locks(self) -> list[str]:
         return list(self.fields.get("locks") or [self.fields["lock"]])
+
+    @property
+    def names(self) -> str:
+        return ", ".join(map(repr, self.locks))
+
+    def is_excluded_by(self, held: list["Terms"]) -> bool:
+        """Whether the request must wait for as long as these are held."""
+        others = [it.fields for it in held if not set(it.locks).isdisjoint(self.locks)]
+        if "limit" in self.fields:
+            permits = sum(it.get("permits", 0) for it in [self.fields, *others])
+            return bool(permits > self.fields["limit"])
+        return bool(others) and any(it.get("mode") != "shared" for it in [self.fields, *others])
 
 
 class Acquisition:
@@ -98,9 +110,6 @@ class Acquisition:
             session.holds.give_back(grant)
         return None
 
-    def _names(self) -> str:
-        return ", ".join(map(repr, self._locks))
-
     async def _ask(self, deadline: float) -> Message | None:
         reply = await self._wait(deadline)
         if not grants_in(reply) and self._call.uncertain and not _is_final(reply):
@@ -110,9 +119,11 @@ class Acquisition:
             return reply
         if reply.get("error") == "request-too-old":
             return None  # The id of a request that waits or holds is never forgotten.
+        if reply.get("error") == "deadlock":
+            raise deadlock(reply["message"], self._terms.wait)
         if "error" in reply:
             raise failure(reply, False)
-        raise AcquireTimeoutError("busy", f"{self._names()} was not granted in time")
+        raise AcquireTimeoutError("busy", f"{self._terms.names} was not granted in time")
 
     async def _wait(self, deadline: float) -> Message:
         """The last answer or event. It is `queued` if the time to wait ended first."""
@@ -169,7 +180,7 @@ class Acquisition:
                         self._session.holds.give_back(grant)
                     break
                 except HoldfastError as error:
-                    report("the wait for %s is not withdrawn yet: %s", self._names(), error)
+                    report("the wait for %s is not withdrawn yet: %s", self._terms.names, error)
                     report = log.debug
                     await self._session.pause()
         self._session.close_number(self._number)

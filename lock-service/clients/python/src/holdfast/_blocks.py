@@ -1,51 +1,52 @@
 """Matches the end of a `with` block to its beginning, on an object that many blocks share.
 
-The thread or task says nothing: web frameworks begin and end one block on different threads of a
-pool. The stack does. A `with` statement begins and ends in one frame, and a wrapper or `ExitStack`
-is one object whose methods make both calls. Anything else is in doubt, and matches nothing.
+An `__exit__` ends the block that its caller began. The caller is the same call of a function (a
+`with` statement), the same `ExitStack`, or the same wrapper object. Failing those, it is the
+running call from which both ends were reached, as with two hooks around a request. If that leaves
+several blocks, none of them is released until all of them have ended.
+
+The thread alone says nothing: web frameworks begin and end one block on different threads of a
+pool. So an instruction that has reached both ends is a dispatcher's, and links nothing.
 """
 
-import dis
-from types import CodeType, FrameType
-from typing import Generic, NamedTuple, TypeVar
+from dataclasses import dataclass
+from types import FrameType
+from typing import Generic, TypeVar
 
-from ._threads import Process, log
+from ._frames import Frame, stack_from
+from ._threads import Process, log, running_task
 
 T = TypeVar("T")
-
-
-class _Call(NamedTuple):
-    frame: FrameType
-    site: tuple[CodeType, int]
-
-    def wrapper(self) -> object:
-        return self.frame.f_locals.get("self")
-
-    def is_left_to(self, wrapper: object) -> bool:
-        """A method that is still running may be inside a `with`, which it ends itself."""
-        instruction = dis.opname[self.frame.f_code.co_code[self.frame.f_lasti]]
-        return instruction.startswith("RETURN") and self.wrapper() is wrapper
 
 
 class Place:
     """From where `__enter__` or `__exit__` was called."""
 
     def __init__(self, frame: FrameType | None) -> None:
-        self.calls: list[_Call] = []
-        while frame:
-            self.calls.append(_Call(frame, (frame.f_code, frame.f_lasti)))
-            frame = frame.f_back
+        self.calls = stack_from(frame)
+        self.task = running_task()
 
-    def beginning_among(self, places: list["Place"]) -> "Place | None":
-        """The latest of this frame, or the only one of this wrapper.
+    def beginnings_among(self, places: list["Place"]) -> list["Place"]:
+        """The places at which the block that ends here may have begun."""
+        if own := self._of_same_caller(places):
+            return [own]
+        places = [it for it in places if not it.is_ended_by_its_caller()] or places
+        running = {it.frame: it for it in self.calls}
+        places = [it for it in places if it._is_enclosed(running)] or places
+        return [it for it in places if self.task and it.task == self.task] or places
+
+    def is_ended_by_its_caller(self) -> bool:
+        return any(it.exit_stack is not None or it.is_entering() for it in self.calls[:1])
+
+    def _of_same_caller(self, places: list["Place"]) -> "Place | None":
+        """The latest of this frame or stack, or the only one of this wrapper.
 
         Among several of one wrapper, its callers decide in the same way.
         """
         for depth, end in enumerate(self.calls):
             places = [it for it in places if depth < len(it.calls)]
-            # One instruction that makes both calls belongs to a thread pool or an event loop.
-            places = [it for it in places if it.calls[depth].site != end.site]
-            if own := [it for it in places if it.calls[depth].frame is end.frame]:
+            places = [it for it in places if not it.calls[depth].has_site_of(end)]
+            if own := [it for it in places if it.calls[depth].is_continued_by(end)]:
                 return own[-1]
             if (wrapper := end.wrapper()) is None:
                 break
@@ -54,37 +55,57 @@ class Place:
                 return places[0] if places else None
         return None
 
+    def _is_enclosed(self, running: dict[FrameType, Frame]) -> bool:
+        """Whether the innermost call that has run ever since has gone on to another instruction."""
+        for then in self.calls:
+            if now := running.get(then.frame):
+                return not then.has_site_of(now)
+        return False
+
+
+@dataclass
+class _Doubt:
+    """So many of these blocks have ended."""
+
+    places: set[Place]
+    ends: int = 1
+
 
 class Blocks(Generic[T]):
     """The open blocks and their leases. Safe for all threads."""
 
     def __init__(self) -> None:
         self._open: dict[Place, T] = {}
-        self._unmatched_ends = 0
+        self._doubts: list[_Doubt] = []
 
     def begin(self, place: Place, lease: T) -> None:
         with Process.guard:
             self._open[place] = lease
 
     def end(self, place: Place) -> tuple[list[T], list[T]]:
-        """The leases to release, and the others that may be this block's.
-
-        An end that matches no beginning releases nothing until all open blocks have ended.
-        """
+        """The leases to release, and the others that may be this block's."""
         with Process.guard:
             if not self._open:
                 raise RuntimeError("the lock is not in a block")
-            beginning = place.beginning_among(list(self._open))
-            due = [self._open.pop(beginning)] if beginning else []
-            self._unmatched_ends += not beginning
-            if self._unmatched_ends >= len(self._open):
-                due += self._open.values()
-                self._open.clear()
-                self._unmatched_ends = 0
-            possible = [] if beginning else list(self._open.values())
+            beginnings = place.beginnings_among(list(self._open))
+            due = [self._open.pop(it) for it in self._certainly_ended(beginnings)]
+            possible = [self._open[it] for it in beginnings if it in self._open]
         if possible:
             log.warning(
-                "cannot tell which block has ended, so its lease is kept until the others end;"
-                " use a `with` statement, or `acquire` and `release`"
+                "cannot tell which of %d blocks has ended, so their leases are kept until all have;"
+                " use a `with` statement, an ExitStack, or `acquire` and `release`",
+                len(possible),
             )
         return due, possible
+
+    def _certainly_ended(self, beginnings: list[Place]) -> set[Place]:
+        doubt = _Doubt(set(beginnings))
+        for other in [it for it in self._doubts if not it.places.isdisjoint(beginnings)]:
+            self._doubts.remove(other)
+            doubt = _Doubt(doubt.places | other.places, doubt.ends + other.ends)
+        if doubt.ends >= len(doubt.places):
+            return doubt.places
+        ended = set(beginnings) if len(beginnings) == 1 else set()
+        if doubt.ends > len(ended):
+            self._doubts.append(_Doubt(doubt.places - ended, doubt.ends - len(ended)))
+        return ended

@@ -19,6 +19,7 @@ from ._leader import LeaderLoop
 from ._link import Link, Settings
 from ._lock import Lock, LockGroup
 from ._loop import Job
+from ._names import Names
 from ._reads import Leader, LockInfo, Observation
 from ._threads import Callback, Process, closed, refuse_eventlet, wait_async
 
@@ -88,7 +89,7 @@ class Client:
 
     def lock(
         self,
-        name: str,
+        name: str | Callable[..., str],
         *,
         wait: float | None = None,
         shared: bool = False,
@@ -99,6 +100,8 @@ class Client:
     ) -> Lock:
         """An exclusive lock, or one that `shared` holders have together.
 
+        For a decorator, `name` may be a function, which gets the arguments of each call.
+
         An acquire waits for `wait` seconds, then raises AcquireTimeoutError: 0 tries once, None
         has no bound. `owner` is a label for people. After `max_hold` seconds the lease is lost and
         the lock is released, even if the work or the process hangs.
@@ -107,27 +110,30 @@ class Client:
         process exits; with `keep_after_failure`, also after work that has raised. With `wait=0`,
         a job that every host starts then runs once per period.
         """
-        fields = {"lock": _arguments.name(name), "mode": "shared" if shared else "exclusive"}
+        fields = {"mode": "shared" if shared else "exclusive"}
         keep = _keep(keep_for, keep_after_failure)
-        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep))
+        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep), Names([name]))
 
     def locks(
         self,
-        *names: str,
+        *names: str | Callable[..., str | Iterable[str]],
         wait: float | None = None,
         owner: str | None = None,
         max_hold: float | None = None,
         keep_for: float | None = None,
         keep_after_failure: bool = False,
     ) -> LockGroup:
-        """Several exclusive locks, all or nothing. None is held during the wait."""
-        fields = {"locks": _arguments.names(names)}
-        keep = _keep(keep_for, keep_after_failure)
-        return LockGroup(self._engine, _terms(fields, wait, owner, max_hold, keep))
+        """Several exclusive locks, all or nothing. A repeated name counts once.
+
+        While it waits it holds none of the locks, but later requests queue behind it. A function
+        among `names` may return one name or several. Otherwise as `lock`.
+        """
+        terms = _terms({}, wait, owner, max_hold, _keep(keep_for, keep_after_failure))
+        return LockGroup(self._engine, terms, Names(names, is_group=True))
 
     def semaphore(
         self,
-        name: str,
+        name: str | Callable[..., str],
         limit: int,
         *,
         permits: int = 1,
@@ -141,22 +147,17 @@ class Client:
         _arguments.count(
             "permits", permits, _arguments.count("limit", limit, _arguments.PERMITS_MAX)
         )
-        fields = {
-            "lock": _arguments.name(name),
-            "mode": "semaphore",
-            "limit": limit,
-            "permits": permits,
-        }
+        fields = {"mode": "semaphore", "limit": limit, "permits": permits}
         keep = _keep(keep_for, keep_after_failure)
-        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep))
+        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep), Names([name]))
 
     def campaign(
         self, name: str, value: str, *, wait: float | None = None, max_hold: float | None = None
     ) -> Lock:
         """The leadership of an election: an exclusive lock whose holder publishes `value`."""
         _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
-        fields = {"lock": _arguments.name(name)}
-        return Lock(self._engine, _terms(fields, wait, None, max_hold, Keep(), value))
+        terms = _terms({}, wait, None, max_hold, Keep(), value)
+        return Lock(self._engine, terms, Names([_arguments.name(name)]))
 
     def leader_loop(self, name: str, value: str) -> LeaderLoop:
         """A loop that runs work whenever this client wins the election."""

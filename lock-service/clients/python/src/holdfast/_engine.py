@@ -143,7 +143,9 @@ class Engine:
                 if reply.get("error") not in (None, "not-holder"):
                     raise failure(reply, False)
             except HoldfastError as error:
-                log.warning("%r may not be kept, so its job may run again: %s", fields["lock"], error)
+                log.warning(
+                    "%r may not be kept, so its job may run again: %s", fields["lock"], error
+                )
                 raise
 
 

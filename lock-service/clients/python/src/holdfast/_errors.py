@@ -1,5 +1,6 @@
 """The exceptions of the client."""
 
+import math
 from typing import Literal
 
 LossReason = Literal["expired", "session-ended", "revoked", "hold-expired", "closed", "forked"]
@@ -31,6 +32,21 @@ class RefusedError(HoldfastError):
 
 class AcquireTimeoutError(RefusedError):
     """The lock was not granted within the time to wait. `code` is `busy`."""
+
+
+class DeadlockError(RefusedError):
+    """A nested block would wait for itself, or for a holder that waits for it.
+
+    `code` is `deadlock`. If the wait is bounded, the error is also an AcquireTimeoutError.
+    """
+
+
+class _BoundedDeadlockError(DeadlockError, AcquireTimeoutError):
+    """Reaches the handler of the timeout in which the wait would have ended."""
+
+
+def deadlock(message: str, wait: float) -> DeadlockError:
+    return (DeadlockError if wait == math.inf else _BoundedDeadlockError)("deadlock", message)
 
 
 class UnavailableError(RefusedError):

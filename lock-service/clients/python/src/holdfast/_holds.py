@@ -61,12 +61,14 @@ class Hold:
     keep: Keep = field(default_factory=Keep)
     released: bool = False
     kept_for: float = 0
-    """The seconds that the application has asked for with its release."""
-    gone: bool = False
-    """Whether the service has confirmed its end."""
+    """The seconds for which the lock stays taken after the release."""
+    gone: Outcome[None] = field(default_factory=Outcome)
+    """Set when the release is confirmed, or the session has ended."""
     at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
     ended: Outcome[LossReason | None] = field(default_factory=Outcome)
     """The reason of the loss, or None after a release."""
+    late_loss: LossReason | None = None
+    """A loss between a leader's resignation and its release."""
     client: object = None
     """Keeps the client from being collected, and so closed, while the lock is held."""
 
@@ -85,10 +87,14 @@ class Hold:
     def loss(self) -> LossReason | None:
         """By the clock, even if no timer has noticed yet."""
         if self.ended.done():
-            return self.ended.value()
+            return self.ended.value() or self.late_loss
         if not self.session.remaining():
             return self.session.loss
         return None if self.allowed() else "hold-expired"
+
+    def end(self, reason: LossReason | None) -> None:
+        self.late_loss = self.late_loss or reason
+        self.ended.set(reason)
 
     def release_fields(self) -> Message:
         """A lost lease keeps nothing."""
@@ -148,7 +154,9 @@ class Holds:
 
     def end_all(self, reason: LossReason) -> None:
         while self.leases:
-            self.leases.popitem()[1].ended.set(reason)
+            _, hold = self.leases.popitem()
+            hold.end(reason)
+            hold.gone.set(None)
 
     def lose(self, grant: Grant, reason: LossReason = "revoked") -> None:
         """A hold has ended, or may have. Keep-alives list a loss until it is released."""
@@ -178,7 +186,7 @@ class Holds:
                 current = await self._is_current(grant)
                 if current is None and grant in self.leases:
                     # The hold may stand, and its work may run: only the application releases it.
-                    self.leases[grant].ended.set("revoked")
+                    self.leases[grant].end("revoked")
                 elif current is False:
                     self.lose(grant)
 
@@ -195,7 +203,7 @@ class Holds:
     def give_back(self, grant: Grant, reason: LossReason | None = None) -> None:
         """Ends the lease, if there is one, and releases the hold in the background."""
         if hold := self.leases.pop(grant, None):
-            hold.ended.set(reason)
+            hold.end(reason)
         if grant not in self._releases and not self._session.ended.done():
             if hold:
                 self._releasing[grant] = hold
@@ -232,7 +240,7 @@ class Holds:
         finally:
             del self._releases[grant]
             if hold := self._releasing.pop(grant, None):
-                hold.gone = True
+                hold.gone.set(None)
             reason = self._lost_during_release.pop(grant, None)
         return LeaseLostError(grant.lock, reason) if error and reason else error
 

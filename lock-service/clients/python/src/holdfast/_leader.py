@@ -2,12 +2,17 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator
+from concurrent.futures import Future
 from contextlib import contextmanager
+from typing import NoReturn
 
 from . import _arguments
+from ._cover import Cover
 from ._errors import ClientClosedError, HoldfastError, LeaseLostError, RefusedError
+from ._guard import Guard
 from ._lease import Lease
-from ._lock import Lock, finished
+from ._lock import Lock
+from ._results import refuse_unstarted
 from ._threads import Outcome, log, wait, wait_async
 
 RETRY_SECONDS = 1.0
@@ -24,36 +29,34 @@ class LeaderLoop:
     def run(self, work: Callable[[Lease], object]) -> None:
         """Calls `work` after each election. It must return when its lease ends.
 
+        The leadership lasts until the work's code has ended, as with the decorator of a `Lock`.
         The loop ends after `stop`, when the client is closed, and when `work` raises an exception
-        or returns while it still leads.
+        or returns while it still leads. An exception after a loss is only logged.
         """
         _arguments.callback("work", work)
+        guard = Guard(self, work)
         while self._goes_on():
             try:
                 lease = self._campaign._granted(self._campaign._acquiring().run(self._stop))
             except HoldfastError as error:
                 wait(self._stop, timeout=self._pause_after(error))
                 continue
-            with self._term(lease):
-                with lease:
-                    if lease.is_valid():
-                        finished(work, work(lease))
+            with self._term(lease) as term:
+                term.run(guard, work)
                 return
 
     async def run_async(self, work: Callable[[Lease], Awaitable[object]]) -> None:
         """As `run`, but `work` is cancelled when its lease ends. Cancel the call to stop."""
         _arguments.callback("work", work)
+        guard = Guard(self, work, awaits_result=True)
         while self._goes_on():
             try:
                 holds = await self._campaign._acquiring().run_async(self._stop)
             except HoldfastError as error:
                 await wait_async(self._stop, timeout=self._pause_after(error))
                 continue
-            lease = self._campaign._granted(holds)
-            with self._term(lease):
-                async with lease:
-                    if lease.is_valid():
-                        await _while_valid(lease, work(lease))
+            with self._term(self._campaign._granted(holds)) as term:
+                await term.run_async(guard, work)
                 return
 
     def stop(self) -> None:
@@ -78,29 +81,94 @@ class LeaderLoop:
         return RETRY_SECONDS
 
     @contextmanager
-    def _term(self, lease: Lease) -> Iterator[None]:
-        """Suppresses the errors that report the loss of the leadership."""
+    def _term(self, lease: Lease) -> Iterator["_Term"]:
+        """Suppresses the errors of work that has lost the leadership."""
+        term = _Term(lease, Cover(lease, self._campaign._terms))
         try:
             with self._stop.subscribed(lease._resign):
-                yield
-        except LeaseLostError as error:
-            if error.lock != lease.lock:
-                raise
-            if error.reason != "closed":
-                log.warning("%s; campaigning again", error)
-        except ClientClosedError:
-            if lease._loop.is_usable():
+                yield term
+        except Exception as error:
+            if isinstance(error, LeaseLostError) and error.lock == lease.lock:
+                if error.reason != "closed":
+                    log.warning("%s; campaigning again", error)
+            elif not lease._loop.is_usable():
+                if not isinstance(error, ClientClosedError):
+                    raise
+            elif term.cover.lost:
+                log.warning("the deposed leader of %r has failed", lease.lock, exc_info=True)
+            else:
                 raise
 
 
-async def _while_valid(lease: Lease, work: Awaitable[object]) -> None:
-    working = asyncio.ensure_future(work)
-    ended = asyncio.ensure_future(lease.wait_ended_async())
-    try:
-        await asyncio.wait([working, ended], return_when=asyncio.FIRST_COMPLETED)
-    finally:
-        ended.cancel()
-        working.cancel()
-        await asyncio.wait([working])  # Its clean-up runs before the release.
-    if not working.cancelled():
-        working.result()
+class _Term:
+    """The work between one election and the release."""
+
+    def __init__(self, lease: Lease, cover: Cover) -> None:
+        self._lease = lease
+        self.cover = cover
+
+    def run(self, guard: Guard, work: Callable[[Lease], object]) -> None:
+        lease, cover = self._lease, self.cover
+        try:
+            if lease.is_valid():
+                result = guard.call(self, cover, work, lease)
+                refuse_unstarted(work, result)
+                wait(cover.others_ended())
+                if isinstance(result, Future) and not result.cancelled():
+                    result.result()
+        except BaseException:
+            lease._resign()  # Tells the work that a wrapper has left running.
+            try:
+                wait(cover.others_ended())
+            finally:
+                cover.first.end_and_wait(failed=True, raised=True)
+            raise
+        cover.first.end_and_wait(failed=False, raised=False)
+
+    async def run_async(self, guard: Guard, work: Callable[[Lease], Awaitable[object]]) -> None:
+        lease, cover = self._lease, self.cover
+        try:
+            if lease.is_valid():
+                await self._while_valid(guard.call(self, cover, work, lease))
+                await wait_async(cover.others_ended())
+        except BaseException:
+            lease._resign()
+            try:
+                await _despite_cancellation(cover.others_ended())
+            finally:
+                await cover.first.end_and_wait_async(failed=True, raised=True)
+            raise
+        await cover.first.end_and_wait_async(failed=False, raised=False)
+
+    async def _while_valid(self, work: Awaitable[object]) -> None:
+        working = asyncio.ensure_future(work)
+        finished: Outcome[None] = Outcome()
+        working.add_done_callback(lambda _: finished.set(None))
+        try:
+            await wait_async(finished, *self._lease._ends())
+        finally:
+            working.cancel()
+            await _despite_cancellation(finished)  # Its clean-up runs before the release.
+        if working.cancelled():
+            self._lease._resign()
+        else:
+            working.result()
+
+    def _cover(self, claim: object) -> NoReturn:
+        message = f"the work of {self._lease.lock!r} is not run: its wrapper has ended the term"
+        log.warning("%s", message)
+        raise RuntimeError(message)
+
+    _cover_async = _cover
+
+
+async def _despite_cancellation(outcome: Outcome[None]) -> None:
+    """Waits for the outcome, and only then raises a cancellation."""
+    cancellation = None
+    while not outcome.done():
+        try:
+            await wait_async(outcome)
+        except asyncio.CancelledError as error:
+            cancellation = error
+    if cancellation:
+        raise cancellation

@@ -123,14 +123,26 @@ class Holding:
 
     def _resign(self) -> None:
         """Ends the lease for its user. The lock stays taken until `release`."""
-        for ended in self._ends():
-            ended.set(None)
+        for hold in self._holds:
+            hold.ended.set(hold.loss())
 
-    def _mark_released(self, keep_for: float) -> None:
+    def _give_back(self, keep_for: float) -> None:
+        """As `release`, without waiting for the confirmation."""
+        self._refuse_if_inherited()
+        holds = [hold for hold in self._holds if not hold.released]
+        self._mark_released(keep_for)
+        self._loop.post(partial(give_back, holds))
+        self._refuse_if_lost()
+
+    def _keep_at_close(self, keep_for: float) -> None:
         for hold in self._holds:
             if not hold.released:
                 hold.kept_for = keep_for
-                hold.released = True
+
+    def _mark_released(self, keep_for: float) -> None:
+        self._keep_at_close(keep_for)
+        for hold in self._holds:
+            hold.released = True
 
     @contextmanager
     def _releasing(self, keep_for: float | None) -> Iterator[Job[None]]:
@@ -207,6 +219,12 @@ class LeaseGroup(Holding):
 
     def __iter__(self) -> Iterator[Lease]:
         return iter(self._leases.values())
+
+
+def give_back(holds: list[Hold]) -> None:
+    """On the client's loop."""
+    for hold in holds:
+        hold.session.holds.give_back(hold.grant, hold.loss())
 
 
 def is_failure(kind: type[BaseException] | None, error: object = None, *_: object) -> bool:

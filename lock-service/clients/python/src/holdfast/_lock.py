@@ -1,27 +1,28 @@
 """What the application waits for."""
 
 import functools
-import inspect
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import AsyncExitStack, ExitStack, contextmanager
-from contextvars import ContextVar
+from dataclasses import replace
 from typing import Any, Generic, TypeVar, cast
 
 from . import _arguments
 from ._acquire import Terms
 from ._blocks import Blocks, Place
+from ._cover import Cover, Part
 from ._engine import Engine
+from ._errors import RefusedError
+from ._guard import Guard, current_lease
 from ._holds import Hold
-from ._lease import Holding, Lease, LeaseGroup, end_of_block
+from ._lease import Holding, Lease, LeaseGroup, end_of_block, give_back
 from ._loop import Job
+from ._names import Names
+from ._waiter import Claim
+from ._wrappers import Kind, kind_of
 
 H = TypeVar("H", bound=Holding)
 F = TypeVar("F", bound=Callable[..., Any])
-
-_decorated_calls: ContextVar[tuple[tuple[object, Holding], ...]] = ContextVar(
-    "holdfast", default=()
-)
 
 
 class Acquirable(Generic[H]):
@@ -29,23 +30,37 @@ class Acquirable(Generic[H]):
 
     _holding: Callable[[list[Hold]], H]
 
-    def __init__(self, engine: Callable[[], Engine], terms: Terms) -> None:
+    def __init__(self, engine: Callable[[], Engine], terms: Terms, names: Names) -> None:
+        """`terms` lack the names."""
         self._engine = engine
-        self._terms = terms
-        self._blocks: Blocks[H] = Blocks()
+        self._unnamed = terms
+        self._names = names
+        self._named = None
+        if names.fields:
+            self._named = replace(terms, fields=terms.fields | names.fields)
+        self._blocks: Blocks[tuple[H, Claim]] = Blocks()
+
+    @property
+    def _terms(self) -> Terms:
+        if self._named is None:
+            raise TypeError(
+                "a lock whose name is a function of a call's arguments can only be a decorator"
+            )
+        return self._named
 
     def acquire(self) -> H:
         """Waits for a lease that the caller must release. An interrupt withdraws the wait."""
-        return self._granted(self._acquiring().run())
+        return self._acquire(Claim([]))
 
     async def acquire_async(self) -> H:
         """As `acquire`. A cancellation withdraws the wait."""
-        return self._granted(await self._acquiring().run_async())
+        return await self._acquire_async(Claim([]))
 
     def __enter__(self) -> H:
         place = Place(sys._getframe().f_back)
-        lease = self.acquire()
-        self._blocks.begin(place, lease)
+        claim = Claim(place.calls)
+        lease = self._acquire(claim)
+        self._blocks.begin(place, (lease, claim))
         return lease
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
@@ -53,14 +68,16 @@ class Acquirable(Generic[H]):
             return
         due, possible = self._blocks.end(Place(sys._getframe().f_back))
         with ExitStack() as releases:
-            for lease in due:
+            for lease, claim in due:
+                claim.leave()
                 releases.callback(lease.__exit__, kind, *details)
-            _report_loss(possible, kind)
+            _report_loss([lease for lease, _ in possible], kind)
 
     async def __aenter__(self) -> H:
         place = Place(sys._getframe().f_back)
-        lease = await self.acquire_async()
-        self._blocks.begin(place, lease)
+        claim = Claim(place.calls)
+        lease = await self._acquire_async(claim)
+        self._blocks.begin(place, (lease, claim))
         return lease
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
@@ -68,46 +85,71 @@ class Acquirable(Generic[H]):
             return
         due, possible = self._blocks.end(Place(sys._getframe().f_back))
         async with AsyncExitStack() as releases:
-            for lease in due:
+            for lease, claim in due:
+                claim.leave()
                 releases.push_async_callback(lease.__aexit__, kind, *details)
-            _report_loss(possible, kind)
+            _report_loss([lease for lease, _ in possible], kind)
 
     def __call__(self, function: F) -> F:
-        """Decorates a plain or `async` function, so that each call is a block."""
+        """Decorates a plain or `async` function: each call holds the lock until its code has ended.
+
+        That includes a future or thread that it returns, and holds in whichever thread or task the
+        decorators below this one run it, even after they have given up waiting.
+        """
         _arguments.callback("function", function)
-        if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+        kind = kind_of(function)
+        if kind in (Kind.GENERATOR, Kind.ASYNC_GENERATOR):
             raise TypeError(f"cannot decorate the generator {function!r}; use `with` inside it")
+        self._names.warn_of_templates(function)
+        guard = Guard(self, function)
 
         def plain(*arguments: object, **options: object) -> object:
-            with self.acquire() as lease, self._making_current(lease):
-                return finished(function, function(*arguments, **options))
+            lock = self._of_call(arguments, options)
+            return guard.call(lock, None, function, *arguments, **options)
 
         async def asynchronous(*arguments: object, **options: object) -> object:
-            async with await self.acquire_async() as lease:
-                with self._making_current(lease):
-                    return await function(*arguments, **options)
+            lock = self._of_call(arguments, options)
+            return await guard.call(lock, None, function, *arguments, **options)
 
-        wrapper = asynchronous if inspect.iscoroutinefunction(function) else plain
+        wrapper = asynchronous if kind is Kind.COROUTINE else plain
         return cast(F, functools.wraps(function)(wrapper))
 
     def current(self) -> H:
         """The lease of the running call of a function that this object decorates."""
-        for lock, lease in _decorated_calls.get():
-            if lock is self:
-                return cast(H, lease)
+        if lease := current_lease(self):
+            return cast(H, lease)
         raise RuntimeError("current() is called outside a function that this lock decorates")
 
-    @contextmanager
-    def _making_current(self, lease: H) -> Iterator[None]:
-        previous = _decorated_calls.set(((self, lease), *_decorated_calls.get()))
-        try:
-            yield
-        finally:
-            _decorated_calls.reset(previous)
+    def _of_call(
+        self, arguments: tuple[object, ...], options: dict[str, object]
+    ) -> "Acquirable[H]":
+        names = self._names.of_call(arguments, options)
+        return self if names is self._names else type(self)(self._engine, self._unnamed, names)
 
-    def _acquiring(self) -> Job[list[Hold]]:
-        engine = self._engine()
-        return Job(engine.loop, functools.partial(engine.acquire, self._terms), undo=_give_back)
+    def _cover(self, claim: Claim) -> Cover:
+        return Cover(self._acquire(claim), self._terms)
+
+    async def _cover_async(self, claim: Claim) -> Cover:
+        return Cover(await self._acquire_async(claim), self._terms)
+
+    def _acquire(self, claim: Claim) -> H:
+        with _claiming(claim):
+            Part.refuse_to_block_loop(self._terms)
+            holds = self._acquiring(claim.waiter).run()
+        claim.holds = [hold.gone for hold in holds]
+        return self._granted(holds)
+
+    async def _acquire_async(self, claim: Claim) -> H:
+        with _claiming(claim):
+            holds = await self._acquiring(claim.waiter).run_async()
+        claim.holds = [hold.gone for hold in holds]
+        return self._granted(holds)
+
+    def _acquiring(self, waiter: str | None = None) -> Job[list[Hold]]:
+        terms, engine = self._terms, self._engine()
+        if waiter:
+            terms = replace(terms, fields=terms.fields | {"waiter": waiter})
+        return Job(engine.loop, functools.partial(engine.acquire, terms), undo=give_back)
 
     def _granted(self, holds: list[Hold]) -> H:
         for hold in holds:
@@ -132,18 +174,15 @@ class LockGroup(Acquirable[LeaseGroup]):
     _holding = LeaseGroup
 
 
-def finished(function: object, result: object) -> object:
-    """Refuses a result whose work would begin only after the release."""
-    if inspect.iscoroutine(result):
-        result.close()
-    elif not inspect.isgenerator(result) and not inspect.isasyncgen(result):
-        return result
-    raise TypeError(f"{function!r} returned {result!r}, which would run without the lock")
-
-
-def _give_back(holds: list[Hold]) -> None:
-    for hold in holds:
-        hold.session.holds.give_back(hold.grant)
+@contextmanager
+def _claiming(claim: Claim) -> Iterator[None]:
+    try:
+        yield
+    except BaseException as error:
+        claim.leave()
+        if isinstance(error, RefusedError):  # Any other request may still wait, or be granted.
+            claim.holds = []
+        raise
 
 
 def _report_loss(leases: list[H], kind: type[BaseException] | None) -> None:

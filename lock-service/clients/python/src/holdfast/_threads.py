@@ -14,6 +14,7 @@ import os
 import sys
 import threading
 import time
+import weakref
 from _queue import Empty, SimpleQueue
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import ExitStack, contextmanager, suppress
@@ -173,6 +174,12 @@ def running_loop() -> asyncio.AbstractEventLoop | None:
         return asyncio.get_running_loop()
     except RuntimeError:
         return None
+
+
+def running_task() -> object:
+    """A value that is equal within one task, and None outside of tasks."""
+    task = asyncio.current_task(loop) if (loop := running_loop()) else None
+    return None if task is None else weakref.ref(task)
 
 
 _callback_tasks: set["asyncio.Task[Any]"] = set()

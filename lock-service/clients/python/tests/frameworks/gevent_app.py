@@ -22,6 +22,32 @@ with client.lock(NAME + "/busy"):
     while client.read(NAME + "/busy").waiting:
         pass
 
+
+def nested(first, second):
+    with client.lock(NAME + first):
+        while not client.read(NAME + second).holders:
+            pass
+        try:
+            with client.lock(NAME + second):
+                return "granted"
+        except holdfast.DeadlockError:
+            return "deadlock"
+
+
+crossing = [gevent.spawn(nested, "/a", "/b"), gevent.spawn(nested, "/b", "/a")]
+assert sorted(it.get(timeout=60) for it in crossing) == ["deadlock", "granted"]
+
+with client.lock(NAME + "/around"):
+    gevent.joinall(
+        [gevent.spawn(client.lock(NAME + "/a")(gevent.sleep)) for _ in range(9)], 60, True
+    )
+
+may_end = AsyncResult()
+client.lock(NAME + "/spawned")(lambda: gevent.spawn(may_end.get))()
+assert client.read(NAME + "/spawned").holders
+may_end.set()
+client.lock(NAME + "/spawned", wait=60).acquire().release()
+
 with holdfast.Client(ENDPOINTS, ttl=6, timeout=60) as second:
     lease = second.lock(NAME + "/computing").acquire()
     for _ in range(2):  # Without a yield to gevent, until the lease has been renewed twice.

@@ -1,0 +1,137 @@
+"""A lease that lasts until the last part of a call has ended, in whichever thread or task."""
+
+import asyncio
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import ClassVar
+
+from ._acquire import Terms
+from ._errors import LeaseLostError, deadlock
+from ._lease import Holding, end_of_block
+from ._threads import Outcome, Process, log, running_loop, wait, wait_async
+
+
+class Cover:
+    """Counts the running parts of a call. The part that ends last releases the lease."""
+
+    def __init__(self, lease: Holding, terms: Terms) -> None:
+        self.lease = lease
+        self.terms = terms
+        self.lost = False
+        self.function_failed: bool | None = None
+        """None until the application's own function has begun."""
+        self.is_deferred = False
+        """Whether a wrapper has returned something that will run the function."""
+        self.first = Part(self)
+        self._parts = 1
+        self._alone: Outcome[None] = Outcome()
+
+    def join(self) -> "Part | None":
+        """None if the last part has ended."""
+        with Process.guard:
+            if not self._parts:
+                return None
+            self._parts += 1
+        return Part(self)
+
+    def leave(self) -> bool:
+        """Whether this was the last part."""
+        with Process.guard:
+            self._parts -= 1
+            left, alone = self._parts, self._alone
+        if left == 1:
+            alone.set(None)
+        return not left
+
+    def others_ended(self) -> Outcome[None]:
+        """For the first part: set when no other part is running."""
+        with Process.guard:
+            self._alone = Outcome()
+            if self._parts == 1:
+                self._alone.set(None)
+            return self._alone
+
+    def wait_released(self) -> None:
+        """So that the next acquire does not find the lock busy with this hold."""
+        for hold in self.lease._holds:
+            wait(hold.gone, timeout=hold.session.link.settings.timeout)
+
+    async def wait_released_async(self) -> None:
+        for hold in self.lease._holds:
+            await wait_async(hold.gone, timeout=hold.session.link.settings.timeout)
+
+    def keep_for(self, last_failed: bool) -> float:
+        if self.function_failed is not None:
+            return self.terms.keep.after(self.function_failed or last_failed)
+        if self.terms.keep.seconds and not (last_failed or self.is_deferred):
+            log.warning(
+                "%s is not kept: a wrapper has returned without running the function in this"
+                " process; put the lock's decorator below it",
+                self.terms.names,
+            )
+        return 0
+
+
+class Part:
+    """A running function, or the work that it has returned. One `end` method is called once."""
+
+    _on_loops: ClassVar[dict["Part", asyncio.AbstractEventLoop]] = {}
+
+    def __init__(self, cover: Cover) -> None:
+        self.cover = cover
+        self.is_function = False
+        """Whether it is the application's own function, as opposed to a wrapper."""
+        self.needs_outcome = bool(cover.terms.keep.seconds)
+
+    def ends_on(self, loop: asyncio.AbstractEventLoop) -> None:
+        self._on_loops[self] = loop
+
+    def end(self, failed: bool) -> None:
+        """Does not wait for the release."""
+        if self._is_last(failed):
+            with self._releasing(report=False):
+                self.cover.lease._give_back(self.cover.keep_for(failed))
+
+    def end_and_wait(self, failed: bool, raised: bool) -> None:
+        """Raises LeaseLostError for a lost lease, unless the part itself has `raised`."""
+        if self._is_last(failed):
+            with self._releasing(report=not raised):
+                self.cover.lease.release(keep_for=self.cover.keep_for(failed))
+        elif self is self.cover.first and not raised:
+            self.cover.lease._refuse_if_lost()
+
+    async def end_and_wait_async(self, failed: bool, raised: bool) -> None:
+        if self._is_last(failed):
+            with self._releasing(report=not raised):
+                await self.cover.lease.release_async(keep_for=self.cover.keep_for(failed))
+        elif self is self.cover.first and not raised:
+            self.cover.lease._refuse_if_lost()
+
+    def _is_last(self, failed: bool) -> bool:
+        self._on_loops.pop(self, None)
+        if self.is_function and failed:
+            self.cover.function_failed = True
+        if self.is_function:  # The client may be closed before the last part has noticed its end.
+            self.cover.lease._keep_at_close(self.cover.keep_for(failed))
+        return self.cover.leave()
+
+    @contextmanager
+    def _releasing(self, report: bool) -> Iterator[None]:
+        with end_of_block(failed=not report):
+            try:
+                yield
+            except LeaseLostError:
+                self.cover.lost = True
+                raise
+
+    @classmethod
+    def refuse_to_block_loop(cls, terms: Terms) -> None:
+        """A blocking acquire cannot wait for a future that only its own thread can complete."""
+        if cls._on_loops and terms.wait and (loop := running_loop()):
+            covers = {it.cover for it, on in cls._on_loops.copy().items() if on is loop}
+            if terms.is_excluded_by([it.terms for it in covers if it.lease.is_valid()]):
+                raise deadlock(
+                    f"{terms.names} is held for a future of the event loop that this call would"
+                    " block; decorate an `async def` function, or use `async with`",
+                    terms.wait,
+                )

@@ -1,0 +1,239 @@
+"""Runs a function under a lock until its own code has ended.
+
+The function, and each wrapper around it, is a part of the call: it joins the call's lease when it
+begins, in whichever thread or task, and so does the future or thread that it returns. A part that
+begins after all others have ended acquires the lock again.
+"""
+
+import asyncio
+import sys
+from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
+from concurrent.futures import Future
+from contextlib import contextmanager
+from contextvars import ContextVar
+from functools import partial
+from types import FrameType
+from typing import Any, Protocol, cast
+
+from . import _results
+from ._cover import Cover, Part
+from ._frames import stack_from
+from ._lease import Holding, is_failure
+from ._threads import log, running_loop
+from ._waiter import Claim
+from ._wrappers import Function, Kind, intercepted, kind_of, layers
+
+_ASYNC_KINDS = {Kind.COROUTINE, Kind.ASYNC_GENERATOR}
+
+_running: ContextVar[tuple[tuple["Guard", Cover], ...]] = ContextVar("holdfast", default=())
+
+
+class Source(Protocol):
+    """Acquires the lock of one call."""
+
+    def _cover(self, claim: Claim) -> Cover: ...
+
+    def _cover_async(self, claim: Claim) -> Awaitable[Cover]: ...
+
+
+def current_lease(lock: object) -> Holding | None:
+    return next((cover.lease for guard, cover in _running.get() if guard.lock is lock), None)
+
+
+class Guard:
+    """What all calls of one guarded function share."""
+
+    def __init__(self, lock: object, function: Function, awaits_result: bool = False) -> None:
+        self.lock = lock
+        self.awaits_result = awaits_result
+        self._has_warned = False
+        *_, innermost = layers(function)
+        if hasattr(innermost, "__wrapped__"):
+            log.warning(
+                "cannot see through the wrapper %r: the lock does not cover work that outlasts its"
+                " call; put the lock's decorator below it",
+                innermost,
+            )
+
+    def call(
+        self,
+        source: Source,
+        cover: Cover | None,
+        function: Function,
+        /,
+        *arguments: object,
+        **options: object,
+    ) -> Any:
+        """Calls a layer of the function. `cover` is that of the layer around it."""
+        layer = _Layer(self, source, cover, function, arguments, options)
+        return _RUNNERS[kind_of(function)](layer)
+
+    def warn_of_lazy(self, function: Function, result: object) -> None:
+        if not self._has_warned and _results.is_lazy(result):
+            self._has_warned = True
+            log.warning("%r returned %r, which runs without the lock", function, result)
+
+
+class _Layer:
+    """One call of a wrapper or of the function. As a context manager, it is a part of a cover."""
+
+    _part: Part
+
+    def __init__(
+        self,
+        guard: Guard,
+        source: Source,
+        outer: Cover | None,
+        function: Function,
+        arguments: tuple[object, ...],
+        options: dict[str, object],
+    ) -> None:
+        self._guard = guard
+        self._source = source
+        self._outer = outer
+        self._function = function
+        self._arguments = arguments
+        self._options = options
+        self._joined: Part | None = None
+        self._claim: Claim | None = None
+
+    def run_plain(self) -> object:
+        self._joined = self._join()
+        kinds = map(kind_of, layers(self._function))
+        if not self._joined and running_loop() and not _ASYNC_KINDS.isdisjoint(kinds):
+            # A wait here would block the loop, which the holder may need. The coroutine acquires.
+            return self._begin(None)
+        with self, self._current():
+            return self._follow(self._begin(self._part))
+
+    async def run_coroutine(self) -> object:
+        async with self:
+            with self._current():
+                return self._follow(await self._begin(self._part), was_awaited=True)
+
+    def run_generator(self) -> Generator[object, object, object]:
+        with self:
+            generator = self._begin(self._part)
+            step: Callable[[], object] = partial(generator.send, None)
+            while True:
+                try:
+                    with self._current():
+                        value = step()
+                except StopIteration as stop:
+                    return stop.value
+                try:
+                    step = partial(generator.send, (yield value))
+                except BaseException as error:
+                    step = partial(generator.throw, error)
+
+    async def run_async_generator(self) -> AsyncGenerator[object, object]:
+        async with self:
+            generator = self._begin(self._part)
+            step = _first_step(generator)
+            while True:
+                try:
+                    with self._current():
+                        value = await step
+                except StopAsyncIteration:
+                    return
+                try:
+                    step = generator.asend((yield value))
+                except BaseException as error:
+                    step = generator.athrow(error)
+
+    def _begin(self, part: Part | None) -> Any:
+        around = partial(self._guard.call, self._source, part.cover if part else self._outer)
+        wrapper = intercepted(self._function, around)
+        if wrapper is None and part:
+            part.is_function = True
+            part.cover.function_failed = False
+        return (self._function if wrapper is None else wrapper)(*self._arguments, **self._options)
+
+    def _follow(self, result: object, was_awaited: bool = False) -> object:
+        """Makes the work that the layer has returned a part. The caller may get a copy."""
+        is_function = self._part.is_function
+        if is_function and not self._guard.awaits_result:
+            if not was_awaited:
+                _results.refuse_unstarted(self._function, result)
+            self._guard.warn_of_lazy(self._function, result)
+        elif asyncio.isfuture(result) or _results.is_lazy(result):
+            self._part.cover.is_deferred = True
+        copy = result
+        for work in _results.started_work(result):
+            on_loop = isinstance(work, asyncio.Future)
+            if on_loop and not is_function:
+                continue  # Such a future may end before the function, which is a part by itself.
+            part = self._part.cover.join()
+            assert part
+            part.is_function = is_function
+            if on_loop:
+                part.ends_on(work.get_loop())
+            if work is result and type(work) is Future:
+                return _results.Relay(work, part)
+            _results.when_ended(work, part)
+            if work is result and _results.ends_when_cancelled(work):
+                copy = asyncio.shield(cast(Awaitable[object], work))
+        return copy
+
+    @contextmanager
+    def _current(self) -> Iterator[None]:
+        previous = _running.set(((self._guard, self._part.cover), *_running.get()))
+        try:
+            yield
+        finally:
+            _running.reset(previous)
+
+    def _join(self) -> Part | None:
+        """A wrapper may have saved the function in an earlier call, and run it in this one."""
+        if not self._outer:
+            return None
+        covers = [self._outer, *(it for guard, it in _running.get() if guard is self._guard)]
+        return next(filter(None, map(Cover.join, covers)), None)
+
+    def _claiming(self, frame: FrameType | None) -> Claim:
+        self._claim = Claim(stack_from(frame))
+        return self._claim
+
+    def __enter__(self) -> None:
+        if not (part := self._joined or self._join()):
+            if self._outer:
+                self._outer.wait_released()
+            part = self._source._cover(self._claiming(sys._getframe().f_back)).first
+        self._part = part
+
+    async def __aenter__(self) -> None:
+        if not (part := self._join()):
+            if self._outer:
+                await self._outer.wait_released_async()
+            part = (await self._source._cover_async(self._claiming(sys._getframe().f_back))).first
+        self._part = part
+
+    def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
+        if self._claim:
+            self._claim.leave()
+        self._part.end_and_wait(is_failure(kind, *details), raised=kind is not None)
+
+    async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
+        if self._claim:
+            self._claim.leave()
+        if self._part.is_function and isinstance(details[0], BaseException):
+            _results.warn_of_abandoned_thread(self._function, details[0])
+        await self._part.end_and_wait_async(is_failure(kind, *details), raised=kind is not None)
+
+
+def _first_step(generator: AsyncGenerator[object, object]) -> Awaitable[object]:
+    """Hides the generator from the event loop, which would close it beside the one around it."""
+    hooks = sys.get_asyncgen_hooks()
+    sys.set_asyncgen_hooks(firstiter=None, finalizer=lambda _: None)
+    try:
+        return generator.asend(None)
+    finally:
+        sys.set_asyncgen_hooks(*hooks)
+
+
+_RUNNERS: dict[Kind, Callable[[_Layer], object]] = {
+    Kind.PLAIN: _Layer.run_plain,
+    Kind.COROUTINE: _Layer.run_coroutine,
+    Kind.GENERATOR: _Layer.run_generator,
+    Kind.ASYNC_GENERATOR: _Layer.run_async_generator,
+}

@@ -1,0 +1,145 @@
+"""Work that a function returns instead of doing it."""
+
+import asyncio
+import inspect
+import sys
+import threading
+import weakref
+from concurrent.futures import Future
+from contextlib import AbstractAsyncContextManager, AbstractContextManager
+from typing import Any
+
+from ._cover import Part
+from ._errors import LeaseLostError
+from ._threads import log
+
+
+def refuse_unstarted(function: object, result: object) -> None:
+    """Refuses a result whose work would begin only after the release."""
+    if inspect.iscoroutine(result):
+        result.close()
+    elif not inspect.isgenerator(result) and not inspect.isasyncgen(result):
+        return
+    raise TypeError(f"{function!r} returned {result!r}, which would run without the lock")
+
+
+def is_lazy(result: object) -> bool:
+    """Whether a result runs code when its receiver uses it."""
+    if isinstance(result, AbstractContextManager | AbstractAsyncContextManager):
+        return type(result).__module__ == "contextlib" and hasattr(result, "gen")
+    return (
+        (inspect.isawaitable(result) and not asyncio.isfuture(result))
+        or inspect.isgenerator(result)
+        or inspect.isasyncgen(result)
+        or isinstance(result, map | filter)
+    )
+
+
+def started_work(result: object) -> list[Any]:
+    """The futures, threads and greenlets that a result is, or that a collection directly has."""
+    items: Any = result.values() if type(result) is dict else result
+    if type(result) not in (list, tuple, set, frozenset, dict):
+        items = [result]
+    greenlet = getattr(sys.modules.get("gevent"), "Greenlet", Future)
+    kinds = Future, asyncio.Future, threading.Thread, greenlet
+    items = list(items)
+    found = {kind for kind in set(map(type, items)) if issubclass(kind, kinds)}
+    return [it for it in items if type(it) in found and _has_started(it)] if found else []
+
+
+def _has_started(work: Any) -> bool:
+    if isinstance(work, threading.Thread):
+        return work.is_alive()
+    return isinstance(work, Future | asyncio.Future) or bool(work)
+
+
+def ends_when_cancelled(work: object) -> bool:
+    """Unlike a task, a bare future is done at once, though its executor's thread goes on."""
+    return type(work) is asyncio.Future
+
+
+def when_ended(work: Any, part: Part) -> None:
+    """Ends the part with the work."""
+    if isinstance(work, threading.Thread):
+
+        def join() -> None:
+            work.join()
+            part.end(False)
+
+        threading.Thread(target=join, name="holdfast-join", daemon=work.daemon).start()
+    elif isinstance(work, Future | asyncio.Future):
+        abandoned = _when_abandoned(work, part)
+
+        def ended(future: Any) -> None:
+            abandoned.detach()
+            # Asking keeps asyncio from logging an exception that nobody retrieves.
+            failed = part.needs_outcome and _has_failed(future)
+            if failed and not future.cancelled():
+                log.warning("the work under %s has failed: %r", part.cover.terms.names, future)
+            part.end(failed)
+
+        if work.done():
+            ended(work)
+        else:
+            work.add_done_callback(ended)
+    else:
+        work.rawlink(lambda greenlet: part.end(not greenlet.successful()))
+
+
+def _when_abandoned(future: object, part: Part) -> "weakref.finalize[..., object]":
+    """Nobody can complete a future that has been collected."""
+    abandoned: weakref.finalize[..., object] = weakref.finalize(future, part.end, True)
+    abandoned.atexit = False  # type: ignore[misc]  # It is a property.
+    return abandoned
+
+
+def _has_failed(future: "Future[Any] | asyncio.Future[Any]") -> bool:
+    return future.cancelled() or future.exception() is not None
+
+
+class Relay(Future[Any]):
+    """The outcome of another future, reported after the release. A lost lease fails it."""
+
+    def __init__(self, source: "Future[Any]", part: Part) -> None:
+        super().__init__()
+        self._source = source
+        self._part = part
+        self._abandoned = _when_abandoned(source, part)
+        vars(self).update(vars(source) | vars(self))  # Attributes that the application has set.
+        source.add_done_callback(self._report)
+
+    def cancel(self) -> bool:
+        return self._source.cancel() and super().cancel()
+
+    def running(self) -> bool:
+        return not self.done() and (self._source.running() or self._source.done())
+
+    def _report(self, source: "Future[Any]") -> None:
+        self._abandoned.detach()
+        error = None if source.cancelled() else source.exception()
+        try:
+            self._part.end_and_wait(_has_failed(source), raised=_has_failed(source))
+        except LeaseLostError as loss:
+            error = loss
+        finally:
+            if source.cancelled():
+                super().cancel()
+                self.set_running_or_notify_cancel()
+            elif error is not None:
+                self.set_exception(error)
+            else:
+                self.set_result(source.result())
+
+
+def warn_of_abandoned_thread(function: object, error: BaseException) -> None:
+    """Python cannot stop a thread, and `asyncio.to_thread` does not wait for it if cancelled."""
+    cancellation = error if isinstance(error, asyncio.CancelledError) else error.__cause__
+    trace = cancellation.__traceback__ if isinstance(cancellation, asyncio.CancelledError) else None
+    while trace and trace.tb_frame.f_code is not asyncio.to_thread.__code__:
+        trace = trace.tb_next
+    if trace:
+        log.warning(
+            "%r was cancelled during asyncio.to_thread, whose thread goes on without the lock;"
+            " take the lock in the function that the thread runs",
+            function,
+        )

@@ -1,0 +1,142 @@
+"""Token and PEM files, and the environment, against a scripted peer."""
+
+import os
+import ssl
+import subprocess
+import tempfile
+from pathlib import Path
+from unittest import mock
+
+from scripted_peer import TIMEOUT, eventually
+from test_protocol import TTL, ScriptedTest
+
+import holdfast
+
+
+class CredentialsTest(ScriptedTest):
+    def setUp(self):
+        super().setUp()
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.files = Path(directory.name)
+        self.token = self.files / "token"
+        self.token.write_text("old\n")
+
+    def use(self, **options):
+        self.client = holdfast.Client(self.peer.address, ttl=TTL, timeout=TTL, **options)
+        self.addCleanup(self.client.close)
+
+    def use_environment(self, options, **variables):
+        variables = {f"HOLDFAST_{name}": str(value) for name, value in variables.items()}
+        with mock.patch.dict(os.environ, variables, clear=True):
+            self.client = holdfast.Client.from_environment(ttl=TTL, **options)
+        self.addCleanup(self.client.close)
+
+    def reconnect(self):
+        """Returns the token of the next connection."""
+        attaches = len(self.seen("attach"))
+        self.peer.disconnect()
+        eventually(lambda: len(self.seen("attach")) > attaches)
+        return self.seen("hello")[-1]["token"]
+
+    def issue(self, name):
+        """Writes a self-signed certificate for 127.0.0.1 and its key, and returns their paths."""
+        certificate, key = self.files / f"{name}.pem", self.files / f"{name}.key"
+        command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
+        command += " -addext subjectAltName=IP:127.0.0.1 -addext keyUsage=keyCertSign,keyAgreement"
+        command += f",digitalSignature -subj /CN={name}"
+        files = ["-out", certificate, "-keyout", key]
+        subprocess.run([*command.split(), *files], check=True, capture_output=True)
+        return certificate, key
+
+    def serve_tls(self, own, trusted):
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=trusted)
+        context.verify_mode = ssl.CERT_REQUIRED
+        context.load_cert_chain(*own)
+        self.peer.tls = context
+
+    def test_a_rotated_token_fails_neither_a_lease_nor_a_wait(self):
+        self.use(token_file=self.token)
+        lease, acquiring = self.lease(), self.start("b")
+        request = self.peer.expect("acquire")
+        self.token.write_text("new\r\n", encoding="utf-16")
+        self.peer.token = "new"
+        self.peer.refuse(request, "unauthorized")
+        self.grant(2)
+        self.assertEqual([acquiring.result(TIMEOUT).token, lease.is_valid()], [2, True])
+        self.assertEqual([it["token"] for it in self.seen("hello")], ["old", "new"])
+
+    def test_a_token_file_that_is_being_replaced_leaves_the_last_token_in_use(self):
+        self.use(token_file=self.token)
+        self.lease()
+        self.token.write_text("")
+        with self.assertLogs("holdfast") as logs:
+            self.assertEqual([self.reconnect(), self.reconnect()], ["old", "old"])
+        self.assertEqual(len(logs.output), 1)
+        self.client.set_token("old")
+        self.token.write_text("new")
+        self.assertEqual(self.reconnect(), "old")
+
+    def test_a_pipe_is_read_once(self):
+        reading, writing = os.pipe()
+        self.addCleanup(os.close, reading)
+        with open(writing, "w") as pipe:
+            pipe.write("piped")
+        self.use(token_file=f"/dev/fd/{reading}")
+        self.lease()
+        with self.assertNoLogs("holdfast"):
+            self.assertEqual(self.reconnect(), "piped")
+
+    def test_renewed_certificates_are_used_by_the_next_connection(self):
+        (ca, _), (certificate, key) = server, _ = self.issue("server"), self.issue("client")
+        self.serve_tls(server, certificate)
+        ca.write_bytes(b"\xef\xbb\xbf# \xe9\r\n" + ca.read_bytes().replace(b"\n", b"\r\n"))
+        self.use_environment(
+            {}, ENDPOINTS=self.peer.address, TLS_CA=ca, TLS_CERTIFICATE=certificate, TLS_KEY=key
+        )
+        lease = self.lease()
+        self.serve_tls(self.issue("server"), self.issue("client")[0])
+        self.reconnect()
+        key.write_bytes(self.issue("stranger")[1].read_bytes())
+        with self.assertLogs("holdfast"):
+            self.reconnect()
+        self.assertTrue(lease.is_valid())
+
+    def test_unusable_files_are_named_without_their_content(self):
+        (ca, key), (_, other_key) = self.issue("one"), self.issue("two")
+        self.token.write_text("secret\nsecret\n")
+        for message, options in {
+            "token file .*missing: No such file": {"token_file": self.files / "missing"},
+            "token file .*exactly one line": {"token_file": self.token},
+            "either token or token_file": {"token": "secret", "token_file": self.token},
+            "CA file .*no certificate": {"tls_ca": self.token},
+            "given together": {"tls_ca": ca, "tls_key": key},
+            "needs tls_ca": {"tls_certificate": ca, "tls_key": key},
+            "two.key.*mismatch": {"tls_ca": ca, "tls_certificate": ca, "tls_key": other_key},
+            "key .*token.*PEM": {"tls_ca": ca, "tls_certificate": ca, "tls_key": self.token},
+        }.items():
+            with self.subTest(message), self.assertRaisesRegex(ValueError, message) as raised:
+                self.use(**options)
+            self.assertNotIn("secret", str(raised.exception))
+
+    def test_an_argument_wins_over_a_file_and_a_file_over_a_token(self):
+        for expected, options, variables in [
+            (None, {}, {"TOKEN": "42", "BEARER_TOKEN": "", "TLS_CA": ""}),
+            ("plain", {}, {"BEARER_TOKEN": " plain\n"}),
+            ("old", {}, {"BEARER_TOKEN": "plain", "BEARER_TOKEN_FILE": self.token}),
+            ("given", {"token": "given"}, {"BEARER_TOKEN_FILE": self.token}),
+        ]:
+            self.use_environment(options, ENDPOINTS=f" {self.peer.address} ,,", **variables)
+            self.lease()
+            self.assertEqual(self.seen("hello")[-1]["token"], expected)
+            self.client.close()
+
+    def test_missing_and_bad_variables_are_named(self):
+        for message, variables in {
+            "HOLDFAST_ENDPOINTS is not set": {"ENDPOINTS": ""},
+            "HOLDFAST_ENDPOINTS: .*host:port": {"ENDPOINTS": "http://a"},
+            "HOLDFAST_TLS_KEY is not": {"TLS_CERTIFICATE": "a"},
+            "HOLDFAST_TLS_CA is not": {"TLS_CERTIFICATE": "a", "TLS_KEY": "a"},
+        }.items():
+            with self.subTest(message), self.assertRaisesRegex(ValueError, message):
+                self.use_environment({}, **{"ENDPOINTS": self.peer.address} | variables)
