@@ -30,6 +30,7 @@ type terms struct {
 	hasDeadline            bool // of the caller's context
 	scoped                 bool // the client runs the work, and releases when it ends
 	waiter                 *waiter
+	withoutWaiter          bool // after a deadlock that may be false
 }
 
 // Wait bounds the wait at the service, after which the acquire fails with [ErrBusy]. 0 tries once.
@@ -172,6 +173,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		return nil, err
 	}
 	_, t.hasDeadline = ctx.Deadline()
+	t.withoutWaiter = false
 	if t.bounded {
 		t.wait = min(t.wait, math.MaxInt64/2)
 		t.waitEnd = time.Now().Add(t.wait)

@@ -27,10 +27,13 @@ type acquisition struct {
 	dropped []grant // holds of its locks that must not become leases
 }
 
-// run returns nil and no error if the acquire must be repeated, because its grant or session has ended.
+// run returns nil and no error if the acquire must be repeated, for instance because its grant
+// or session has ended.
 func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	s := a.session
-	a.named = a.waiter.settled(ctx, s.link.config.Timeout/10)
+	if !a.withoutWaiter {
+		a.named = a.waiter.settled(ctx, s.link.config.Timeout/10)
+	}
 	a.number, a.notGranted = s.openNumber(), time.Now()
 	a.outcome, a.recheck = make(chan *message, 1), make(chan struct{}, 1)
 	a.call.build = func() fields {
@@ -133,6 +136,10 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 	case a.isGrant(reply):
 		return reply, nil
 	case tooOld:
+		return nil, nil
+	case reply.Error == "deadlock" && a.named != nil && len(reply.Cycle) > 1 && a.call.conn.welcome.Level < overtakingLevel:
+		a.session.link.log.warn("waiting despite a possible deadlock; upgrade the peers", "lock", a.quoted(), "cycle", reply.Message)
+		a.withoutWaiter = true
 		return nil, nil
 	case reply.Error == "deadlock":
 		return nil, a.deadlock(reply.Message)

@@ -42,7 +42,8 @@ type message struct {
 	Lost                                 []lostHold
 	TTLMillis, LostOmitted, Index, Watch int64
 	Holders                              json.RawMessage // a list or a number, by result
-	Waiting                              int
+	Cycle                                []string
+	Level, Waiting                       int
 	Value                                string
 	Peer, Cluster                        string
 	Leader                               struct{ Peer, ClientAddress string }

@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// Peers below this feature level also report a deadlock for ordered locks beside a multi-lock.
+const overtakingLevel = 7
+
 // A waiter names the nested blocks of one goroutine for the service's deadlock detection. The name
 // promises that no hold under it is released while a request under it waits.
 //

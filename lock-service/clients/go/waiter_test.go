@@ -147,10 +147,28 @@ func TestAWaiterIsNotNamedWhileItHasALeftover(t *testing.T) {
 	}
 }
 
+func TestAnEarlierPeerIsBelievedOnlyIfABlockWaitsForItself(t *testing.T) {
+	s := newScript(t)
+	deadlock := func(links int) fields {
+		return fields{"ok": false, "error": "deadlock", "definite": true, "cycle": make([]string, links)}
+	}
+	done := inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
+	s.expect("acquire").answer(deadlock(1))
+	is(t, await(t, done), ErrDeadlock)
+
+	done = inBackground(func() error { return nest(background, s.client, []string{"a"}, nothing) })
+	s.expect("acquire").answer(deadlock(2))
+	again := s.expect("acquire")
+	equal(t, again.Waiter, "")
+	again.answer(fields{"token": 1})
+	s.expect("release").answer(nil)
+	must(t, await(t, done))
+	s.log.expect(t, "possible deadlock")
+}
+
 // An orderedProgram takes random locks, and only ones above those that it holds or that wait for it.
 type orderedProgram struct {
 	prefix   string
-	groups   bool
 	detached chan error
 	running  sync.WaitGroup
 }
@@ -164,7 +182,7 @@ func (p *orderedProgram) run(ctx context.Context, client *Client, seed uint64, l
 	}
 	lock := lowest + random.IntN(orderedLocks-lowest)
 	names := []string{fmt.Sprint(p.prefix, lock)}
-	if p.groups && lock+1 < orderedLocks && random.IntN(3) == 0 {
+	if lock+1 < orderedLocks && random.IntN(3) == 0 {
 		lock += 1 + random.IntN(orderedLocks-lock-1)
 		names = append(names, fmt.Sprint(p.prefix, lock))
 	}
@@ -197,7 +215,7 @@ func (p *orderedProgram) run(ctx context.Context, client *Client, seed uint64, l
 func TestOrderedProgramsNeverDeadlock(t *testing.T) {
 	one, name := realClient(t)
 	other, _ := realClient(t)
-	p := orderedProgram{prefix: name, groups: false, detached: make(chan error, 10_000)}
+	p := orderedProgram{prefix: name, detached: make(chan error, 10_000)}
 	concurrently(t, 6, func(worker int) error {
 		for round := range 8 {
 			seed := uint64(worker*100 + round)
