@@ -105,11 +105,13 @@ class CredentialsTest(ScriptedTest):
     def test_unusable_files_are_named_without_their_content(self):
         (ca, key), (_, other_key) = self.issue("one"), self.issue("two")
         self.token.write_text("secret\nsecret\n")
+        (half := self.files / "half").write_text(ca.read_text() + ca.read_text()[:99])
         for message, options in {
             "token file .*missing: No such file": {"token_file": self.files / "missing"},
             "token file .*exactly one line": {"token_file": self.token},
             "either token or token_file": {"token": "secret", "token_file": self.token},
             "CA file .*no certificate": {"tls_ca": self.token},
+            "CA file .*incomplete": {"tls_ca": half},
             "given together": {"tls_ca": ca, "tls_key": key},
             "needs tls_ca": {"tls_certificate": ca, "tls_key": key},
             "two.key.*mismatch": {"tls_ca": ca, "tls_certificate": ca, "tls_key": other_key},

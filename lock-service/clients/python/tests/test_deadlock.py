@@ -139,6 +139,12 @@ class DeadlockTest(WithService):
                 with around:
                     self.assert_waits_for(hand_on())
 
+    def test_a_block_waits_for_a_lock_that_its_thread_has_kept(self):
+        with self.lock:
+            for token in 1, 2:
+                with self.client.lock(self.name + "/kept", keep_for=0.2) as lease:
+                    self.assertEqual(lease.token, token)
+
     def test_a_stack_waits_for_the_block_that_it_has_handed_on(self):
         with ExitStack() as stack:
             stack.enter_context(self.lock)

@@ -200,6 +200,29 @@ class ReturnedWorkTest(WithService):
             self.assertEqual((copy.done(), self.is_held()), (True, is_kept))
         self.assertEqual(copy.result(), 7)
 
+    def test_the_receiver_of_a_future_may_complete_it(self):
+        future = Future()
+        self.client.lock(self.name)(lambda: future)().set_result(7)
+        self.assertEqual((future.result(0), self.is_held()), (7, False))
+
+    def test_the_callers_own_thread_and_task_do_not_prolong_the_hold(self):
+        lock = self.client.lock(self.name, wait=0)
+
+        async def run():
+            return [lock(it)() for it in [threading.current_thread, asyncio.current_task] * 2]
+
+        asyncio.run(run())
+        self.assertFalse(self.is_held())
+
+    def test_a_lock_is_kept_if_the_client_is_closed_before_it_notices_the_end_of_a_thread(self):
+        may_end = threading.Event()
+        thread = threading.Thread(target=may_end.wait, args=[TIMEOUT])
+        thread.start()
+        with self.connect() as client:
+            client.lock(self.name, keep_for=600)(lambda: thread)()
+        may_end.set()
+        self.assertTrue(self.is_held())
+
     def test_a_running_future_cannot_be_cancelled_and_reports_a_lost_lease(self):
         future = Future()
         future.set_running_or_notify_cancel()

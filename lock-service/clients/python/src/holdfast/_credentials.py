@@ -16,7 +16,9 @@ Path = str | os.PathLike[str]
 
 TOKEN_FILE_BYTES_MAX = 64 << 10
 CA_FILE_BYTES_MAX = 16 << 20
-CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
+CERTIFICATE = re.compile(
+    r"-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----", re.ASCII
+)
 
 VARIABLES = {
     "endpoints": "HOLDFAST_ENDPOINTS",
@@ -168,10 +170,7 @@ def _read_token(path: str) -> str | None:
 
 def _read_tls(ca: str | None, certificate: str | None, key: str | None) -> ssl.SSLContext:
     try:
-        trusted = ca and "\n".join(CERTIFICATE.findall(_read_text(ca, CA_FILE_BYTES_MAX, "ignore")))
-        if trusted == "":
-            raise ValueError("it has no certificate in PEM format")
-        context = ssl.create_default_context(cadata=trusted)
+        context = ssl.create_default_context(cadata=_read_certificates(ca) if ca else None)
     except (OSError, ValueError) as error:
         raise _unusable(f"the CA file {ca}", error) from None
     if certificate:
@@ -180,6 +179,17 @@ def _read_tls(ca: str | None, certificate: str | None, key: str | None) -> ssl.S
         except (OSError, ValueError) as error:
             raise _unusable(f"the certificate {certificate} with the key {key}", error) from None
     return context
+
+
+def _read_certificates(path: str) -> str:
+    """Without the text and the other blocks around them."""
+    text = _read_text(path, CA_FILE_BYTES_MAX, "ignore")
+    certificates = CERTIFICATE.findall(text)
+    if len(certificates) != text.count("-----BEGIN CERTIFICATE-----"):
+        raise ValueError("a certificate is incomplete or damaged")
+    if not certificates:
+        raise ValueError("it has no certificate in PEM format")
+    return "\n".join(certificates)
 
 
 def _no_password() -> str:

@@ -168,7 +168,7 @@ class _Layer:
             part.is_function = is_function
             if on_loop:
                 part.ends_on(work.get_loop())
-            if work is result and type(work) is Future:
+            if work is result and type(work) is Future and not work.done():
                 return _results.Relay(work, part)
             _results.when_ended(work, part)
             if work is result and _results.ends_when_cancelled(work):

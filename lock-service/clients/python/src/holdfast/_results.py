@@ -11,7 +11,7 @@ from typing import Any
 
 from ._cover import Part
 from ._errors import LeaseLostError
-from ._threads import log
+from ._threads import log, running_task
 
 
 def refuse_unstarted(function: object, result: object) -> None:
@@ -48,9 +48,12 @@ def started_work(result: object) -> list[Any]:
 
 
 def _has_started(work: Any) -> bool:
+    """The caller's own thread or task is not work that the function has started."""
     if isinstance(work, threading.Thread):
-        return work.is_alive()
-    return isinstance(work, Future | asyncio.Future) or bool(work)
+        return work.is_alive() and work is not threading.current_thread()
+    if isinstance(work, asyncio.Future):
+        return weakref.ref(work) != running_task()
+    return isinstance(work, Future) or bool(work)
 
 
 def ends_when_cancelled(work: object) -> bool:
@@ -111,6 +114,12 @@ class Relay(Future[Any]):
     def cancel(self) -> bool:
         return self._source.cancel() and super().cancel()
 
+    def set_result(self, result: Any) -> None:
+        self._source.set_result(result)
+
+    def set_exception(self, exception: BaseException | None) -> None:
+        self._source.set_exception(exception)
+
     def running(self) -> bool:
         return not self.done() and (self._source.running() or self._source.done())
 
@@ -126,9 +135,9 @@ class Relay(Future[Any]):
                 super().cancel()
                 self.set_running_or_notify_cancel()
             elif error is not None:
-                self.set_exception(error)
+                super().set_exception(error)
             else:
-                self.set_result(source.result())
+                super().set_result(source.result())
 
 
 def warn_of_abandoned_thread(function: object, error: BaseException) -> None:
