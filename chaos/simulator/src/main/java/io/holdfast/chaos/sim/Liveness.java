@@ -1,9 +1,11 @@
 package io.holdfast.chaos.sim;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.Limits;
 import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.clients.Clients;
 import io.holdfast.chaos.sim.clients.HandOverProbe;
+import io.holdfast.chaos.sim.clients.OrderedLocksProbe;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
@@ -121,6 +123,7 @@ final class Liveness {
                 () -> checks.observers().missing().isEmpty(),
                 () -> checks.observers().missing().orElseThrow())
             && handsOverCachedLock()
+            && nestsBesideMultiLock()
             && time.pass(CALM_MILLIS);
     if (rests) {
       cluster.members(core).forEach(checks.replicas()::checkState);
@@ -192,6 +195,16 @@ final class Liveness {
     CompletableFuture<?> probe =
         new HandOverProbe(world, cluster, plan, hosts.get(0), hosts.get(1)).start();
     return time.await("I17", restMillisMax, probe::isDone, () -> "no answer about a cached lock");
+  }
+
+  private boolean nestsBesideMultiLock() {
+    List<ClientHost> hosts = clients.running();
+    if (hosts.size() < 2 || !Feature.OVERTAKING.isIn(cluster.ledger().level())) {
+      return true;
+    }
+    CompletableFuture<?> probe =
+        new OrderedLocksProbe(world, cluster, hosts.get(0), hosts.get(1)).start();
+    return time.await("I17", restMillisMax, probe::isDone, () -> "no answer about nested locks");
   }
 
   /**

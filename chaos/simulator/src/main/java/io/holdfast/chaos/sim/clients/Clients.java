@@ -238,9 +238,14 @@ public final class Clients {
 
   /** The running clients; empty in a run without cached locks. */
   public List<ClientHost> caching() {
+    return cache == null ? List.of() : running();
+  }
+
+  /** The clients that are neither dead nor closed. */
+  public List<ClientHost> running() {
     return places.stream()
         .map(place -> place.host)
-        .filter(host -> cache != null && !host.isDead() && !host.isClosed())
+        .filter(host -> !host.isDead() && !host.isClosed())
         .toList();
   }
 

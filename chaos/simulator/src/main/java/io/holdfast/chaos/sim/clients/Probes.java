@@ -23,6 +23,7 @@ public final class Probes {
     this.checks = checks;
     resizes = new ResizeProbe(world, cluster, cluster.tenancy(), checks.history());
     cluster.ledger().follow(HandOverProbe.LOCK);
+    OrderedLocksProbe.LOCKS.forEach(cluster.ledger()::follow);
     cluster.ledger().listen(resizes);
   }
 
