@@ -7,7 +7,7 @@ import inspect
 import pickle
 import threading
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import asynccontextmanager, contextmanager, nullcontext
 
 from scripted_peer import eventually
 from test_service import TIMEOUT, WithService
@@ -114,6 +114,37 @@ class WrapperTest(WithService):
             return saved[0]()
 
         self.assertEqual([compiled(), compiled()], [1, 2])
+
+    def test_a_call_from_within_the_function_does_not_share_its_lease(self):
+        lock = self.client.lock(self.name, shared=True)
+
+        @lock
+        @contextmanager
+        def tree(depth):
+            with tree(depth - 1) if depth else nullcontext([]) as below:
+                yield [lock.current(), *below]
+
+        with tree(1) as leases:
+            self.assertEqual(len({it.token for it in leases if it.is_valid()}), 2)
+
+    def test_a_coroutine_that_a_plain_wrapper_returns_runs_under_the_lock(self):
+        lock = self.client.lock(self.name, wait=0)
+
+        async def token():
+            return lock.current().token
+
+        @lock
+        @functools.wraps(token)
+        def transactional():
+            async def commit():
+                return await token(), lock.current().token
+
+            return commit()
+
+        async def on_loop():
+            return await transactional()
+
+        self.assertEqual([asyncio.run(it()) for it in (on_loop, transactional)], [(1, 1), (3, 3)])
 
     def test_two_locks_both_outlast_a_wrapper_that_gives_up(self):
         outer, inner = self.client.lock(self.name), self.client.lock(self.name + "/inner")

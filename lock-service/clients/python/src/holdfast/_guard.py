@@ -6,14 +6,16 @@ begins after all others have ended acquires the lock again.
 """
 
 import asyncio
+import inspect
+import itertools
 import sys
-from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Iterator
 from concurrent.futures import Future
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from contextvars import ContextVar
 from functools import partial
 from types import FrameType
-from typing import Any, Protocol, cast
+from typing import Any, NamedTuple, Protocol, cast
 
 from . import _results
 from ._cover import Cover, Part
@@ -25,7 +27,8 @@ from ._wrappers import Function, Kind, intercepted, kind_of, layers
 
 _ASYNC_KINDS = {Kind.COROUTINE, Kind.ASYNC_GENERATOR}
 
-_running: ContextVar[tuple[tuple["Guard", Cover], ...]] = ContextVar("holdfast", default=())
+_numbers = itertools.count()
+_running: ContextVar[tuple[tuple["_Call", Cover], ...]] = ContextVar("holdfast", default=())
 
 
 class Source(Protocol):
@@ -37,7 +40,7 @@ class Source(Protocol):
 
 
 def current_lease(lock: object) -> Holding | None:
-    return next((cover.lease for guard, cover in _running.get() if guard.lock is lock), None)
+    return next((cover.lease for call, cover in _running.get() if call.guard.lock is lock), None)
 
 
 class Guard:
@@ -64,14 +67,36 @@ class Guard:
         *arguments: object,
         **options: object,
     ) -> Any:
-        """Calls a layer of the function. `cover` is that of the layer around it."""
-        layer = _Layer(self, source, cover, function, arguments, options)
-        return _RUNNERS[kind_of(function)](layer)
+        """`cover` is a lease that the caller already has for the call."""
+        return _Call(self, source, next(_numbers)).run(cover, function, *arguments, **options)
 
     def warn_of_lazy(self, function: Function, result: object) -> None:
         if not self._has_warned and _results.is_lazy(result):
             self._has_warned = True
             log.warning("%r returned %r, which runs without the lock", function, result)
+
+
+class _Call(NamedTuple):
+    guard: Guard
+    source: Source
+    number: int
+
+    def run(
+        self, outer: Cover | None, function: Function, /, *arguments: object, **options: object
+    ) -> Any:
+        """Calls a layer of the function. `outer` is the cover of the layer around it."""
+        return _RUNNERS[kind_of(function)](_Layer(self, outer, function, arguments, options))
+
+    def join(self, outer: Cover | None) -> Part | None:
+        """A later call counts too: its wrapper may reuse the function that it saved in this one."""
+        covers = [outer] if outer else []
+        for call, cover in _running.get():
+            if (call.guard, call.source) == (
+                self.guard,
+                self.source,
+            ) and call.number >= self.number:
+                covers.append(cover)
+        return next(filter(None, map(Cover.join, covers)), None)
 
 
 class _Layer:
@@ -81,15 +106,13 @@ class _Layer:
 
     def __init__(
         self,
-        guard: Guard,
-        source: Source,
+        call: _Call,
         outer: Cover | None,
         function: Function,
         arguments: tuple[object, ...],
         options: dict[str, object],
     ) -> None:
-        self._guard = guard
-        self._source = source
+        self._call = call
         self._outer = outer
         self._function = function
         self._arguments = arguments
@@ -98,13 +121,26 @@ class _Layer:
         self._claim: Claim | None = None
 
     def run_plain(self) -> object:
-        self._joined = self._join()
+        self._joined = self._call.join(self._outer)
         kinds = map(kind_of, layers(self._function))
         if not self._joined and running_loop() and not _ASYNC_KINDS.isdisjoint(kinds):
             # A wait here would block the loop, which the holder may need. The coroutine acquires.
-            return self._begin(None)
+            return self._guarded_if_coroutine(self._begin(None), self._outer)
         with self, self._current():
-            return self._follow(self._begin(self._part))
+            result = self._follow(self._begin(self._part))
+        return self._guarded_if_coroutine(result, self._part.cover)
+
+    def _guarded_if_coroutine(self, result: object, outer: Cover | None) -> object:
+        """A plain wrapper may return a coroutine that does more than await the function."""
+        if not inspect.iscoroutine(result):
+            return result
+        return _Layer(self._call, outer, self._function, (), {})._await(result)
+
+    async def _await(self, coroutine: Coroutine[object, object, object]) -> object:
+        with closing(coroutine):
+            async with self:
+                with self._current():
+                    return await coroutine
 
     async def run_coroutine(self) -> object:
         async with self:
@@ -142,7 +178,7 @@ class _Layer:
                     step = generator.athrow(error)
 
     def _begin(self, part: Part | None) -> Any:
-        around = partial(self._guard.call, self._source, part.cover if part else self._outer)
+        around = partial(self._call.run, part.cover if part else self._outer)
         wrapper = intercepted(self._function, around)
         if wrapper is None and part:
             part.is_function = True
@@ -152,10 +188,10 @@ class _Layer:
     def _follow(self, result: object, was_awaited: bool = False) -> object:
         """Makes the work that the layer has returned a part. The caller may get a copy."""
         is_function = self._part.is_function
-        if is_function and not self._guard.awaits_result:
+        if is_function and not self._call.guard.awaits_result:
             if not was_awaited:
                 _results.refuse_unstarted(self._function, result)
-            self._guard.warn_of_lazy(self._function, result)
+            self._call.guard.warn_of_lazy(self._function, result)
         elif asyncio.isfuture(result) or _results.is_lazy(result):
             self._part.cover.is_deferred = True
         copy = result
@@ -177,46 +213,44 @@ class _Layer:
 
     @contextmanager
     def _current(self) -> Iterator[None]:
-        previous = _running.set(((self._guard, self._part.cover), *_running.get()))
+        previous = _running.set(((self._call, self._part.cover), *_running.get()))
         try:
             yield
         finally:
             _running.reset(previous)
-
-    def _join(self) -> Part | None:
-        """A wrapper may have saved the function in an earlier call, and run it in this one."""
-        if not self._outer:
-            return None
-        covers = [self._outer, *(it for guard, it in _running.get() if guard is self._guard)]
-        return next(filter(None, map(Cover.join, covers)), None)
 
     def _claiming(self, frame: FrameType | None) -> Claim:
         self._claim = Claim(stack_from(frame))
         return self._claim
 
     def __enter__(self) -> None:
-        if not (part := self._joined or self._join()):
+        if not (part := self._joined or self._call.join(self._outer)):
             if self._outer:
                 self._outer.wait_released()
-            part = self._source._cover(self._claiming(sys._getframe().f_back)).first
+            part = self._call.source._cover(self._claiming(sys._getframe().f_back)).first
         self._part = part
 
     async def __aenter__(self) -> None:
-        if not (part := self._join()):
+        if not (part := self._call.join(self._outer)):
             if self._outer:
                 await self._outer.wait_released_async()
-            part = (await self._source._cover_async(self._claiming(sys._getframe().f_back))).first
+            claim = self._claiming(sys._getframe().f_back)
+            part = (await self._call.source._cover_async(claim)).first
         self._part = part
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
+        if sys.is_finalizing():  # The client is closed, and a stopped thread may hold any lock.
+            return
         if self._claim:
             self._claim.leave()
         self._part.end_and_wait(is_failure(kind, *details), raised=kind is not None)
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
+        if sys.is_finalizing():
+            return
         if self._claim:
             self._claim.leave()
-        if self._part.is_function and isinstance(details[0], BaseException):
+        if isinstance(details[0], BaseException) and len(list(layers(self._function))) == 1:
             _results.warn_of_abandoned_thread(self._function, details[0])
         await self._part.end_and_wait_async(is_failure(kind, *details), raised=kind is not None)
 

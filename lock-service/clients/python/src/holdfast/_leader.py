@@ -9,7 +9,7 @@ from typing import NoReturn
 from . import _arguments
 from ._cover import Cover
 from ._errors import ClientClosedError, HoldfastError, LeaseLostError, RefusedError
-from ._guard import Guard
+from ._guard import Guard, Source
 from ._lease import Lease
 from ._lock import Lock
 from ._results import refuse_unstarted
@@ -24,6 +24,7 @@ class LeaderLoop:
 
     def __init__(self, campaign: Lock) -> None:
         self._campaign = campaign
+        self._source = _NoSecondAcquire(campaign._terms.names)
         self._stop: Outcome[None] = Outcome()
 
     def run(self, work: Callable[[Lease], object]) -> None:
@@ -83,7 +84,7 @@ class LeaderLoop:
     @contextmanager
     def _term(self, lease: Lease) -> Iterator["_Term"]:
         """Suppresses the errors of work that has lost the leadership."""
-        term = _Term(lease, Cover(lease, self._campaign._terms))
+        term = _Term(lease, Cover(lease, self._campaign._terms), self._source)
         try:
             with self._stop.subscribed(lease._resign):
                 yield term
@@ -103,15 +104,16 @@ class LeaderLoop:
 class _Term:
     """The work between one election and the release."""
 
-    def __init__(self, lease: Lease, cover: Cover) -> None:
+    def __init__(self, lease: Lease, cover: Cover, source: Source) -> None:
         self._lease = lease
+        self._source = source
         self.cover = cover
 
     def run(self, guard: Guard, work: Callable[[Lease], object]) -> None:
         lease, cover = self._lease, self.cover
         try:
             if lease.is_valid():
-                result = guard.call(self, cover, work, lease)
+                result = guard.call(self._source, cover, work, lease)
                 refuse_unstarted(work, result)
                 wait(cover.others_ended())
                 if isinstance(result, Future) and not result.cancelled():
@@ -129,7 +131,7 @@ class _Term:
         lease, cover = self._lease, self.cover
         try:
             if lease.is_valid():
-                await self._while_valid(guard.call(self, cover, work, lease))
+                await self._while_valid(guard.call(self._source, cover, work, lease))
                 await wait_async(cover.others_ended())
         except BaseException:
             lease._resign()
@@ -154,8 +156,15 @@ class _Term:
         else:
             working.result()
 
+
+class _NoSecondAcquire:
+    """Work that begins after its term has the lease of that term as its argument."""
+
+    def __init__(self, name: str) -> None:
+        self._name = name
+
     def _cover(self, claim: object) -> NoReturn:
-        message = f"the work of {self._lease.lock!r} is not run: its wrapper has ended the term"
+        message = f"the work of {self._name} is not run: its wrapper has ended the term"
         log.warning("%s", message)
         raise RuntimeError(message)
 
