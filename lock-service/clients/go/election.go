@@ -88,6 +88,16 @@ func (c *Client) Leader(ctx context.Context, name string) (Leader, error) {
 // Once it has reported, it also outlasts refused credentials, with a warning, and polls while the
 // connection is at its limit of watches.
 func (c *Client) Observe(ctx context.Context, name string, report func(Leader)) error {
+	return c.observe(ctx, name, report, true)
+}
+
+// ObserveUntilRefused is [Client.Observe] for a caller that handles refused credentials itself, for
+// instance with [Client.SetToken]. It returns their refusal immediately.
+func (c *Client) ObserveUntilRefused(ctx context.Context, name string, report func(Leader)) error {
+	return c.observe(ctx, name, report, false)
+}
+
+func (c *Client) observe(ctx context.Context, name string, report func(Leader), outlastsRefusals bool) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
@@ -109,7 +119,7 @@ func (c *Client) Observe(ctx context.Context, name string, report func(Leader)) 
 			continue
 		}
 		var refusal *RefusedError
-		if !errors.As(err, &refusal) || refusal.Code != "unauthorized" || known.Token < 0 {
+		if !errors.As(err, &refusal) || refusal.Code != "unauthorized" || known.Token < 0 || !outlastsRefusals {
 			return err
 		}
 		if refusals == 0 {

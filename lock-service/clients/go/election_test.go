@@ -90,6 +90,17 @@ func TestRefusedCredentialsEndAnObservationThatNeverReported(t *testing.T) {
 	refusedWith(t, observer{s, nil, ended}.serve(1, "unauthorized"), "unauthorized")
 }
 
+func TestAnObserverMayHandleRefusedCredentialsItself(t *testing.T) {
+	s, leaders := newScriptWith(t, time.Second, longTTL), make(chan Leader, 1)
+	o := observer{s, leaders, inBackground(func() error {
+		return s.client.ObserveUntilRefused(background, "a", func(leader Leader) { leaders <- leader })
+	})}
+	must(t, o.serve(1, ""))
+	o.takeOver("hello")
+	o.disconnect()
+	refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+}
+
 func TestAWithdrawnPermissionEndsARunningObservation(t *testing.T) {
 	o := newObserver(t, longTTL)
 	o.disconnect()
