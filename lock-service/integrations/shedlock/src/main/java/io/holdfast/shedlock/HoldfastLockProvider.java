@@ -2,9 +2,12 @@ package io.holdfast.shedlock;
 
 import io.holdfast.api.Limits;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Lease;
 import io.holdfast.client.LockNames;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -24,6 +27,9 @@ import net.javacrumbs.shedlock.support.LockException;
  * </ul>
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider {
+  private static final System.Logger SKIPS = System.getLogger("io.holdfast.shedlock.skips");
+
+  private final LongAdder skipped = new LongAdder();
   private final HoldfastClient client;
   private final String prefix;
 
@@ -69,10 +75,15 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         configuration.getLockAtLeastFor());
   }
 
+  /** How many runs were skipped because their lock was taken. */
+  public long skipped() {
+    return skipped.sum();
+  }
+
   /**
    * Takes the lock if it is free.
    *
-   * @return empty if it is not
+   * @return empty if it is not; the skip is logged and {@linkplain #skipped counted}
    * @throws io.holdfast.client.HoldfastException if the service refuses or cannot be reached
    * @throws IllegalArgumentException if a duration is too long; the lock is not taken
    * @throws LockException if the thread is interrupted
@@ -82,10 +93,17 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
     requireSupported(configuration);
     long askedNanos = System.nanoTime();
     try {
-      return client
-          .lock(LockNames.of(prefix, configuration.getName()))
-          .tryAcquire()
-          .map(lease -> LeaseLock.begin(configuration, lease, askedNanos));
+      String name = LockNames.of(prefix, configuration.getName());
+      Optional<Lease> granted = client.lock(name).tryAcquire();
+      if (granted.isEmpty()) {
+        skipped.increment();
+        SKIPS.log(
+            Level.INFO,
+            () ->
+                "skipped job '%s': lock '%s' is held by another run, or kept by lockAtLeastFor"
+                    .formatted(configuration.getName(), name));
+      }
+      return granted.map(lease -> LeaseLock.begin(configuration, lease, askedNanos));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new LockException(
