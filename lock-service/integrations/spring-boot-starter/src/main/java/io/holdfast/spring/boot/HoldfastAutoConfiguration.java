@@ -6,7 +6,12 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.spring.HoldfastGuards;
 import io.holdfast.testing.InMemoryHoldfast;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -120,14 +125,41 @@ public class HoldfastAutoConfiguration {
     if (properties.ownerName() != null) {
       options.ownerName(properties.ownerName());
     }
-    if (properties.bearerToken() != null) {
+    if (properties.bearerTokenFile() != null) {
+      options.bearerTokenFile(Path.of(properties.bearerTokenFile()));
+    } else if (properties.bearerToken() != null) {
       options.bearerToken(properties.bearerToken());
     }
     if (properties.sslBundle() != null) {
-      options.tls(bundles.getObject().getBundle(properties.sslBundle()).createSslContext());
+      options.tlsSupplier(reloading(bundles.getObject(), properties.sslBundle()));
+    } else {
+      useTlsFiles(options, properties);
     }
     customizers.orderedStream().forEach(customizer -> customizer.customize(options));
     return options;
+  }
+
+  /** The context of the bundle's latest version. */
+  private static Supplier<SSLContext> reloading(SslBundles bundles, String name) {
+    AtomicReference<SSLContext> latest =
+        new AtomicReference<>(bundles.getBundle(name).createSslContext());
+    bundles.addBundleUpdateHandler(name, bundle -> latest.set(bundle.createSslContext()));
+    return () -> Objects.requireNonNull(latest.get());
+  }
+
+  private static void useTlsFiles(ClientBuilder options, HoldfastProperties properties) {
+    String ca = properties.tlsCa();
+    String certificate = properties.tlsCertificate();
+    String key = properties.tlsKey();
+    if (ca != null && certificate != null && key != null) {
+      options.tlsFiles(Path.of(ca), Path.of(certificate), Path.of(key));
+    } else if (certificate != null || key != null) {
+      throw new IllegalArgumentException(
+          "a client certificate needs all of holdfast.tls-ca, holdfast.tls-certificate and"
+              + " holdfast.tls-key");
+    } else if (ca != null) {
+      options.tlsFiles(Path.of(ca));
+    }
   }
 
   /** Asks a peer for the state of the cluster. */
@@ -139,7 +171,8 @@ public class HoldfastAutoConfiguration {
       throw new HoldfastStartException(
           "Holdfast at " + String.join(", ", endpoints) + " cannot be used: " + failed.getMessage(),
           failed instanceof AccessDeniedException
-              ? "Check holdfast.bearer-token, or the certificate in holdfast.ssl-bundle."
+              ? "Check holdfast.bearer-token or holdfast.bearer-token-file, or the certificate in"
+                  + " holdfast.tls-certificate or holdfast.ssl-bundle."
               : "Check holdfast.endpoints and that the peers are running ('holdfast dev'"
                   + " starts a local cluster). Use the client port, usually 7070, not the"
                   + " peer port. With holdfast.check-at-start=false the application starts"

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -14,11 +15,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param requestTimeout How long a request is tried before it counts as failed, from 100ms to 1h.
  * @param ownerName What operators see as the owner of locks. Process id and host if not set.
  * @param bearerToken Credentials, if the cluster wants them.
- * @param sslBundle Name of the SSL bundle with which to connect. Without one, TLS is not used.
+ * @param sslBundle Name of the SSL bundle with which to connect. Replaces the TLS files.
  * @param checkAtStart Whether the application ends at its start if no peer answers.
  * @param observations Whether acquires and holds are observed with Micrometer.
  * @param integrationPrefix What stands before the names of Spring Integration's locks.
  * @param shedlockPrefix What stands before the names of ShedLock's locks.
+ * @param bearerTokenFile File with the token, reread for each connection. Replaces bearer-token.
+ * @param tlsCa PEM file of the trusted CAs, reread for each connection. Turns TLS on.
+ * @param tlsCertificate PEM file of this client's certificate chain, for mutual TLS.
+ * @param tlsKey PEM file of this client's private key, without a password.
  */
 @ConfigurationProperties("holdfast")
 public record HoldfastProperties(
@@ -31,4 +36,52 @@ public record HoldfastProperties(
     @DefaultValue("true") boolean checkAtStart,
     @DefaultValue("false") boolean observations,
     @DefaultValue("spring-integration/") String integrationPrefix,
-    @DefaultValue("shedlock/") String shedlockPrefix) {}
+    @DefaultValue("shedlock/") String shedlockPrefix,
+    @Nullable String bearerTokenFile,
+    @Nullable String tlsCa,
+    @Nullable String tlsCertificate,
+    @Nullable String tlsKey) {
+  /** An empty value counts as not set, as for the {@code HOLDFAST_*} variables of all clients. */
+  @ConstructorBinding
+  public HoldfastProperties {
+    endpoints = endpoints.stream().map(String::strip).filter(it -> !it.isEmpty()).toList();
+    bearerToken = stripped(bearerToken);
+    bearerTokenFile = stripped(bearerTokenFile);
+    tlsCa = stripped(tlsCa);
+    tlsCertificate = stripped(tlsCertificate);
+    tlsKey = stripped(tlsKey);
+  }
+
+  /** Without files. */
+  public HoldfastProperties(
+      List<String> endpoints,
+      Duration sessionTtl,
+      Duration requestTimeout,
+      @Nullable String ownerName,
+      @Nullable String bearerToken,
+      @Nullable String sslBundle,
+      boolean checkAtStart,
+      boolean observations,
+      String integrationPrefix,
+      String shedlockPrefix) {
+    this(
+        endpoints,
+        sessionTtl,
+        requestTimeout,
+        ownerName,
+        bearerToken,
+        sslBundle,
+        checkAtStart,
+        observations,
+        integrationPrefix,
+        shedlockPrefix,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  private static @Nullable String stripped(@Nullable String value) {
+    return value == null || value.isBlank() ? null : value.strip();
+  }
+}
