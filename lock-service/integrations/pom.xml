@@ -28,6 +28,7 @@
     <coroutines.version>1.10.2</coroutines.version>
     <hibernate-validator.version>9.1.6.Final</hibernate-validator.version>
     <reactor.version>3.9.1</reactor.version>
+    <resilience4j.version>2.4.0</resilience4j.version>
     <spring-security.version>7.2.1</spring-security.version>
   </properties>
 
@@ -57,6 +58,16 @@
         <groupId>org.jetbrains.kotlinx</groupId>
         <artifactId>kotlinx-coroutines-reactor</artifactId>
         <version>${coroutines.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.resilience4j</groupId>
+        <artifactId>resilience4j-spring6</artifactId>
+        <version>${resilience4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.resilience4j</groupId>
+        <artifactId>resilience4j-reactor</artifactId>
+        <version>${resilience4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.aspectj</groupId>

@@ -15,7 +15,6 @@ import jakarta.validation.constraints.NotNull;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -150,8 +149,8 @@ class AdviceContractTest {
       return work;
     }
 
-    @HoldfastLock(value = "job", waitFor = "0s", whenBusy = WhenBusy.SKIP)
-    public Flux<String> notKept(Flux<String> work) {
+    @HoldfastLock(value = "job", keepFor = "10m", keepAfterFailure = false)
+    public Flux<String> keptAfterSuccess(Flux<String> work) {
       return work;
     }
   }
@@ -302,20 +301,19 @@ class AdviceContractTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void aCallAfterACancellationIsNotSkipped(int rows) {
+  void aCancellationIsNoFailure(int rows) {
     Streams streams = context.getBean(Streams.class);
     Flux<String> job = cancelled(streams::kept, rows);
-    for (Flux<String> retry : List.of(job, streams.kept(Flux.just("done")))) {
-      assertThatThrownBy(retry::blockLast).hasRootCauseInstanceOf(CancellationException.class);
+    for (Flux<String> later : List.of(job, streams.kept(Flux.just("done")))) {
+      assertThat(later.blockLast()).as("skipped").isNull();
     }
+    assertThat(context.getBean(HoldfastSkips.class).count()).isEqualTo(2);
   }
 
   @Test
-  void aRetryAfterACancellationFailsIfTheLockIsBusy() throws Exception {
-    Flux<String> job = cancelled(context.getBean(Streams.class)::notKept, 0);
-    try (Lease unused = rival.lock("job").acquire()) {
-      assertThatThrownBy(job::blockLast).hasMessageContaining("does not get the lock again");
-    }
+  void aCancellationIsNoSuccessEither() throws Exception {
+    cancelled(context.getBean(Streams.class)::keptAfterSuccess, 0);
+    rival.lock("job").acquire(Duration.ofSeconds(30)).release();
   }
 
   @Test

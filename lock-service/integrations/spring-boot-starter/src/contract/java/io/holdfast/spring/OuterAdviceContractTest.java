@@ -30,8 +30,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The rows of {@link AdviceContractTest} for advice outside the guard that proceeds more than once.
- * Reactive security is such advice, and needs a context of its own.
+ * The rows of {@link AdviceContractTest} for advice that proceeds more than once. Reactive security
+ * is such advice, and needs a context of its own.
  */
 @Timeout(120)
 class OuterAdviceContractTest {
@@ -132,7 +132,7 @@ class OuterAdviceContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyAttemptAcquires(Outer outer) throws Exception {
+  void everyAttemptIsGuarded(Outer outer) throws Exception {
     Lease held = rival.lock("job").acquire();
     assertThatThrownBy(() -> retried(outer, runs::incrementAndGet))
         .isInstanceOf(AcquireTimeoutException.class);
@@ -140,8 +140,8 @@ class OuterAdviceContractTest {
     assertThat(runs).hasValue(0);
     assertThat(retried(outer, () -> 1 / runs.getAndIncrement())).as("fails once").isOne();
     assertThat(rival.lock("job").acquire().token())
-        .as("after two grants")
-        .isEqualTo(held.token() + 3);
+        .as("the application's advice is inside the lock; each subscription acquires")
+        .isEqualTo(held.token() + (outer == Outer.RETRYING_INTERCEPTOR ? 2 : 3));
   }
 
   @Test

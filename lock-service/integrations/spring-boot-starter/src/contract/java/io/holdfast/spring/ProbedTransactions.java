@@ -7,12 +7,12 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import reactor.core.publisher.Mono;
 
 /** Spring's reactive transaction management over a resource that only reports its commits. */
-final class ProbedTransactions extends AbstractReactiveTransactionManager {
+public final class ProbedTransactions extends AbstractReactiveTransactionManager {
   private static final long serialVersionUID = 1L;
 
   private final transient Mono<Void> commit;
 
-  ProbedTransactions(Mono<Void> commit) {
+  public ProbedTransactions(Mono<Void> commit) {
     this.commit = commit;
   }
 

@@ -1,25 +1,36 @@
 package io.holdfast.spring;
 
-import io.holdfast.spring.GuardAdvisor.Side;
+import io.holdfast.spring.GuardAdvisor.Role;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.IntroductionAdvisor;
+import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Gives the guards their place among the other advice of a bean, whose own order does not change.
  * It is not {@code Ordered}, so it runs after the post-processors that add advice.
+ *
+ * <p>For each method, a guard moves inside of security advice, so that a denied call takes no lock.
+ * It moves past nothing else, because any other advice may rely on the lock. Each advice inside the
+ * guard, and the method, is preceded by a {@link Step}.
  */
 final class AdviceOrder implements BeanPostProcessor {
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
   private static final String ASPECTS = "org.springframework.aop.aspectj.";
   private static final String SECURITY = "org.springframework.security.";
-  private static final String TRANSACTION = "org.springframework.transaction.";
   private static final boolean KOTLIN_FLOWS =
       Ending.isPresent("kotlinx.coroutines.reactor.ReactorFlowKt");
 
@@ -28,75 +39,138 @@ final class AdviceOrder implements BeanPostProcessor {
     for (Object level = bean;
         level instanceof Advised proxy;
         level = AopProxyUtils.getSingletonTarget(level)) {
-      moveInsideSecurity(proxy);
-      makeOuterAdviceRepeatable(proxy);
-      List<Advisor> inner = remove(proxy, Side.INSIDE, proxy.getAdvisors().length);
-      inner.forEach(proxy::addAdvisor);
-      if (KOTLIN_FLOWS && !inner.isEmpty()) {
-        proxy.addAdvisor(FlowWatch.advisor());
+      List<Advisor> advisors = List.of(proxy.getAdvisors());
+      if (!proxy.isFrozen() && advisors.stream().anyMatch(it -> has(Role.UNPLACED, it))) {
+        arrange(proxy, advisors);
+        Class<?> type = AopProxyUtils.ultimateTargetClass(proxy);
+        warnOfSecurityInside(advisors, type);
       }
     }
     return bean;
   }
 
-  /** Never inside a transaction: its snapshot must not be older than the lock. */
-  private static void moveInsideSecurity(Advised proxy) {
-    Advisor[] advisors = proxy.getAdvisors();
-    int end = 0;
-    for (int at = 0; at < advisors.length && !isFrom(TRANSACTION, advisors[at]); at++) {
-      if (isFrom(SECURITY, advisors[at])) {
-        end = at + 1;
-      }
-    }
-    List<Advisor> guards = remove(proxy, Side.OUTSIDE, end);
-    int at = end - guards.size();
-    for (Advisor guard : guards) {
-      proxy.addAdvisor(at++, guard);
-    }
-    // Aspects find the invocation on their thread, and a reactive guard continues on another one.
-    if (!guards.isEmpty() && proxy.indexOf(ExposeInvocationInterceptor.ADVISOR) >= 0) {
-      proxy.addAdvisor(at, ExposeInvocationInterceptor.ADVISOR);
-    }
-  }
-
-  /** So that advice which proceeds more than once reaches the guards each time. */
-  private static void makeOuterAdviceRepeatable(Advised proxy) {
-    Advisor[] advisors = proxy.getAdvisors();
-    boolean outer = false;
-    for (int at = advisors.length - 1; at >= 0 && !proxy.isFrozen(); at--) {
-      if (advisors[at] instanceof GuardAdvisor guard) {
-        outer |= guard.side() == Side.OUTSIDE;
-      } else if (outer
-          && advisors[at] instanceof PointcutAdvisor advisor
-          && isReplaceable(advisor)
-          && advisor.getAdvice() instanceof MethodInterceptor advice) {
+  /** Works from the inside out, so that the positions of the remaining advisors stay valid. */
+  private static void arrange(Advised proxy, List<Advisor> advisors) {
+    for (int at = advisors.size() - 1; at >= 0; at--) {
+      Advisor advisor = advisors.get(at);
+      if (has(Role.BEFORE_METHOD, advisor)) {
+        proxy.addAdvisor(advisor);
         proxy.removeAdvisor(at);
-        proxy.addAdvisor(at, RepeatableInvocation.advisor(advisor.getPointcut(), advice));
+        continue;
+      }
+      List<Advisor> before = new ArrayList<>();
+      List<Advisor> after = new ArrayList<>();
+      for (int from = 0; from < at; from++) {
+        if (advisors.get(from) instanceof GuardAdvisor guard && guard.role() == Role.UNPLACED) {
+          if (isSecurity(advisor)) {
+            Pointcut moved = placedAt(at, advisors, guard);
+            after.add(guard.placed(moved));
+            // Aspects find the invocation on their thread, and a reactive guard changes threads.
+            after.add(new DefaultPointcutAdvisor(moved, ExposeInvocationInterceptor.INSTANCE));
+          } else if (needsLock(advisor)) {
+            before.add(
+                guard.beforeAdvice(
+                    methods((it, type) -> applies(guard, it, type) && applies(advisor, it, type))));
+          }
+        }
+      }
+      insert(proxy, at + 1, after);
+      Advisor replacement =
+          advisor instanceof GuardAdvisor guard && guard.role() == Role.UNPLACED
+              ? guard.placed(placedAt(at, advisors, guard))
+              : repeatable(advisor);
+      if (replacement != advisor) {
+        proxy.addAdvisor(at, replacement);
+        proxy.removeAdvisor(at + 1);
+      }
+      insert(proxy, at, before);
+    }
+    if (KOTLIN_FLOWS) {
+      proxy.addAdvisor(FlowWatch.advisor());
+    }
+  }
+
+  private static void insert(Advised proxy, int at, List<Advisor> advisors) {
+    for (int i = 0; i < advisors.size(); i++) {
+      proxy.addAdvisor(at + i, advisors.get(i));
+    }
+  }
+
+  private static Pointcut placedAt(int at, List<Advisor> advisors, GuardAdvisor guard) {
+    return methods(
+        (method, type) ->
+            applies(guard, method, type) && place(guard, advisors, method, type) == at);
+  }
+
+  /** The position of the last security advisor that the guard moves past, or else its own. */
+  private static int place(Advisor guard, List<Advisor> advisors, Method method, Class<?> type) {
+    int place = advisors.indexOf(guard);
+    for (int at = place + 1; at < advisors.size(); at++) {
+      Advisor advisor = advisors.get(at);
+      if (isSecurity(advisor) && applies(advisor, method, type)) {
+        place = at;
+      } else if (needsLock(advisor) && applies(advisor, method, type)) {
+        break;
+      }
+    }
+    return place;
+  }
+
+  private static void warnOfSecurityInside(List<Advisor> advisors, Class<?> type) {
+    for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type)) {
+      if (advisors.stream()
+          .filter(guard -> has(Role.UNPLACED, guard) && applies(guard, method, type))
+          .flatMap(guard -> advisors.stream().skip(place(guard, advisors, method, type) + 1L))
+          .anyMatch(inner -> isSecurity(inner) && applies(inner, method, type))) {
+        LOG.log(
+            Level.WARNING,
+            method
+                + " acquires before its security checks, because other advice is ordered before"
+                + " them. A call that will be denied waits for the lock, or is skipped. To avoid"
+                + " this, order that advice after security");
       }
     }
   }
 
-  /** Aspects proceed on clones already, and an introduction would lose its interfaces. */
-  private static boolean isReplaceable(Advisor advisor) {
-    return !isFrom(ASPECTS, advisor)
-        && !advisor.equals(ExposeInvocationInterceptor.ADVISOR)
-        && !(advisor instanceof IntroductionAdvisor);
+  /** So that advice which proceeds more than once passes the guards and their steps each time. */
+  private static Advisor repeatable(Advisor advisor) {
+    // Aspects proceed on clones already, and an introduction would lose its interfaces.
+    return (isSecurity(advisor) || needsLock(advisor))
+            && !advisor.getClass().getName().startsWith(ASPECTS)
+            && !(advisor instanceof IntroductionAdvisor)
+            && advisor instanceof PointcutAdvisor selective
+            && selective.getAdvice() instanceof MethodInterceptor advice
+        ? RepeatableInvocation.advisor(selective.getPointcut(), advice)
+        : advisor;
   }
 
-  private static boolean isFrom(String library, Advisor advisor) {
-    return advisor.getClass().getName().startsWith(library);
+  private static boolean has(Role role, Advisor advisor) {
+    return advisor instanceof GuardAdvisor guard && guard.role() == role;
   }
 
-  /** Removes the guards of one side from the advisors before {@code end}; returns them in order. */
-  private static List<Advisor> remove(Advised proxy, Side side, int end) {
-    Advisor[] advisors = proxy.getAdvisors();
-    List<Advisor> removed = new ArrayList<>();
-    for (int at = 0; at < end && !proxy.isFrozen(); at++) {
-      if (advisors[at] instanceof GuardAdvisor guard && guard.side() == side) {
-        proxy.removeAdvisor(at - removed.size());
-        removed.add(guard);
+  private static boolean isSecurity(Advisor advisor) {
+    return advisor.getClass().getName().startsWith(SECURITY);
+  }
+
+  private static boolean needsLock(Advisor advisor) {
+    return !isSecurity(advisor)
+        && !(advisor instanceof GuardAdvisor)
+        && !(advisor.getAdvice() instanceof ExposeInvocationInterceptor);
+  }
+
+  /** True also if it depends on the arguments. */
+  private static boolean applies(Advisor advisor, Method method, Class<?> type) {
+    return !(advisor instanceof PointcutAdvisor selective)
+        || (selective.getPointcut().getClassFilter().matches(type)
+            && selective.getPointcut().getMethodMatcher().matches(method, type));
+  }
+
+  private static Pointcut methods(BiPredicate<Method, Class<?>> selected) {
+    return new StaticMethodMatcherPointcut() {
+      @Override
+      public boolean matches(Method method, Class<?> type) {
+        return selected.test(method, type);
       }
-    }
-    return removed;
+    };
   }
 }

@@ -1,7 +1,6 @@
 package io.holdfast.spring;
 
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import kotlin.Unit;
 import kotlin.coroutines.AbstractCoroutineContextElement;
 import kotlin.coroutines.Continuation;
@@ -18,20 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class CoroutineWatch extends AbstractCoroutineContextElement
     implements ThreadContextElement<Unit> {
   private final AtomicBoolean seen = new AtomicBoolean();
-  private final BooleanSupplier begin;
-  private final Runnable end;
+  private final Activity activity;
 
-  CoroutineWatch(BooleanSupplier begin, Runnable end) {
+  CoroutineWatch(Activity activity) {
     // A key of its own, so that the watch of another guard stays in the context.
     super(new CoroutineContext.Key<CoroutineWatch>() {});
-    this.begin = begin;
-    this.end = end;
+    this.activity = activity;
   }
 
   /** Spring starts the coroutine in the context of the last argument. */
-  static void install(@Nullable Object[] arguments, BooleanSupplier begin, Runnable end) {
+  static void install(@Nullable Object[] arguments, Activity activity) {
     if (arguments[arguments.length - 1] instanceof Continuation<?> caller) {
-      CoroutineContext context = caller.getContext().plus(new CoroutineWatch(begin, end));
+      CoroutineContext context = caller.getContext().plus(new CoroutineWatch(activity));
       arguments[arguments.length - 1] =
           new Continuation<Object>() {
             @Override
@@ -53,10 +50,10 @@ final class CoroutineWatch extends AbstractCoroutineContextElement
   @Override
   public Unit updateThreadContext(CoroutineContext context) {
     Job job = context.get(Job.Key);
-    if (job != null && seen.compareAndSet(false, true) && begin.getAsBoolean()) {
+    if (job != null && seen.compareAndSet(false, true) && activity.enter()) {
       job.invokeOnCompletion(
           cause -> {
-            end.run();
+            activity.leave();
             return Unit.INSTANCE;
           });
     }

@@ -42,7 +42,7 @@ final class FlowWatch implements MethodInterceptor {
         new FlowWatch());
   }
 
-  /** Returns a publisher, which {@link GuardedMethod#inside} converts back. */
+  /** Returns a publisher, which {@link GuardedMethod#beforeMethod} converts back. */
   @Override
   public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
     if (!ReactiveCall.guards((ProxyMethodInvocation) invocation)) {
@@ -59,8 +59,8 @@ final class FlowWatch implements MethodInterceptor {
     return Flux.deferContextual(
         context -> {
           CoroutineContext watches = EmptyCoroutineContext.INSTANCE;
-          for (ReactiveCall.Admitted call : ReactiveCall.admitted(context)) {
-            watches = watches.plus(new CoroutineWatch(call::enter, call::leave));
+          for (Hold hold : ReactiveCall.holds(context)) {
+            watches = watches.plus(new CoroutineWatch(hold.activity()));
           }
           return ReactorFlowKt.asFlux(flow, watches);
         });

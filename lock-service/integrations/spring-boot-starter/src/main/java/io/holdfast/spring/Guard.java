@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ interface Guard<A extends Annotation> {
    */
   Plan prepare(Method method, A wish, Consumer<String> risk);
 
-  /** Admits the calls of one method. An empty result means that the call is skipped. */
+  /** Admits the calls of one method. An empty result is a skip, which is logged and counted. */
   interface Plan {
     /** Waits on a thread that also does the work, and so takes part in deadlock detection. */
     Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing)
@@ -31,16 +32,20 @@ interface Guard<A extends Annotation> {
     /** For work that is tied to no thread. Cancelling the future withdraws the request. */
     CompletableFuture<Optional<Hold>> admitAsync(@Nullable Object[] arguments, Enclosing enclosing);
 
+    /** How long a retry inside the guard waits for its predecessor; empty if they may overlap. */
+    Optional<Duration> waitForEarlierAttempt();
+
     boolean interruptOnLoss();
 
     boolean releaseOnReturn();
   }
 
   /**
-   * What a caller holds already.
+   * What surrounds a call.
    *
    * @param calls the holds of the reactive calls around it
    * @param transaction the holds that its transaction keeps
+   * @param tick whether the caller is Spring's scheduler
    */
-  record Enclosing(List<Hold> calls, TransactionHolds transaction) {}
+  record Enclosing(List<Hold> calls, TransactionHolds transaction, boolean tick) {}
 }

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.spring.GuardAdvisor.Side;
+import io.holdfast.spring.GuardAdvisor.Role;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -49,7 +49,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Puts a guard before the annotated methods of beans: outside of transactions and caches, inside of
- * {@code @Async}. {@link AdviceOrder} then moves it inside of security.
+ * {@code @Async}. {@link AdviceOrder} then gives it its final place.
  *
  * @param <A> the annotation
  */
@@ -77,25 +77,32 @@ public final class GuardPostProcessor<A extends Annotation>
   private final transient Guard<A> guard;
   private final transient Supplier<RunningCalls> running;
   private final transient Risks risks;
+  private final transient HoldfastSkips skips;
+  private final transient EarlyReferences early;
   private final transient Pointcut annotated;
   private final transient Map<Method, GuardedMethod> methods = new ConcurrentHashMap<>();
   private final transient MethodInterceptor outside =
       call -> method(call).outside((ProxyMethodInvocation) call);
   private final transient MethodInterceptor inside =
-      call -> method(call).inside((ProxyMethodInvocation) call);
+      call -> method(call).beforeMethod((ProxyMethodInvocation) call);
   private transient @Nullable ConfigurableListableBeanFactory beans;
+
+  /** What the guards of an application have in common. */
+  record Shared(
+      Supplier<RunningCalls> running, Risks risks, HoldfastSkips skips, EarlyReferences early) {}
 
   /**
    * @param order a higher one is further outside
    */
-  GuardPostProcessor(
-      Class<A> annotation, Guard<A> guard, Supplier<RunningCalls> running, Risks risks, int order) {
-    this.risks = risks;
+  GuardPostProcessor(Class<A> annotation, Guard<A> guard, Shared shared, int order) {
+    this.risks = shared.risks;
+    this.skips = shared.skips;
+    this.early = shared.early;
     this.annotation = annotation;
     this.guard = guard;
-    this.running = running;
+    this.running = shared.running;
     this.annotated = new AnnotationMatchingPointcut(null, annotation, true);
-    this.advisor = new GuardAdvisor(Side.OUTSIDE, annotated, outside);
+    this.advisor = advisor(Role.UNPLACED, annotated, outside);
     // The annotation may be that of an interface, and other beans may ask for the class.
     setProxyTargetClass(true);
     setBeforeExistingAdvisors(true);
@@ -106,6 +113,15 @@ public final class GuardPostProcessor<A extends Annotation>
   public void setBeanFactory(BeanFactory beanFactory) {
     super.setBeanFactory(beanFactory);
     beans = beanFactory instanceof ConfigurableListableBeanFactory factory ? factory : null;
+  }
+
+  private GuardAdvisor advisor(Role role, Pointcut pointcut, MethodInterceptor interceptor) {
+    return new GuardAdvisor(role, pointcut, interceptor, this::newStep);
+  }
+
+  private MethodInterceptor newStep() {
+    Object place = new Object();
+    return call -> method(call).beforeAdvice((ProxyMethodInvocation) call, place);
   }
 
   private GuardedMethod method(MethodInvocation invocation) {
@@ -208,8 +224,23 @@ public final class GuardPostProcessor<A extends Annotation>
     return names;
   }
 
+  /** Guards a bean that is injected into its own dependencies before it is initialized. */
+  @Override
+  public Object getEarlyBeanReference(Object bean, String beanName) {
+    if (annotatedMethods(bean).isEmpty()) {
+      return bean;
+    }
+    Object proxy = guard(bean, beanName);
+    early.expose(beanName, proxy);
+    return proxy;
+  }
+
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
+    return early.replace(beanName, bean).orElseGet(() -> guard(bean, beanName));
+  }
+
+  private Object guard(Object bean, String beanName) {
     Map<Method, A> guarded = annotatedMethods(bean);
     guarded.forEach(this::prepare);
     if (!guarded.isEmpty()
@@ -230,7 +261,7 @@ public final class GuardPostProcessor<A extends Annotation>
     }
     Object advised = super.postProcessAfterInitialization(bean, beanName);
     if (!guarded.isEmpty() && advised instanceof Advised proxy && proxy.indexOf(outside) >= 0) {
-      proxy.addAdvisor(new GuardAdvisor(Side.INSIDE, moveInsideAsync(proxy), inside));
+      proxy.addAdvisor(advisor(Role.BEFORE_METHOD, moveInsideAsync(proxy), inside));
     }
     return advised;
   }
@@ -252,7 +283,8 @@ public final class GuardPostProcessor<A extends Annotation>
             annotation,
             () -> guard.prepare(method, wish, risk -> risks.report(method, annotation, risk)),
             running.get(),
-            risks));
+            risks,
+            skips));
   }
 
   /**
@@ -270,10 +302,10 @@ public final class GuardPostProcessor<A extends Annotation>
             && async.getAdvice() instanceof AsyncExecutionInterceptor) {
           Pointcut moved = new GuardedAsync(annotated, async.getPointcut(), true);
           Pointcut others = new GuardedAsync(annotated, async.getPointcut(), false);
-          proxy.addAdvisor(at + 1, new GuardAdvisor(Side.OUTSIDE, moved, outside));
-          proxy.addAdvisor(new GuardAdvisor(Side.INSIDE, moved, inside));
+          proxy.addAdvisor(at + 1, advisor(Role.UNPLACED, moved, outside));
+          proxy.addAdvisor(advisor(Role.BEFORE_METHOD, moved, inside));
           outermost.replaceAdvisor(
-              outermost.getAdvisors()[0], new GuardAdvisor(Side.OUTSIDE, others, outside));
+              outermost.getAdvisors()[0], advisor(Role.UNPLACED, others, outside));
           return others;
         }
       }

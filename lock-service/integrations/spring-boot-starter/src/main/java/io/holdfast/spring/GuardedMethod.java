@@ -1,15 +1,19 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentLease;
 import io.holdfast.client.Lease;
+import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.MethodParameter;
@@ -18,19 +22,23 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /**
  * A method that asks for a guard. Those that would run without it are refused.
  *
- * <p>A call passes two interceptors. {@link #outside} gets the leases, before other advice. {@link
- * #inside} comes after that advice, where it sees the transaction that the work really runs in.
+ * <p>{@link #outside} gets the leases, before other advice. {@link #beforeAdvice} and {@link
+ * #beforeMethod} keep them for whatever runs inside; see {@link Step}.
  */
 final class GuardedMethod {
   static final boolean TRANSACTIONS =
       Ending.isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
 
-  /** Spring's own retry advice, which is outside the guard. */
-  private static final String RETRYABLE = "org.springframework.resilience.annotation.Retryable";
+  /** The classes by which Spring's scheduler calls a method, or subscribes to its result. */
+  private static final List<String> SCHEDULER =
+      List.of(
+          "org.springframework.scheduling.support.ScheduledMethodRunnable",
+          "org.springframework.scheduling.annotation.ScheduledAnnotationReactiveSupport");
 
   private final Method method;
   private final Class<? extends Annotation> annotation;
@@ -40,8 +48,8 @@ final class GuardedMethod {
   private final Guard.Plan plan;
   private final RunningCalls running;
   private final Risks risks;
-  private final boolean retried;
-  private final String attemptsKey;
+  private final HoldfastSkips skips;
+  private final boolean scheduled;
 
   /**
    * @throws IllegalStateException if calls cannot be guarded
@@ -51,8 +59,10 @@ final class GuardedMethod {
       Class<? extends Annotation> annotation,
       Supplier<Guard.Plan> plan,
       RunningCalls running,
-      Risks risks) {
+      Risks risks,
+      HoldfastSkips skips) {
     this.risks = risks;
+    this.skips = skips;
     this.method = method;
     this.annotation = annotation;
     int modifiers = method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL);
@@ -75,13 +85,8 @@ final class GuardedMethod {
     this.resultType = new MethodParameter(method, -1).getParameterType();
     this.openResult = Ending.isOpen(ResolvableType.forMethodReturnType(method));
     this.running = running;
-    this.retried =
-        hasAnnotation(method, RETRYABLE) || hasAnnotation(method.getDeclaringClass(), RETRYABLE);
-    this.attemptsKey = annotation.getName() + ".attempts";
-  }
-
-  private static boolean hasAnnotation(AnnotatedElement element, String name) {
-    return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).isPresent(name);
+    this.scheduled =
+        MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(Scheduled.class);
   }
 
   static boolean isAsync(Method method) {
@@ -126,17 +131,29 @@ final class GuardedMethod {
     return running;
   }
 
-  Attempts attempts(ProxyMethodInvocation invocation) {
-    return Attempts.of(invocation, attemptsKey);
+  /** Whether the scheduler makes the present call. An {@code @Async} method cannot tell. */
+  boolean isTick() {
+    return scheduled
+        && (isAsync(method)
+            || StackWalker.getInstance()
+                .walk(
+                    frames ->
+                        frames.anyMatch(
+                            frame ->
+                                SCHEDULER.stream().anyMatch(frame.getClassName()::startsWith))));
   }
 
-  /** Nothing is kept for a call that other advice rejected, or whose retry needs the lock. */
-  void failed(Attempts attempts, Hold hold, Throwable failure) {
-    if (attempts.hasEntered() && !retried) {
-      hold.keepAfter(failure);
-    } else {
-      hold.keepNothing();
+  /** What a blocking call returns if it is skipped. */
+  @Nullable Object skipped() {
+    if (Ending.isStage(resultType)) {
+      return CompletableFuture.<@Nullable Object>completedFuture(null);
     }
+    return Map.<Class<?>, Object>of(
+            Optional.class, Optional.empty(),
+            OptionalInt.class, OptionalInt.empty(),
+            OptionalLong.class, OptionalLong.empty(),
+            OptionalDouble.class, OptionalDouble.empty())
+        .get(resultType);
   }
 
   /**
@@ -146,12 +163,33 @@ final class GuardedMethod {
     risks.report(method, annotation, risk);
   }
 
-  private boolean isReactive() {
+  boolean isReactive() {
     return ending == Ending.PUBLISHER || ending == Ending.SUSPENDED;
   }
 
+  /** Whether futures in the result keep the lock. */
+  boolean followsResult() {
+    return ending == Ending.RETURN || ending == Ending.FUTURE;
+  }
+
+  /** The holds of one invocation: one for each attempt or subscription that is in progress. */
+  private record Holds(List<Hold> inUse) {}
+
   @Nullable Object outside(ProxyMethodInvocation invocation) throws Throwable {
+    // Clones of an invocation share its attributes, which are a plain map.
+    synchronized (this) {
+      if (invocation.getUserAttribute(annotation.getName()) == null) {
+        invocation.setUserAttribute(annotation.getName(), new Holds(new CopyOnWriteArrayList<>()));
+      }
+    }
     return isReactive() ? ReactiveCall.run(this, invocation) : LeasedCall.run(this, invocation);
+  }
+
+  private List<Hold> holds(ProxyMethodInvocation invocation) {
+    if (invocation.getUserAttribute(annotation.getName()) instanceof Holds holds) {
+      return holds.inUse;
+    }
+    throw refusal("other advice reached it without passing the guard");
   }
 
   /** Goes on with the leases in the arguments and on the thread. */
@@ -167,45 +205,50 @@ final class GuardedMethod {
         arguments[i] = hold.leases();
       }
     }
-    ProxyMethodInvocation call = (ProxyMethodInvocation) invocation.invocableClone(arguments);
-    // Clones share their attributes, so subscribers carry their holds in Reactor's context.
-    if (!isReactive()) {
-      call.setUserAttribute(annotation.getName(), hold);
-    }
-    return proceedUnder(hold, call);
+    List<Hold> holds = holds(invocation);
+    holds.add(hold);
+    hold.onReleased(() -> holds.remove(hold));
+    return ThreadHolds.proceed(hold, invocation.invocableClone(arguments));
   }
 
-  private static @Nullable Object proceedUnder(Hold hold, MethodInvocation invocation)
-      throws Throwable {
-    List<CurrentLease.Scope> scopes = hold.leases().stream().map(CurrentLease::enter).toList();
-    ThreadHolds.enter(hold);
-    try {
-      return invocation.proceed();
-    } finally {
-      ThreadHolds.leave();
-      scopes.forEach(CurrentLease.Scope::close);
-    }
+  /**
+   * @param place identifies the advice
+   */
+  @Nullable Object beforeAdvice(ProxyMethodInvocation invocation, Object place) throws Throwable {
+    return new Step(this, retain(invocation), false).run(place, invocation);
   }
 
-  @Nullable Object inside(ProxyMethodInvocation invocation) throws Throwable {
-    Attempts attempts = attempts(invocation);
-    boolean again = attempts.hasEntered();
-    attempts.enter();
-    if (isReactive()) {
-      return ReactiveCall.enlisted(this, invocation.proceed());
+  @Nullable Object beforeMethod(ProxyMethodInvocation invocation) throws Throwable {
+    Hold hold = retain(invocation);
+    Object result = new Step(this, hold, true).run(this, invocation);
+    return isReactive() ? ReactiveCall.watched(this, hold, result) : result;
+  }
+
+  /** Prefers the hold of the calling thread, which is missing if advice has changed threads. */
+  private Hold retain(ProxyMethodInvocation invocation) {
+    List<Hold> holds = holds(invocation);
+    for (boolean anyThread : List.of(false, true)) {
+      for (Hold hold : holds) {
+        if ((anyThread || ThreadHolds.contains(hold)) && hold.retain()) {
+          return hold;
+        }
+      }
     }
-    if (!(invocation.getUserAttribute(annotation.getName()) instanceof Hold hold)
-        || !hold.isInUse()) {
-      throw refusal(
-          "other advice ran it after the release. Move the annotation to a method that it calls");
-    }
-    if (again) { // Retry advice inside the guard.
-      ThreadHolds.requireNoLoss();
-    }
-    if (TRANSACTIONS) {
-      ThreadTransaction.enlist(hold);
-    }
-    return invocation.proceed();
+    throw tooLate();
+  }
+
+  /** Also logged, because the caller has been answered and may never see the exception. */
+  IllegalStateException tooLate() {
+    String why =
+        "other advice ran it after the release. Move the annotation to a method that it calls";
+    skips.add(method, HoldfastSkips.Reason.TOO_LATE, Level.WARNING, why);
+    return refusal(why);
+  }
+
+  IllegalStateException stillRunning() {
+    return new IllegalStateException(
+        "@%s on %s: other advice repeats the call, but the earlier attempt is still running after waitFor"
+            .formatted(annotation.getSimpleName(), method));
   }
 
   IllegalStateException refusal(String why) {

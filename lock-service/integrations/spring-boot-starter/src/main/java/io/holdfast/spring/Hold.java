@@ -7,14 +7,18 @@ import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of one guarded call. The call is their first user, and a transaction is another; they
- * are released when the last user leaves. Safe for use by many threads.
+ * The leases of one guarded call. The call is their first user; each {@link Step} and a transaction
+ * are others. They are released when the last user leaves. Safe for use by many threads.
  */
 final class Hold {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
@@ -27,15 +31,26 @@ final class Hold {
   private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
   private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
   private final CompletableFuture<Boolean> released = new CompletableFuture<>();
-  private final CompletableFuture<Throwable> keptFailure = new CompletableFuture<>();
+  private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+  private final Activity activity = new Activity();
+  private final boolean keepsAfterFailure;
+
+  /** For each place in the advice chain, the end of all its runs so far. */
+  private final Map<Object, CompletableFuture<?>> turns = new HashMap<>();
+
+  private volatile @Nullable Thread caller;
+  private volatile boolean entered;
+  private volatile boolean cancelled;
   private volatile boolean keeps = true;
+  private boolean watched;
   private int users = 1;
 
   /**
    * @param watchForLoss arranges that {@link #lose} is called
    */
-  Hold(List<Part> parts, Consumer<Hold> watchForLoss) {
+  Hold(List<Part> parts, boolean keepsAfterFailure, Consumer<Hold> watchForLoss) {
     this.parts = List.copyOf(parts);
+    this.keepsAfterFailure = keepsAfterFailure;
     this.watchForLoss = watchForLoss;
   }
 
@@ -52,25 +67,62 @@ final class Hold {
     return keeps ? part.keepFor : Duration.ZERO;
   }
 
-  /** The locks are free at once after the release, whatever {@code keepFor} says. */
-  void keepNothing() {
-    keeps = false;
+  Activity activity() {
+    return activity;
   }
 
-  /** The work has failed, and {@code keepFor} applies all the same. */
-  void keepAfter(Throwable failure) {
-    if (keeps) {
-      keptFailure.complete(failure);
+  void calledBy(Thread thread) {
+    caller = thread;
+  }
+
+  boolean isCalledBy(Thread thread) {
+    return thread.equals(caller);
+  }
+
+  /** The call has passed all other advice. */
+  void enter() {
+    entered = true;
+  }
+
+  /** Returns the end of the earlier runs at a place. Later ones wait for {@code end} as well. */
+  synchronized CompletableFuture<?> takeTurn(Object place, CompletableFuture<?> end) {
+    CompletableFuture<?> earlier = turns.getOrDefault(place, CompletableFuture.allOf());
+    turns.put(place, CompletableFuture.allOf(earlier, end));
+    return earlier;
+  }
+
+  /** The subscriber has cancelled, which is neither a failure nor a success. */
+  void cancelled() {
+    cancelled = true;
+    endWithoutSuccess();
+  }
+
+  private void endWithoutSuccess() {
+    if (!entered || !keepsAfterFailure) {
+      keeps = false;
     }
   }
 
-  /** The caller's transaction has undone the work. */
-  void keepAfterRollback() {
-    keepAfter(new IllegalStateException("the transaction of its caller did not commit its work"));
+  /** Nothing is kept for a call that other advice rejected. */
+  void failed(Throwable thrown) {
+    endWithoutSuccess();
+    failed.complete(thrown);
   }
 
-  void onKeptFailure(Consumer<Throwable> listener) {
-    CompletableFuture<Void> unused = keptFailure.thenAccept(listener);
+  /** The caller's transaction has undone the work. A cancellation causes that too. */
+  void rolledBack() {
+    if (!cancelled) {
+      failed(new IllegalStateException("the transaction of its caller did not commit its work"));
+    }
+  }
+
+  void onFailure(Consumer<Throwable> listener) {
+    CompletableFuture<Void> unused = failed.thenAccept(listener);
+  }
+
+  /** A lease that the method has released by itself is not lost. */
+  void requireNoLoss() {
+    leases().stream().filter(lease -> !lease.isReleased()).forEach(Lease::requireValid);
   }
 
   void requireValid() {
@@ -81,12 +133,24 @@ final class Hold {
     lost.complete(true);
   }
 
+  boolean isLost() {
+    return lost.isDone();
+  }
+
+  private synchronized boolean watchAsFirst() {
+    boolean first = !watched;
+    watched = true;
+    return first;
+  }
+
   void onLost(Runnable listener) {
-    watchForLoss.accept(this);
+    if (watchAsFirst()) {
+      watchForLoss.accept(this);
+    }
     CompletableFuture<Void> unused = lost.thenRun(listener);
   }
 
-  /** The call's own work has ended; a transaction may still keep the leases. */
+  /** The call has its outcome; a step or a transaction may still keep the leases. */
   void onFinished(Runnable listener) {
     CompletableFuture<Void> unused = finished.thenRun(listener);
   }
@@ -141,9 +205,10 @@ final class Hold {
    * @throws LeaseLostException if a lease was lost
    */
   void leave() {
-    if (!leaveAsLast()) {
-      requireStillHeld();
-    } else if (parts.size() == 1) {
+    if (!leaveAsLastOrValid()) {
+      return;
+    }
+    if (parts.size() == 1) {
       Part part = parts.get(0);
       try {
         part.lease.release(keepFor(part));
@@ -155,21 +220,48 @@ final class Hold {
     } else {
       try {
         releaseAll().join();
-      } catch (CompletionException failed) {
-        throw unchecked(failed);
+      } catch (CompletionException failure) {
+        throw unchecked(failure);
       }
     }
   }
 
-  CompletableFuture<Void> leaveAsync() {
-    return leaveAsLast() ? releaseAll() : CompletableFuture.allOf().thenRun(this::requireStillHeld);
+  /** For a user without a caller, who could be told of a loss. */
+  void leaveUnheard() {
+    if (leaveAsLast()) {
+      CompletableFuture<Void> unused =
+          releaseAll()
+              .whenComplete(
+                  (done, thrown) -> {
+                    if (thrown != null) {
+                      LOG.log(
+                          Level.WARNING,
+                          "after its caller was answered, work ended under %s: %s"
+                              .formatted(this, cause(thrown).getMessage()));
+                    }
+                  });
+    }
   }
 
-  /** An invalid lease is no loss if the other user has released it meanwhile. */
-  private synchronized void requireStillHeld() {
-    if (users > 0) {
+  CompletableFuture<Void> leaveAsync() {
+    try {
+      return leaveAsLastOrValid() ? releaseAll() : CompletableFuture.allOf();
+    } catch (LeaseLostException lostBefore) {
+      return CompletableFuture.failedFuture(lostBefore);
+    }
+  }
+
+  /**
+   * The last user learns of a loss from the release. Any other checks before that can begin.
+   *
+   * @throws LeaseLostException if it is not the last and a lease was lost; it has left all the same
+   */
+  private synchronized boolean leaveAsLastOrValid() {
+    boolean last = leaveAsLast();
+    if (!last) {
       requireValid();
     }
+    return last;
   }
 
   private CompletableFuture<Void> releaseAll() {
@@ -209,6 +301,15 @@ final class Hold {
   static Throwable cause(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+
+  /** Waits for a future, and throws its failure without a wrapper. */
+  static void await(CompletableFuture<?> future) throws InterruptedException {
+    try {
+      future.get();
+    } catch (ExecutionException failure) {
+      throw unchecked(new CompletionException(failure.getCause()));
+    }
   }
 
   private static RuntimeException unchecked(Throwable failure) {

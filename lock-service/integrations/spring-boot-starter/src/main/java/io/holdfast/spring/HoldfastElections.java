@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Candidate;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
@@ -11,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
  * Stands for elections while the application runs, and tells its beans by {@link
@@ -23,10 +24,17 @@ import org.springframework.context.SmartLifecycle;
  * the listeners of both have returned. Safe for use by many threads.
  */
 public final class HoldfastElections implements SmartLifecycle {
+  /** How long a call waits for the outcome of this instance's first campaign. */
+  private static final Duration FIRST_OUTCOME_TIMEOUT = Duration.ofSeconds(30);
+
+  /** For how long after a loss calls wait for the outcome of the next campaign. */
+  private static final Duration NEXT_OUTCOME_TIMEOUT = Duration.ofSeconds(2);
+
   private final Supplier<HoldfastClient> client;
   private final Announcer announcer;
   private final RunningCalls calls;
   private final Map<String, Standing> standings = new ConcurrentHashMap<>();
+  private final CompletableFuture<Boolean> started = new CompletableFuture<>();
   private volatile boolean running;
 
   /** Elections that are decided by a client's locks. */
@@ -65,6 +73,14 @@ public final class HoldfastElections implements SmartLifecycle {
         .filter(term -> !term.over);
   }
 
+  /**
+   * Completes when this instance knows whether it leads. A call that comes before the application
+   * has started begins the campaign. Fails if the first campaign has no outcome in time.
+   */
+  CompletableFuture<?> decision(String election) {
+    return standings.computeIfAbsent(election, Standing::new).decision();
+  }
+
   /** A share in the hold that makes this instance the leader, if it leads. */
   Optional<Hold> share(String election) {
     try {
@@ -77,6 +93,7 @@ public final class HoldfastElections implements SmartLifecycle {
   @Override
   public void start() {
     running = true;
+    started.complete(true);
     standings.values().forEach(Standing::begin);
   }
 
@@ -95,8 +112,11 @@ public final class HoldfastElections implements SmartLifecycle {
   /** One election. Listeners never run under its monitor. */
   private final class Standing {
     private final String election;
-    private @Nullable Candidate candidate;
+    private @Nullable Campaign campaign;
     private boolean open;
+
+    /** Whether the last term has ended while the application was running. */
+    private boolean lost;
 
     /** Tells the grants of a closed candidate from those of the current one. */
     private int round;
@@ -109,13 +129,30 @@ public final class HoldfastElections implements SmartLifecycle {
 
     synchronized void begin() {
       open = true;
-      if (candidate == null) {
+      if (campaign == null) {
         int own = round;
-        candidate = client.get().election(election).stand(won -> granted(own, won));
+        campaign = new Campaign(client.get(), election);
+        if (lost) {
+          campaign.giveUpAfter(NEXT_OUTCOME_TIMEOUT);
+        }
+        campaign.stand((won, decided) -> granted(own, won, decided));
       }
     }
 
-    private void granted(int own, Leadership won) {
+    CompletableFuture<?> decision() {
+      Campaign undecided;
+      synchronized (this) {
+        if (!started.isDone() || running) {
+          begin();
+        }
+        undecided = term == null ? campaign : null;
+      }
+      return undecided == null
+          ? CompletableFuture.allOf()
+          : undecided.outcome(FIRST_OUTCOME_TIMEOUT);
+    }
+
+    private void granted(int own, Leadership won, Runnable decided) {
       Term former = term;
       Term next = new Term(this, won);
       boolean free = former == null || former.wasResigned();
@@ -125,6 +162,7 @@ public final class HoldfastElections implements SmartLifecycle {
         }
         term = next;
       }
+      decided.run();
       next.begin();
     }
 
@@ -133,6 +171,7 @@ public final class HoldfastElections implements SmartLifecycle {
       if (term == ended) {
         withdraw();
         term = null;
+        lost = open;
         if (open) {
           begin();
         }
@@ -141,9 +180,9 @@ public final class HoldfastElections implements SmartLifecycle {
 
     private void withdraw() {
       round++;
-      if (candidate != null) {
-        candidate.close();
-        candidate = null;
+      if (campaign != null) {
+        campaign.close();
+        campaign = null;
       }
     }
 
@@ -182,6 +221,16 @@ public final class HoldfastElections implements SmartLifecycle {
             watching.forEach(Hold::lose);
             end(why);
           });
+      if (started.isDone()) {
+        announceGrant();
+      } else { // The listeners are not registered yet, and may block when they are.
+        CompletableFuture<Void> unused =
+            started.thenRunAsync(
+                this::announceGrant, new SimpleAsyncTaskExecutor("holdfast-election-"));
+      }
+    }
+
+    private void announceGrant() {
       calls.add(this, Thread.currentThread());
       announcer.publish(new LeadershipGrantedEvent(standing.election, leadership), () -> !over);
       synchronized (this) {
@@ -235,6 +284,7 @@ public final class HoldfastElections implements SmartLifecycle {
       Lease lease = leadership.lease().share();
       return new Hold(
           List.of(new Hold.Part(lease, Duration.ZERO)),
+          true,
           hold -> {
             watching.add(hold);
             hold.onReleased(() -> watching.remove(hold));

@@ -47,16 +47,28 @@ public class HoldfastGuards {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static HoldfastSkips holdfastSkips() {
+    return new HoldfastSkips();
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static EarlyReferences holdfastEarlyReferences() {
+    return new EarlyReferences();
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static GuardPostProcessor<HoldfastLock> holdfastLockGuard(
       ObjectProvider<HoldfastClient> client,
       ObjectProvider<RunningCalls> running,
       ConfigurableBeanFactory beans,
       Environment environment) {
+    GuardPostProcessor.Shared shared = shared(running, beans, environment);
     return new GuardPostProcessor<>(
         HoldfastLock.class,
-        new LockGuard(client::getObject, placeholders(beans)),
-        running::getObject,
-        risks(environment),
+        new LockGuard(client::getObject, placeholders(beans), shared.skips()),
+        shared,
         ORDER);
   }
 
@@ -67,11 +79,11 @@ public class HoldfastGuards {
       ObjectProvider<RunningCalls> running,
       ConfigurableBeanFactory beans,
       Environment environment) {
+    GuardPostProcessor.Shared shared = shared(running, beans, environment);
     return new GuardPostProcessor<>(
         LeaderOnly.class,
-        new LeaderGuard(elections::getObject, placeholders(beans)),
-        running::getObject,
-        risks(environment),
+        new LeaderGuard(elections::getObject, placeholders(beans), shared.skips()),
+        shared,
         ORDER + 1);
   }
 
@@ -81,8 +93,15 @@ public class HoldfastGuards {
     return new AdviceOrder();
   }
 
-  private static Risks risks(Environment environment) {
-    return new Risks(environment.getProperty("holdfast.strict", Boolean.class, false));
+  private static GuardPostProcessor.Shared shared(
+      ObjectProvider<RunningCalls> running,
+      ConfigurableBeanFactory beans,
+      Environment environment) {
+    return new GuardPostProcessor.Shared(
+        running::getObject,
+        new Risks(environment.getProperty("holdfast.strict", Boolean.class, false)),
+        beans.getBean("holdfastSkips", HoldfastSkips.class),
+        beans.getBean("holdfastEarlyReferences", EarlyReferences.class));
   }
 
   private static UnaryOperator<String> placeholders(ConfigurableBeanFactory beans) {

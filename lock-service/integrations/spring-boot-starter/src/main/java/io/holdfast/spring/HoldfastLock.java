@@ -30,9 +30,10 @@ import java.lang.annotation.Target;
  *   <li>A blocking method has no Reactor context. If it is called from a guarded publisher ({@code
  *       Mono.fromCallable}) or from the work of a guarded future, it waits for its caller's lock
  *       until {@link #waitFor} expires. Call an unannotated method instead.
- *   <li>Work that ignores a publisher's cancellation continues without the lock, such as a blocking
- *       call on another scheduler or a {@code flatMap} sibling after an error ({@code
- *       flatMapDelayError} waits for it).
+ *   <li>After a cancellation, the lock waits for code that the publisher is running on the
+ *       subscribing thread or has handed to Reactor's schedulers. It cannot see other threads.
+ *   <li>The work has ended when the method's own future or publisher says so. A {@code timeout}
+ *       inside the method, or an error beside a {@code flatMap} sibling, ends it early.
  *   <li>For return types such as {@code Object} or {@code List<?>}, futures in the runtime value
  *       keep the lock, also inside futures, arrays, JDK collections and {@code Optional}. The call
  *       waits for them unless it returns a {@code CompletionStage}.
@@ -71,10 +72,23 @@ public @interface HoldfastLock {
 
   /**
    * How long the lock stays taken after the method has returned, from {@code "0s"} to one day. For
-   * scheduled methods: an instance whose clock is late then does not run the method again. It also
-   * applies if the method throws or is cancelled, unless it is {@code @Retryable}.
+   * scheduled methods: an instance whose clock is late then does not run the method again.
    */
   String keepFor() default "0s";
+
+  /**
+   * Whether {@link #keepFor} also applies if the call throws, is cancelled, or is rolled back by
+   * its caller's transaction. With false, the lock is kept only after a success, so a retry on any
+   * instance runs. A method with Spring's {@code @Retryable} always behaves as if this were false.
+   */
+  boolean keepAfterFailure() default true;
+
+  /**
+   * The maximum hold time, from {@code "1ms"} to 365 days; empty for no limit. The service then
+   * ends the hold even if the method hangs, and the lease is lost. It does not limit {@link
+   * #keepFor}, or a lock that the caller holds already.
+   */
+  String maxHold() default "";
 
   /** Whether the thread is interrupted if the lease is lost while the method runs. */
   boolean interruptOnLoss() default false;

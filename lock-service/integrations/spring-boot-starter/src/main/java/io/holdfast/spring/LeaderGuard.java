@@ -2,8 +2,10 @@ package io.holdfast.spring;
 
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -16,36 +18,85 @@ final class LeaderGuard implements Guard<LeaderOnly> {
   private record LeaderPlan(
       HoldfastElections elections,
       String election,
+      Consumer<Optional<Hold>> outcomes,
       boolean interruptOnLoss,
       boolean releaseOnReturn)
       implements Plan {
     @Override
-    public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing) {
-      return elections.share(election);
+    public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing)
+        throws InterruptedException {
+      Hold.await(elections.decision(election));
+      return share();
     }
 
     @Override
     public CompletableFuture<Optional<Hold>> admitAsync(
         @Nullable Object[] arguments, Enclosing enclosing) {
-      return CompletableFuture.completedFuture(admit(arguments, enclosing));
+      CompletableFuture<Optional<Hold>> admission = new CompletableFuture<>();
+      CompletableFuture<?> unused =
+          elections
+              .decision(election)
+              .thenApply(decided -> share())
+              .whenComplete(
+                  (hold, failure) -> {
+                    if (failure != null) {
+                      admission.completeExceptionally(Hold.cause(failure));
+                    } else if (!admission.complete(hold)) {
+                      hold.ifPresent(Hold::abandon);
+                    }
+                  });
+      return admission;
+    }
+
+    private Optional<Hold> share() {
+      Optional<Hold> hold = elections.share(election);
+      outcomes.accept(hold);
+      return hold;
+    }
+
+    @Override
+    public Optional<Duration> waitForEarlierAttempt() {
+      return Optional.empty();
     }
   }
 
   private final Supplier<HoldfastElections> elections;
   private final UnaryOperator<String> placeholders;
+  private final HoldfastSkips skips;
 
-  LeaderGuard(Supplier<HoldfastElections> elections, UnaryOperator<String> placeholders) {
+  LeaderGuard(
+      Supplier<HoldfastElections> elections,
+      UnaryOperator<String> placeholders,
+      HoldfastSkips skips) {
     this.elections = elections;
     this.placeholders = placeholders;
+    this.skips = skips;
+  }
+
+  /** A follower skips every call, so only the first of a series is logged above DEBUG. */
+  private Consumer<Optional<Hold>> reportSkips(Method method, String election) {
+    AtomicBoolean skipping = new AtomicBoolean();
+    return hold -> {
+      boolean again = skipping.getAndSet(hold.isEmpty());
+      if (hold.isEmpty()) {
+        skips.add(
+            method,
+            HoldfastSkips.Reason.NOT_LEADER,
+            again ? Level.DEBUG : Level.INFO,
+            "this instance is not the leader of election '" + election + "'");
+      }
+    };
   }
 
   @Override
   public Plan prepare(Method method, LeaderOnly wish, Consumer<String> risk) {
     GuardedMethod.requireSkippable(method);
+    String election = placeholders.apply(wish.value());
     LeaderPlan plan =
         new LeaderPlan(
             elections.get(),
-            placeholders.apply(wish.value()),
+            election,
+            reportSkips(method, election),
             wish.interruptOnLoss(),
             wish.releaseOnReturn());
     if (plan.election.contains("{") || LockName.hasVariable(plan.election)) {

@@ -7,9 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The method runs only while this instance leads an election; otherwise a call does nothing and
- * returns null. Made for {@code @Scheduled} methods. The next leader is not elected before a
- * running call has ended, unless the lease is lost.
+ * The method runs only while this instance leads an election; otherwise a call is skipped, as with
+ * {@link WhenBusy#SKIP}. A call waits while the election is undecided. Made for {@code @Scheduled}
+ * methods. The next leader is not elected before a running call has ended, unless the lease is
+ * lost.
  *
  * <p>Tokens, loss of the lease and proxies are as for {@link HoldfastLock}.
  */

@@ -9,7 +9,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -27,7 +26,8 @@ final class LeasedCall {
   static @Nullable Object run(GuardedMethod method, ProxyMethodInvocation invocation)
       throws Throwable {
     boolean future = method.ending() == Ending.FUTURE;
-    Guard.Enclosing enclosing = new Guard.Enclosing(List.of(), TransactionHolds.ofThread());
+    Guard.Enclosing enclosing =
+        new Guard.Enclosing(List.of(), TransactionHolds.ofThread(), method.isTick());
     Optional<Hold> admitted;
     try {
       admitted =
@@ -41,21 +41,11 @@ final class LeasedCall {
     } catch (ExecutionException failed) {
       return CompletableFuture.failedFuture(Objects.requireNonNullElse(failed.getCause(), failed));
     }
-    Attempts attempts = method.attempts(invocation);
     if (admitted.isEmpty()) {
-      attempts.requireSkippable(method);
-      return Ending.isStage(method.resultType())
-          ? CompletableFuture.<@Nullable Object>completedFuture(null)
-          : null;
+      return method.skipped();
     }
     method.running().admit(admitted.get(), future ? null : Thread.currentThread());
-    attempts.begin();
-    try {
-      return run(method, invocation, admitted.get(), attempts);
-    } catch (Throwable thrown) {
-      attempts.failed(thrown);
-      throw thrown;
-    }
+    return run(method, invocation, admitted.get());
   }
 
   private static Optional<Hold> await(CompletableFuture<Optional<Hold>> admission)
@@ -75,26 +65,23 @@ final class LeasedCall {
   }
 
   private static @Nullable Object run(
-      GuardedMethod method, ProxyMethodInvocation invocation, Hold hold, Attempts attempts)
-      throws Throwable {
-    Interruption interruption = new Interruption(Thread.currentThread());
-    if (method.plan().interruptOnLoss()) {
-      hold.onLost(interruption::begin);
-    }
+      GuardedMethod method, ProxyMethodInvocation invocation, Hold hold) throws Throwable {
+    hold.calledBy(Thread.currentThread());
+    Interruption interruption = Interruption.onLoss(hold, method.plan().interruptOnLoss());
     Object result;
     try {
       result = method.proceed(invocation, hold);
-      if (method.ending() != Ending.RETURN_ONLY) {
+      if (method.followsResult()) {
         if (result instanceof CompletionStage<?> stage && method.canReturnFuture()) {
           interruption.end();
-          return after(method, stage, hold, attempts);
+          return after(method, stage, hold);
         }
         if (method.hasOpenResult() || (result != null && Ending.isLate(result.getClass()))) {
           awaitReturned(method, hold, result);
         }
       }
     } catch (Throwable thrown) {
-      method.failed(attempts, hold, thrown);
+      hold.failed(thrown);
       interruption.end();
       try {
         hold.finish();
@@ -130,6 +117,12 @@ final class LeasedCall {
             });
   }
 
+  /** Runs the action when the futures in a result are complete, as far as they have callbacks. */
+  static void afterFuturesIn(@Nullable Object result, Hold hold, Runnable action) {
+    CompletableFuture<?> unused =
+        returned(hold).<@Nullable Object>after(result).whenComplete((done, late) -> action.run());
+  }
+
   /** A result contains work whose end cannot be observed. */
   private static final class LateWork extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -157,15 +150,10 @@ final class LeasedCall {
    * would complete the method's future without stopping the work behind it.
    */
   private static CompletableFuture<@Nullable Object> after(
-      GuardedMethod method, CompletionStage<?> stage, Hold hold, Attempts attempts) {
+      GuardedMethod method, CompletionStage<?> stage, Hold hold) {
     CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
     CompletableFuture<?> work = stage.toCompletableFuture();
-    AtomicBoolean lost = new AtomicBoolean();
-    hold.onLost(
-        () -> {
-          lost.set(true);
-          work.cancel(true);
-        });
+    hold.onLost(() -> work.cancel(true));
     CompletableFuture<?> all =
         method.hasOpenResult()
             ? work.thenCompose(value -> afterReturned(method, hold, value))
@@ -174,7 +162,7 @@ final class LeasedCall {
         all.whenComplete(
             (value, failure) -> {
               if (failure != null) {
-                method.failed(attempts, hold, Hold.cause(failure));
+                hold.failed(Hold.cause(failure));
               }
               CompletableFuture<?> unusedRelease =
                   hold.finishAsync()
@@ -182,7 +170,8 @@ final class LeasedCall {
                           (done, notReleased) -> {
                             Throwable own = failure == null ? null : Hold.cause(failure);
                             if (notReleased != null
-                                && (own == null || (lost.get() && work.isCancelled()))) {
+                                && (own == null
+                                    || (hold.isLost() && own instanceof CancellationException))) {
                               result.completeExceptionally(Hold.cause(notReleased));
                             } else if (own != null) {
                               if (notReleased != null) {
@@ -195,31 +184,5 @@ final class LeasedCall {
                           });
             });
     return result;
-  }
-
-  /** Interrupts a thread, but never after its call has ended. */
-  private static final class Interruption {
-    private final Thread thread;
-    private boolean begun;
-    private boolean ended;
-
-    Interruption(Thread thread) {
-      this.thread = thread;
-    }
-
-    synchronized void begin() {
-      if (!ended) {
-        begun = true;
-        thread.interrupt();
-      }
-    }
-
-    /** By the thread itself, which forgets the interrupt if the method has not seen it. */
-    synchronized void end() {
-      ended = true;
-      if (begun) {
-        boolean unused = Thread.interrupted();
-      }
-    }
   }
 }

@@ -3,9 +3,7 @@ package io.holdfast.spring;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -22,36 +20,17 @@ import reactor.util.context.ContextView;
 final class ReactiveCall {
   private static final String GUARDED = ReactiveCall.class.getName();
 
-  /** A subscription that has its leases. */
-  record Admitted(ReactiveCall call, Hold hold) {
-    boolean enter() {
-      return call.enter();
-    }
-
-    void leave() {
-      call.leave(hold);
-    }
-  }
-
-  private record OuterCalls(List<Admitted> calls) {}
+  private record OuterCalls(List<Hold> holds) {}
 
   private final GuardedMethod method;
   private final ProxyMethodInvocation invocation;
-  private final Attempts attempts;
-
-  /** What a cancellation waits for: the subscriber, the call of subscribe, a coroutine. */
-  private final AtomicInteger active = new AtomicInteger(1);
-
-  /** Set when the work begins. Guarded by this, as is {@link #ended}. */
-  private @Nullable Hold working;
 
   /** The outcome is known, so a cancellation no longer changes it. */
-  private boolean ended;
+  private volatile boolean ended;
 
   private ReactiveCall(GuardedMethod method, ProxyMethodInvocation invocation) {
     this.method = method;
     this.invocation = invocation;
-    this.attempts = method.attempts(invocation);
   }
 
   /** Each subscription acquires, calls the method, and releases before it terminates. */
@@ -67,139 +46,79 @@ final class ReactiveCall {
     return invocation.getUserAttribute(GUARDED) != null;
   }
 
-  /** The guarded calls that a subscriber is part of, the outermost first. */
-  static List<Admitted> admitted(ContextView context) {
+  /** The holds of the guarded calls that a subscriber is part of, the outermost first. */
+  static List<Hold> holds(ContextView context) {
     return context
         .<OuterCalls>getOrEmpty(OuterCalls.class)
-        .map(OuterCalls::calls)
+        .map(OuterCalls::holds)
         .orElse(List.of());
   }
 
-  /** Ties the hold to the transaction in which the method's own publisher runs. */
-  static Object enlisted(GuardedMethod method, @Nullable Object result) {
-    Publisher<?> work = publisher(method, result);
-    return convert(
-        method,
-        Flux.deferContextual(
-            context -> {
-              if (GuardedMethod.TRANSACTIONS && context.hasKey(method)) {
-                ReactiveTransaction.enlist(context.get(method), context);
-              }
-              return Flux.<Object>from(work);
-            }));
+  /** The method's own publisher, which keeps the hold while it runs. */
+  static Object watched(GuardedMethod method, Hold hold, @Nullable Object result) {
+    return convert(method, ReactiveWork.of(method, hold, publisher(method, result)));
   }
 
   private Flux<Object> subscribe(ContextView context) {
-    List<Admitted> outer = admitted(context);
+    List<Hold> outer = holds(context);
     TransactionHolds kept =
         GuardedMethod.TRANSACTIONS ? ReactiveTransaction.holds(context) : new TransactionHolds();
     CompletableFuture<Optional<Hold>> admission =
         method
             .plan()
             .admitAsync(
-                invocation.getArguments(),
-                new Guard.Enclosing(outer.stream().map(Admitted::hold).toList(), kept));
+                invocation.getArguments(), new Guard.Enclosing(outer, kept, method.isTick()));
     return Mono.fromFuture(admission, true)
         .onErrorComplete(withdrawn -> admission.isCancelled())
         // The method may block, which the client's callback threads must not.
         .publishOn(Schedulers.boundedElastic())
-        .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElseGet(this::skip))
-        .doOnTerminate(this::end)
-        .doOnCancel(this::cancelled)
+        .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElseGet(Flux::empty))
         .doFinally(signal -> LeasedCall.withdraw(admission, this::subscriberLeft));
   }
 
-  /** False if the subscriber has cancelled. */
-  private synchronized boolean begin(Hold hold) {
-    if (!ended) {
-      working = hold;
-      attempts.begin();
-    }
-    return !ended;
-  }
-
-  private synchronized void end() {
-    ended = true;
-  }
-
-  /** A timeout cancels, and the retry after it must not be skipped as if the work were done. */
-  private synchronized void cancelled() {
-    if (!ended) {
-      failed(new CancellationException("the subscriber cancelled before the work was complete"));
-    }
-  }
-
-  private synchronized void failed(Throwable failure) {
-    ended = true;
-    attempts.failed(failure);
-    if (working != null) {
-      method.failed(attempts, working, failure);
-    }
-  }
-
   private void subscriberLeft(Hold hold) {
-    if (!hasBegun()) {
-      hold.keepNothing();
-    }
-    leave(hold);
+    hold.activity()
+        .close(
+            () -> {
+              if (!ended) {
+                hold.cancelled();
+              }
+              hold.abandon();
+            });
   }
 
-  private synchronized boolean hasBegun() {
-    return working != null;
-  }
-
-  private Flux<Object> skip() {
-    attempts.requireSkippable(method);
-    return Flux.empty();
-  }
-
-  private boolean enter() {
-    return active.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
-  }
-
-  private void leave(Hold hold) {
-    if (active.decrementAndGet() == 0) {
-      hold.abandon();
-    }
-  }
-
-  private Flux<Object> work(Hold hold, List<Admitted> outer) {
+  private Flux<Object> work(Hold hold, List<Hold> outer) {
     method.running().admit(hold, null);
-    if (!begin(hold)) {
-      return Flux.empty();
-    }
     Flux<Object> body = Flux.defer(() -> proceed(hold));
     Publisher<Object> counted =
         subscriber -> {
-          if (enter()) {
+          if (hold.activity().enter()) {
             try {
               body.subscribe(subscriber);
             } finally {
-              leave(hold);
+              hold.activity().leave();
             }
           }
         };
     Mono<Object> release = Mono.fromFuture(hold::finishAsync, true).cast(Object.class);
-    OuterCalls calls =
-        new OuterCalls(Stream.concat(outer.stream(), Stream.of(new Admitted(this, hold))).toList());
+    OuterCalls calls = new OuterCalls(Stream.concat(outer.stream(), Stream.of(hold)).toList());
     return Flux.from(counted)
-        .contextWrite(context -> context.put(OuterCalls.class, calls).put(method, hold))
+        .contextWrite(context -> context.put(OuterCalls.class, calls))
         .takeUntilOther(Mono.<Boolean>create(lost -> hold.onLost(() -> lost.success(true))))
-        .doOnComplete(this::end)
-        .doOnError(this::failed)
+        .doOnTerminate(() -> ended = true)
+        .doOnError(hold::failed)
         .onErrorResume(
             own ->
                 release
                     .onErrorMap(notReleased -> Exceptions.addSuppressed(own, notReleased))
                     .then(Mono.error(own)))
-        .concatWith(release)
-        .doOnError(attempts::failed);
+        .concatWith(release);
   }
 
   private Flux<Object> proceed(Hold hold) {
     @Nullable Object[] arguments = invocation.getArguments().clone();
     if (method.ending() == Ending.SUSPENDED) {
-      CoroutineWatch.install(arguments, this::enter, () -> leave(hold));
+      CoroutineWatch.install(arguments, hold.activity());
     }
     try {
       var call = (ProxyMethodInvocation) invocation.invocableClone(arguments);

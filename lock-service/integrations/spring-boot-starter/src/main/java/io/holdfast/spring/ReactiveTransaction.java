@@ -58,7 +58,7 @@ final class ReactiveTransaction implements TransactionSynchronization {
   public Mono<Void> afterCompletion(int status) {
     // The method's own transaction ends before the call, whose outcome then counts.
     if (status != STATUS_COMMITTED && hold.isFinished()) {
-      hold.keepAfterRollback();
+      hold.rolledBack();
     }
     return Mono.fromFuture(hold::leaveAsync, true)
         .onErrorComplete(

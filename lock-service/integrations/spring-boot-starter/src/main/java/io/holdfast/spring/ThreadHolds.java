@@ -1,8 +1,11 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Lease;
+import io.holdfast.client.CurrentLease;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 
 /** The holds of the guarded methods that the calling thread is in. */
 final class ThreadHolds {
@@ -10,22 +13,23 @@ final class ThreadHolds {
 
   private ThreadHolds() {}
 
-  static void enter(Hold hold) {
+  /** Goes on with the hold and its leases on the calling thread. */
+  static @Nullable Object proceed(Hold hold, MethodInvocation invocation) throws Throwable {
+    List<CurrentLease.Scope> scopes = hold.leases().stream().map(CurrentLease::enter).toList();
     HOLDS.get().push(hold);
-  }
-
-  static void leave() {
-    HOLDS.get().pop();
+    try {
+      return invocation.proceed();
+    } finally {
+      HOLDS.get().pop();
+      scopes.forEach(CurrentLease.Scope::close);
+    }
   }
 
   static boolean contains(Hold hold) {
     return HOLDS.get().contains(hold);
   }
 
-  /** A lease that the method has released by itself is not lost. */
   static void requireNoLoss() {
-    for (Hold hold : HOLDS.get()) {
-      hold.leases().stream().filter(lease -> !lease.isReleased()).forEach(Lease::requireValid);
-    }
+    HOLDS.get().forEach(Hold::requireNoLoss);
   }
 }

@@ -52,8 +52,8 @@ final class ThreadTransaction implements TransactionSynchronization {
 
   /** Inside the guard it is the method's own transaction, and the call's outcome counts. */
   private void undone() {
-    if (!ThreadHolds.contains(hold)) {
-      hold.keepAfterRollback();
+    if (hold.isCalledBy(Thread.currentThread()) && !ThreadHolds.contains(hold)) {
+      hold.rolledBack();
     }
   }
 

@@ -6,7 +6,9 @@ public enum WhenBusy {
   THROW,
 
   /**
-   * The method does not run, and the caller gets null. Only for methods without a primitive result.
+   * The method does not run, and the caller gets null, an empty {@code Optional}, a future of null
+   * or an empty publisher. The skip is {@linkplain HoldfastSkips logged and counted}. Only for
+   * methods without a primitive result.
    */
   SKIP
 }

@@ -11,6 +11,10 @@ import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.spring.boot.HoldfastAutoConfiguration;
 import io.holdfast.spring.boot.HoldfastShedLockAutoConfiguration;
+import io.holdfast.spring.boot.HoldfastSkipMetricsAutoConfiguration;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
@@ -35,6 +40,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.retry.annotation.Backoff;
+import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -181,6 +189,79 @@ class GuardCoverageTest {
             assertThat(isHeld(context, "shedlock/job")).isFalse();
           });
     }
+  }
+
+  @EnableResilientMethods
+  static class SpringRetries {
+    @org.springframework.resilience.annotation.Retryable(delay = 1)
+    @SchedulerLock(name = "job", lockAtLeastFor = "10m")
+    public void run(Runnable work) {
+      work.run();
+    }
+
+    /** Makes the guards rearrange this bean too. */
+    @HoldfastLock("x")
+    public void other() {}
+  }
+
+  @EnableRetry
+  static class LibraryRetries {
+    @org.springframework.retry.annotation.Retryable(backoff = @Backoff(1))
+    @SchedulerLock(name = "job", lockAtLeastFor = "10m")
+    public void run(Runnable work) {
+      work.run();
+    }
+  }
+
+  @Test
+  void shedLockEnclosesRetriesAndItsSkipsAreCounted() {
+    for (Class<?> type : List.of(SpringRetries.class, LibraryRetries.class)) {
+      runner
+          .withUserConfiguration(ShedLock.class, type)
+          .withConfiguration(AutoConfigurations.of(HoldfastSkipMetricsAutoConfiguration.class))
+          .run(
+              context -> {
+                MeterRegistry meters = new SimpleMeterRegistry();
+                context.getBeanProvider(MeterBinder.class).forEach(it -> it.bindTo(meters));
+                AtomicInteger runs = new AtomicInteger();
+                Runnable failsOnce = () -> assertThat(1 / runs.getAndIncrement()).isOne();
+                for (int call = 0; call < 2; call++) {
+                  type.getMethod("run", Runnable.class).invoke(context.getBean(type), failsOnce);
+                }
+                assertThat(runs).as("the retry runs, the second call does not").hasValue(2);
+                assertThat(skipped(meters, "shedlock")).isOne();
+                assertThat(skipped(meters, "annotation")).isZero();
+              });
+    }
+  }
+
+  static class Kept {
+    @HoldfastLock(value = "x", waitFor = "0s", whenBusy = WhenBusy.SKIP, keepFor = "10m")
+    public void run() {}
+  }
+
+  @Test
+  void skippedCallsAreAMetric() {
+    runner
+        .withBean(Kept.class)
+        .withConfiguration(AutoConfigurations.of(HoldfastSkipMetricsAutoConfiguration.class))
+        .run(
+            context -> {
+              MeterRegistry meters = new SimpleMeterRegistry();
+              context.getBeanProvider(MeterBinder.class).forEach(it -> it.bindTo(meters));
+              for (int call = 0; call < 3; call++) {
+                context.getBean(Kept.class).run();
+              }
+              assertThat(skipped(meters, "annotation")).isEqualTo(2);
+            });
+  }
+
+  private static double skipped(MeterRegistry meters, String source) {
+    return meters
+        .get("holdfast.calls.skipped")
+        .tags("source", source, "reason", "busy")
+        .functionCounter()
+        .count();
   }
 
   @Test

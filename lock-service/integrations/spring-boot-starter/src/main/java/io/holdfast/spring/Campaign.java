@@ -1,0 +1,105 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.Candidate;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Leadership;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A candidate, and whether its outcome is known: it leads, or waits behind another one.
+ *
+ * <p>A candidate reports only a win. To learn of the other outcome, this tries the lock without
+ * waiting. The try follows the candidate's request in the same session, so if it finds the lock
+ * taken and the candidate has not won, another one leads. Safe for use by many threads.
+ */
+final class Campaign {
+  private static final long PAUSE_MILLIS = 200;
+
+  private final HoldfastClient client;
+  private final String election;
+  private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
+  private final AtomicBoolean asking = new AtomicBoolean();
+  private volatile @Nullable Candidate candidate;
+  private volatile @Nullable Throwable lastFailure;
+
+  Campaign(HoldfastClient client, String election) {
+    this.client = client;
+    this.election = election;
+  }
+
+  /**
+   * @param elected gets each win, and runs its second argument once calls can use that win
+   */
+  void stand(BiConsumer<Leadership, Runnable> elected) {
+    candidate =
+        client.election(election).stand(won -> elected.accept(won, () -> decided.complete(true)));
+  }
+
+  /** After this time the campaign counts as decided, whatever the service says. */
+  void giveUpAfter(Duration time) {
+    CompletableFuture<Boolean> unused =
+        decided.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Fails with an {@link IllegalStateException} if the outcome is not known in time. */
+  CompletableFuture<Boolean> outcome(Duration limit) {
+    if (decided.isDone()) {
+      return decided;
+    }
+    CompletableFuture<Boolean> outcome =
+        decided.copy().orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+    askUntil(outcome);
+    return outcome.exceptionally(
+        late -> {
+          throw new IllegalStateException(
+              "election '%s' is undecided after %d s, so the call can neither run nor be skipped"
+                  .formatted(election, limit.toSeconds()),
+              lastFailure);
+        });
+  }
+
+  private void askUntil(CompletableFuture<Boolean> outcome) {
+    if (outcome.isDone()) {
+      return;
+    }
+    if (!hasWon() && asking.compareAndSet(false, true)) {
+      CompletableFuture<?> unused =
+          client
+              .lock(election)
+              .tryAcquireAsync(Duration.ZERO)
+              .whenComplete(
+                  (lease, failure) -> {
+                    if (failure != null) {
+                      lastFailure = Hold.cause(failure);
+                    } else if (lease.isPresent()) { // The candidate is pausing after a failure.
+                      CompletableFuture<Void> unusedRelease = lease.get().releaseAsync();
+                    } else if (!hasWon()) {
+                      decided.complete(true);
+                    }
+                    asking.set(false);
+                  });
+    }
+    CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> askUntil(outcome));
+  }
+
+  private boolean hasWon() {
+    Candidate own = candidate;
+    return own != null && own.isLeader();
+  }
+
+  void close() {
+    Candidate own = candidate;
+    if (own != null) {
+      own.close();
+    }
+    if (!decided.isDone()) { // Waiting calls go on elsewhere: the caller has a monitor.
+      CompletableFuture<Boolean> unused = decided.completeAsync(() -> true);
+    }
+  }
+}

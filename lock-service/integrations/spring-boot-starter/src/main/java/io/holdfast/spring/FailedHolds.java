@@ -1,0 +1,72 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.Lease;
+import io.holdfast.client.Reads;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The holds of this instance whose calls have failed. While such a hold exists, a call that finds
+ * its lock taken fails too, because a skip would report work as done that nobody has done. Only the
+ * service knows when a kept hold ends, so it is asked. Safe for use by many threads.
+ */
+final class FailedHolds {
+  private static final int LOCKS_MAX = 4_096;
+
+  record Failed(String lock, long token, Throwable failure) {}
+
+  /** The oldest is first. */
+  private final Map<String, Failed> byLock = new LinkedHashMap<>();
+
+  synchronized Failed add(Lease lease, Throwable failure) {
+    byLock.remove(lease.lock());
+    if (byLock.size() == LOCKS_MAX) {
+      byLock.remove(byLock.keySet().iterator().next());
+    }
+    Failed failed = new Failed(lease.lock(), lease.token(), failure);
+    byLock.put(lease.lock(), failed);
+    return failed;
+  }
+
+  /** The hold has ended. */
+  synchronized void remove(Failed failed) {
+    byLock.remove(failed.lock, failed);
+  }
+
+  synchronized List<Failed> of(List<String> locks) {
+    return locks.stream().map(byLock::get).filter(Objects::nonNull).toList();
+  }
+
+  /** Fails with an {@link IllegalStateException} if one of the holds may still exist. */
+  CompletableFuture<Void> requireEnded(List<Failed> holds, Reads reads) {
+    return CompletableFuture.allOf(
+        holds.stream().map(it -> requireEnded(it, reads)).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Boolean> requireEnded(Failed failed, Reads reads) {
+    return reads
+        .lockAsync(failed.lock)
+        .handle(
+            (state, unknown) -> {
+              if (unknown == null
+                  && state.holders().stream().noneMatch(it -> it.token() == failed.token)) {
+                remove(failed);
+                return true;
+              }
+              IllegalStateException refusal =
+                  new IllegalStateException(
+                      ("the call cannot run: an earlier call failed, and its unfinished work or"
+                              + " keepFor keeps lock '%s'. With keepAfterFailure = false, a retry"
+                              + " can run as soon as that work has ended")
+                          .formatted(failed.lock),
+                      failed.failure);
+              if (unknown != null) {
+                refusal.addSuppressed(Hold.cause(unknown));
+              }
+              throw refusal;
+            });
+  }
+}
