@@ -18,7 +18,12 @@ public class Application {
 
   /** Every five seconds. A machine whose clock is late by less than three finds the lock taken. */
   @Scheduled(cron = "*/5 * * * * *")
-  @HoldfastLock(value = "jobs/report", waitFor = "0s", whenBusy = WhenBusy.SKIP, keepFor = "1s")
+  @HoldfastLock(
+      value = "jobs/report",
+      waitFor = "0s",
+      whenBusy = WhenBusy.SKIP,
+      keepFor = "1s",
+      keepAfterFailure = false)
   public void report() throws InterruptedException {
     System.out.println("report begun under token " + CurrentLease.get().token());
     Thread.sleep(2000);
