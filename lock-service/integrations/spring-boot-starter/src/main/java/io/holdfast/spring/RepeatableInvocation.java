@@ -10,7 +10,7 @@ import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 
 /**
- * The invocation for advice outside a guard. Spring's own skips one more interceptor each time it
+ * The invocation for advice beside a guard. Spring's own skips one more interceptor each time it
  * proceeds, and reactive security and caching proceed once per subscription. This one passes all
  * later advice every time. It extends Spring's class because some advice casts to that.
  */
