@@ -183,13 +183,7 @@ final class Arguments {
    * @throws IllegalArgumentException when the value of an option is wrong
    */
   static Arguments parse(String... words) {
-    Arguments arguments = new Arguments();
-    // These converters are loaded by reflection, and no option needs them.
-    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
-    new CommandLine(arguments)
-        .setExpandAtFiles(false)
-        .setOverwrittenOptionsAllowed(true)
-        .parseArgs(words);
+    Arguments arguments = PlainWords.read(words).orElseGet(() -> byPicocli(words));
     if (arguments.model != null) {
       arguments.namedModel =
           Optional.of(
@@ -201,6 +195,17 @@ final class Arguments {
     }
     arguments.readOptions();
     arguments.checkOptions();
+    return arguments;
+  }
+
+  static Arguments byPicocli(String... words) {
+    Arguments arguments = new Arguments();
+    // These converters are loaded by reflection, and no option needs them.
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    new CommandLine(arguments)
+        .setExpandAtFiles(false)
+        .setOverwrittenOptionsAllowed(true)
+        .parseArgs(words);
     return arguments;
   }
 

@@ -7,7 +7,6 @@ import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Verdict;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The result for one file, without the history, which may be large.
@@ -71,12 +70,12 @@ record Checked(
     }
 
     String text() {
-      return String.format(
-          Locale.ROOT,
-          "%,d checked, %,d of unknown outcome, %,d without effect or observation",
-          judged,
-          unanswered,
-          ignored());
+      return TextOutput.grouped(judged)
+          + " checked, "
+          + TextOutput.grouped(unanswered)
+          + " of unknown outcome, "
+          + TextOutput.grouped(ignored())
+          + " without effect or observation";
     }
   }
 }

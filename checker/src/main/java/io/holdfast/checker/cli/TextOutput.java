@@ -7,6 +7,8 @@ import io.holdfast.checker.verdict.Evidence.Undecided;
 import io.holdfast.checker.verdict.Evidence.Unexplained;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +20,7 @@ final class TextOutput {
   private static final Pattern INVISIBLE =
       Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}&&[^\\n]]");
   private static final int SHOWN_MAX = 10;
+  private static final int FILE_COLUMN = 9;
 
   private TextOutput() {}
 
@@ -28,14 +31,17 @@ final class TextOutput {
     boolean read = !basis.format().isEmpty();
     List<String> lines = new ArrayList<>();
     String figures =
-        ": %s, %s, read in %s, checked in %s"
-            .formatted(
-                counted(basis.counts().all(), "operation"),
-                counted(verdict.partitions().size(), "key"),
-                millis(checked.reading().toNanos()),
-                millis(verdict.elapsed().toNanos()));
+        ": "
+            + counted(basis.counts().all(), "operation")
+            + ", "
+            + counted(verdict.partitions().size(), "key")
+            + ", read in "
+            + millis(checked.reading().toNanos())
+            + ", checked in "
+            + millis(verdict.elapsed().toNanos());
     if (checked.ambiguity().isEmpty()) {
-      lines.add("%-7s  %s%s".formatted(checked.word(), checked.file(), read ? figures : ""));
+      String gap = " ".repeat(Math.max(2, FILE_COLUMN - checked.word().length()));
+      lines.add(checked.word() + gap + checked.file() + (read ? figures : ""));
     } else {
       lines.add("ambiguous  " + checked.file() + ": " + checked.ambiguity());
       lines.add(
@@ -52,8 +58,12 @@ final class TextOutput {
         .forEach(partition -> explain(partition, lines));
     if (read) {
       lines.add(
-          "  format %s, model %s; operations: %s"
-              .formatted(basis.format(), verdict.model(), basis.counts().text()));
+          "  format "
+              + basis.format()
+              + ", model "
+              + verdict.model()
+              + "; operations: "
+              + basis.counts().text());
     }
     for (Note note : basis.notes()) {
       lines.add("  note: " + note.text());
@@ -67,9 +77,14 @@ final class TextOutput {
    * line.
    */
   static String masked(String line) {
-    return INVISIBLE
-        .matcher(line)
-        .replaceAll(found -> "<U+%04X>".formatted(found.group().codePointAt(0)));
+    for (char one : line.toCharArray()) {
+      if (one < ' ' || one > '~') {
+        return INVISIBLE
+            .matcher(line)
+            .replaceAll(found -> "<U+%04X>".formatted(found.group().codePointAt(0)));
+      }
+    }
+    return line;
   }
 
   /** Why the history is not valid, in one line. */
@@ -103,10 +118,16 @@ final class TextOutput {
   }
 
   private static String counted(int count, String what) {
-    return String.format(Locale.ROOT, "%,d %s%s", count, what, count == 1 ? "" : "s");
+    return grouped(count) + " " + what + (count == 1 ? "" : "s");
+  }
+
+  /** Avoids {@link String#format} where it can: its first use takes longer than a small check. */
+  static String grouped(int count) {
+    return count < 1_000 ? Integer.toString(count) : String.format(Locale.ROOT, "%,d", count);
   }
 
   private static String millis(long nanos) {
-    return String.format(Locale.ROOT, nanos < 1e7 ? "%.2f ms" : "%.0f ms", nanos / 1e6);
+    int decimals = nanos < 10_000_000 ? 2 : 0;
+    return BigDecimal.valueOf(nanos, 6).setScale(decimals, RoundingMode.HALF_UP) + " ms";
   }
 }

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out why an operation cannot follow an order. An explanation may state only a state that the
@@ -124,7 +125,7 @@ public final class Causes<S> {
     if (read.excludes()) {
       return -1;
     }
-    Set<Write> provided = new HashSet<>();
+    Set<@Nullable Object> provided = new HashSet<>();
     List<Operation> ineffective = new ArrayList<>();
     int latest = -1;
     for (int id : ids) {
@@ -139,12 +140,14 @@ public final class Causes<S> {
       if (!named.isEmpty() && (failed || operation.invokedAt() > accused.returnedAt())) {
         ineffective.add(attempt);
       } else if (!named.isEmpty()) {
-        provided.addAll(named);
+        named.forEach(write -> provided.add(write.value()));
         latest = id;
       }
     }
     for (Operation attempt : ineffective) {
-      if (!writes(cells, attempt, disputed).filter(read.names()).allMatch(provided::contains)) {
+      if (!writes(cells, attempt, disputed)
+          .filter(read.names())
+          .allMatch(write -> provided.contains(write.value()))) {
         return attempt.id();
       }
     }

@@ -180,7 +180,7 @@ public final class Replay<S> {
   public List<Refusal> refusals(History history, int[] ids, int[] order, int position) {
     boolean[] placed = new boolean[ids.length];
     for (int id : order) {
-      placed[Arrays.binarySearch(ids, id)] = true;
+      placed[placeOf(id, ids)] = true;
     }
     List<Refusal> refusals = new ArrayList<>();
     for (int place = 0; place < ids.length; place++) {
@@ -225,7 +225,7 @@ public final class Replay<S> {
     Replay<S> replay = new Replay<>(model);
     int latestInvocation = -1;
     for (int id : route.order) {
-      int place = Arrays.binarySearch(ids, id);
+      int place = placeOf(id, ids);
       if (place < 0 || seen[place]) {
         throw noWitness("operation " + id + (place < 0 ? " of another object" : " twice"));
       }
@@ -247,6 +247,11 @@ public final class Replay<S> {
         throw noWitness("no operation " + id);
       }
     }
+  }
+
+  /** Negative if the id is absent. In a history of one key, each id is its own place. */
+  private static int placeOf(int id, int[] ids) {
+    return id < ids.length && ids[id] == id ? id : Arrays.binarySearch(ids, id);
   }
 
   private static IllegalStateException noWitness(String found) {

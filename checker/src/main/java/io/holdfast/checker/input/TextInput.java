@@ -75,8 +75,7 @@ record TextInput(String start, @Nullable InputStream utf8, BufferedReader reader
     }
     int line = 1;
     int column = 0;
-    for (int i = 0; i < Math.min(start.length(), 4096); i++) {
-      char one = start.charAt(i);
+    for (char one : start.substring(0, Math.min(start.length(), 4096)).toCharArray()) {
       column = one == '\n' ? 0 : column + 1;
       line += one == '\n' ? 1 : 0;
       if (one < ' ' && one != '\033' && !Character.isWhitespace(one)) {

@@ -34,7 +34,18 @@ public final class Register
    *
    * @param value the value, {@code null} when nothing was ever written
    */
-  public record Value(@Nullable Object value) {}
+  public record Value(@Nullable Object value) {
+    // The generated methods link method handles, which takes as long as checking a small history.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Value that && Objects.equals(value, that.value);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hashCode(value);
+    }
+  }
 
   private static final Value FORGOTTEN = new Value(new Object());
 

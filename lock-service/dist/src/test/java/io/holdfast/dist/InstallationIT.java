@@ -50,6 +50,14 @@ class InstallationIT {
   }
 
   @Test
+  void theCheckerMapsItsClassesFromAnArchive() throws Exception {
+    ProcessBuilder check = holdfast("check", home + "/docs/histories/double-grant.csv");
+    check.environment().put("HOLDFAST_JAVA_OPTS", "-Xlog:class+load");
+
+    assertThat(run(check, 1)).contains("LinearizabilityChecker source: shared objects file");
+  }
+
+  @Test
   void theSimulatorRunsButPlantedBugsNeedACheckout() throws Exception {
     run(holdfast("simulate", "--seeds=1"), 0);
 
