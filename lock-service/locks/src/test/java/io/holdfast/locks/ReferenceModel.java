@@ -997,7 +997,7 @@ final class ReferenceModel {
     int waited = queue(name).size();
     cancel(
         name, wait -> wait.items().stream().anyMatch(item -> permits(item.mode()) > limitOf(item)));
-    cancel(name, wait -> hasOtherStakes(wait) && waitsForItself(wait.who()));
+    cancel(name, wait -> limit < previous && hasOtherStakes(wait) && waitsForItself(wait.who()));
     int cancelled = waited - queue(name).size();
     grantWhatCanBe();
     return new CommandResult.Resized(name, limit, previous, cancelled);

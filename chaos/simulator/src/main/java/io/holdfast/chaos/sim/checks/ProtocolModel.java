@@ -349,7 +349,7 @@ final class ProtocolModel {
       }
     }
     for (Ask wait : newestFirst) {
-      if (locks.waits.contains(wait) && locks.isOnCycle(wait)) {
+      if (limit < previous && locks.waits.contains(wait) && locks.isOnCycle(wait)) {
         mark.accept("resize: deadlocked wait cancelled");
         withdraw(wait, true);
       }
