@@ -1,6 +1,7 @@
 package example;
 
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
 
@@ -12,12 +13,20 @@ public class VersionedRegister implements Model<Long> {
   }
 
   @Override
+  public boolean usesRecordedValues() {
+    return true;
+  }
+
+  @Override
   public Long initial() {
     return 0L;
   }
 
   @Override
   public Step<Long> step(Long version, Operation operation) {
+    if (operation.outcome() == Outcome.FAIL) {
+      return Step.to(version);
+    }
     Long next = operation.function().equals("write") ? version + 1 : version;
     return operation.isPending() || next.equals(operation.output())
         ? Step.to(next)

@@ -25,13 +25,12 @@ final class Readings {
       return verdict.conclusion() == conclusion;
     }
 
-    /** The assumptions that the other reading does not share, and their options. */
-    String unlike(Checked other) {
-      List<String> shared = other.answers.stream().map(Question.Reading::option).toList();
-      List<Question.Reading> own =
-          answers.stream().filter(answer -> !shared.contains(answer.option())).toList();
-      return own.stream().map(Question.Reading::text).collect(Collectors.joining(" and "))
-          + own.stream().map(Question.Reading::option).collect(Collectors.joining(" ", " (", ")"));
+    /** Its assumptions, and the options that select it. */
+    String described() {
+      return answers.stream().map(Question.Reading::text).collect(Collectors.joining(" and "))
+          + answers.stream()
+              .map(Question.Reading::option)
+              .collect(Collectors.joining(" ", " (", ")"));
     }
   }
 
@@ -58,9 +57,9 @@ final class Readings {
         "%s if %s, but %s if %s"
             .formatted(
                 valid.isPresent() ? "linearizable" : "undecided",
-                one.unlike(other),
+                one.described(),
                 invalid.isPresent() ? "not linearizable" : "undecided",
-                other.unlike(one));
+                other.described());
     return new Judgement(
         shown.verdict(),
         shown.review(),

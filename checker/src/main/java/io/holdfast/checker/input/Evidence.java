@@ -16,6 +16,7 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ final class Evidence {
   private final Recording recording;
   private final WrittenValues written;
   private final Questions questions;
-  private final Returns returns;
+  private final Vocabulary vocabulary;
   private final String function;
 
   /** The successful operations of the function, and those of them that have a result. */
@@ -47,15 +48,15 @@ final class Evidence {
   Evidence(
       Draft draft,
       Recording recording,
+      Vocabulary vocabulary,
       WrittenValues written,
       Questions questions,
-      Returns returns,
       int[] all) {
     this.draft = draft;
     this.recording = recording;
     this.written = written;
     this.questions = questions;
-    this.returns = returns;
+    this.vocabulary = vocabulary;
     this.all = all;
     function = all.length == 0 ? "" : draft.function(all[0]);
     answered = Arrays.stream(all).filter(id -> draft.output(id) != null).toArray();
@@ -76,23 +77,23 @@ final class Evidence {
     return other ? null : says(result);
   }
 
-  Meaning meaning() {
+  Meaning meaning(Returns returns) {
     if (answered.length == 0) {
       return ECHO;
     }
     return switch (returns) {
       case READ, ELEMENT, NEW_COUNT -> VALUE;
-      case NOTHING, STEPS -> ofUpdate();
-      case REPLACED, REMOVED -> ofOverwrite();
+      case NOTHING, STEPS -> ofUpdate(returns);
+      case REPLACED, REMOVED -> ofOverwrite(returns);
       case COMPARED -> ofCompareAndSet();
       case ANY_COUNT -> ofCount();
-      case CHANGED, MEMBERSHIP -> ofSet();
-      case GRANT, HOLD -> ofLock();
+      case CHANGED, MEMBERSHIP -> ofSet(returns);
+      case GRANT, HOLD -> ofLock(returns);
     };
   }
 
   /** A result is a status, or repeats the input. */
-  private Meaning ofUpdate() {
+  private Meaning ofUpdate(Returns returns) {
     if (some(id -> isEcho(id) && isFailureWord(draft.output(id)))) {
       boolean statuses = some(id -> !isEcho(id) && truth(draft.output(id)) != null);
       boolean echoes =
@@ -103,7 +104,7 @@ final class Evidence {
     if (returns == Returns.STEPS) {
       return ECHO;
     }
-    if (some(id -> isNumber(id, 0) && !isEcho(id)) && every(this::isBit)) {
+    if (some(id -> isNumber(id, 0)) && every(this::isBit) && !every(this::isEcho)) {
       // 0 is a refusal to some programs, and success or "was there already" to others.
       if (!some(id -> isNumber(id, 1))) {
         return ask(BEFORE_CONVICTING, IGNORED, STATUS);
@@ -140,11 +141,15 @@ final class Evidence {
   }
 
   /** Results that vary and were all written are previous values. */
-  private Meaning ofOverwrite() {
+  private Meaning ofOverwrite(Returns returns) {
     boolean previous =
         varies(all)
             && some(id -> !isEcho(id))
             && Arrays.stream(all).allMatch(id -> written.contains(draft.output(id)));
+    if (answered.length < all.length
+        && every(id -> isEcho(id) && written.isRepeated(draft.input(id)))) {
+      return ask(OPEN, ECHO, PREVIOUS);
+    }
     if (previous) {
       boolean fromStart = Arrays.stream(all).anyMatch(id -> written.isInitial(draft.output(id)));
       boolean clear = some(id -> !isEcho(id) && !isStatus(draft.output(id)) && !isBit(id));
@@ -165,7 +170,7 @@ final class Evidence {
         && !written.hasEmptyText()) {
       return ask(BEFORE_CONVICTING, EXISTED, STATUS);
     }
-    return ofUpdate();
+    return ofUpdate(returns);
   }
 
   private Meaning ofCompareAndSet() {
@@ -204,14 +209,14 @@ final class Evidence {
         || every(this::isBit)
         || !every(
             id -> draft.output(id) instanceof Long count && Math.abs((double) count) <= most)) {
-      return ofUpdate();
+      return ofUpdate(Returns.ANY_COUNT);
     }
     return some(id -> isNumber(id, 0))
         ? ask(BEST_FIT, PREVIOUS, VALUE)
         : ask(BEST_FIT, VALUE, PREVIOUS);
   }
 
-  private Meaning ofSet() {
+  private Meaning ofSet(Returns returns) {
     if (every(this::isEcho)) {
       boolean booleans = every(id -> draft.output(id) instanceof Boolean);
       if (booleans && returns == Returns.MEMBERSHIP) {
@@ -231,30 +236,37 @@ final class Evidence {
         : varies(answered) ? ask(BEFORE_CONVICTING, VALUE, IGNORED) : IGNORED;
   }
 
-  /** 1 and 0 are statuses if lock operations return both and no other number. */
-  private Meaning ofLock() {
+  /** 1 and 0 are statuses if lock operations return both, and no other number but tokens. */
+  private Meaning ofLock(Returns returns) {
     if (!some(id -> draft.output(id) instanceof Long)) {
       return ECHO;
     }
-    boolean[] seen = new boolean[3];
+    boolean zero = false;
+    boolean one = false;
+    boolean other = false;
     for (int id = 0; id < draft.size(); id++) {
-      if (LockValues.FUNCTIONS.contains(draft.function(id))) {
-        // Those that were read already have become true, or failures.
-        seen[0] |= draft.outcome(id) == Outcome.FAIL && recording.history.outcome(id) == Outcome.OK;
-        seen[1] |= Boolean.TRUE.equals(draft.output(id));
-        if (draft.output(id) instanceof Long number && (number <= 1 || !isEcho(id))) {
-          seen[number == 0 || number == 1 ? number.intValue() : 2] = true;
-        }
+      boolean grant = LockValues.isGrant(draft.function(id));
+      if (draft.outcome(id) == Outcome.OK
+          && (grant || vocabulary.returns(draft.function(id)) == Returns.HOLD)
+          && draft.output(id) instanceof Long number) {
+        zero |= number == 0;
+        one |= number == 1;
+        other |= number != 0 && number != 1 && !isEcho(id);
       }
     }
-    boolean bits = seen[0] && seen[1] && !seen[2];
-    if (!some(id -> isNumber(id, 0) && !isEcho(id)) || !some(this::isStated)) {
+    boolean tokens = vocabulary.requiresTokens();
+    if (tokens && returns == Returns.GRANT) {
+      return VALUE;
+    }
+    boolean bits = zero && (tokens ? one || other : one && !other);
+    if (!some(id -> isNumber(id, 0) && !isEcho(id))) {
       return bits ? STATUS : ECHO;
     }
-    // A release may return how many holds are left.
-    return bits && (returns == Returns.GRANT || varies(answered))
-        ? ask(BEFORE_CONVICTING, STATUS, IGNORED)
-        : ask(BEFORE_CONVICTING, IGNORED, STATUS);
+    if (!some(this::isStated)) {
+      return bits ? STATUS : ask(OPEN, STATUS, IGNORED);
+    }
+    // Beside an "ok", 0 may also be an error code, or the number of holds that are left.
+    return bits ? ask(BEFORE_CONVICTING, STATUS, IGNORED) : ask(BEFORE_CONVICTING, IGNORED, STATUS);
   }
 
   private Meaning ask(Question.Kind kind, Meaning first, Meaning second) {

@@ -67,6 +67,8 @@ final class IndependentKeys {
     boolean pairs = false;
     boolean writesNil = false;
     boolean readsOfNil = false;
+    boolean keyedGrants = false;
+    boolean placeholders = false;
     Map<String, Boolean> understood = new HashMap<>();
     for (int id = 0; id < draft.size(); id++) {
       String function = draft.function(id);
@@ -87,13 +89,16 @@ final class IndependentKeys {
       proof |= function.equals("cas") || function.equals("txn");
       proof |= answer != null && !answer.equals(input);
       if (LockValues.FUNCTIONS.contains(function)) {
+        keyedGrants |= answer != null && isLockValue(answer.get(1));
         understood.merge(function, argument == null || isLockValue(argument), Boolean::logicalAnd);
       } else if (WITHOUT_ARGUMENT.contains(function)) {
         // A read that repeats its result may have read a pair that ends in nil.
         readsOfNil |= argument == null;
+        placeholders |= argument != null;
       }
     }
-    if (!pairs) {
+    boolean labels = understood.containsValue(false) && !keyedGrants;
+    if (!pairs || (questions.asReleased && (labels || (placeholders && !readsOfNil)))) {
       return false;
     }
     if (!misfit) {

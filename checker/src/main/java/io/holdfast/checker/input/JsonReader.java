@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Literal;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,10 +31,11 @@ final class JsonReader {
   void read(TextInput text, Assembler assembler) throws IOException {
     Row row = new Row();
     boolean inRow = false;
+    PlainJsonLines plain = new PlainJsonLines();
+    InputStream rest = text.utf8() == null ? null : plain.read(text.utf8(), assembler);
+    int before = plain.lines();
     try (JsonParser parser =
-        text.utf8() == null
-            ? FACTORY.createParser(text.reader())
-            : FACTORY.createParser(text.utf8())) {
+        rest == null ? FACTORY.createParser(text.reader()) : FACTORY.createParser(rest)) {
       try {
         for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
           boolean outermost = parser.getParsingContext().getNestingDepth() <= 1;
@@ -41,7 +43,7 @@ final class JsonReader {
             continue;
           }
           JsonLocation at = parser.currentTokenLocation();
-          row.begin(at.getLineNr(), at.getColumnNr() > 1 ? at.getColumnNr() : 0);
+          row.begin(before + at.getLineNr(), at.getColumnNr() > 1 ? at.getColumnNr() : 0);
           if (token != JsonToken.START_OBJECT) {
             throw assembler.problem(
                 row.line,
@@ -55,27 +57,28 @@ final class JsonReader {
         }
       } catch (JsonProcessingException e) {
         JsonLocation at = Objects.requireNonNullElse(e.getLocation(), parser.currentLocation());
-        throw refusal(assembler, e.getOriginalMessage(), at, inRow ? row.line : at.getLineNr());
+        int line = before + at.getLineNr();
+        throw refusal(
+            assembler, e.getOriginalMessage(), line, at.getColumnNr(), inRow ? row.line : line);
       }
     }
   }
 
   private static InputException refusal(
-      Assembler assembler, String message, JsonLocation at, int rowLine) {
+      Assembler assembler, String message, int line, int column, int rowLine) {
     String cause = message.replaceAll("\\s*\\((start marker|for \\w+ starting) at .*", "");
     if (cause.startsWith("Unexpected end-of-input")) {
       return assembler.problem(
           rowLine, 0, "unexpected end of file; expected complete JSON objects and arrays");
     }
     if (cause.startsWith("Invalid UTF-8")) {
-      return assembler.problem(at.getLineNr(), 0, "invalid UTF-8; expected a UTF-8 text file");
+      return assembler.problem(line, 0, "invalid UTF-8; expected a UTF-8 text file");
     }
-    if (at.getLineNr() == rowLine && cause.contains("CTRL-CHAR, code 10")) {
+    if (line == rowLine && cause.contains("CTRL-CHAR, code 10")) {
       return assembler.problem(rowLine, 0, "unterminated string; expected a complete JSON object");
     }
-    String open = at.getLineNr() > rowLine ? " in the object that begins at line " + rowLine : "";
-    return assembler.problem(
-        at.getLineNr(), at.getColumnNr(), cause + open + "; expected JSON objects");
+    String open = line > rowLine ? " in the object that begins at line " + rowLine : "";
+    return assembler.problem(line, column, cause + open + "; expected JSON objects");
   }
 
   /**

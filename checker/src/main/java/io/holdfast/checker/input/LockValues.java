@@ -105,6 +105,18 @@ final class LockValues {
       // The word alone must not make the guess a model that allows two holders.
       return vocabulary == null ? input : LockValue.mode(input.toString());
     }
+    if (isBareToken(input) && (function.equals("release") || function.equals("expire"))) {
+      if (input.equals(draft.output(id))) {
+        draft.setOutput(id, null);
+      }
+      return LockValue.token((Long) input);
+    }
+    if (vocabulary != null
+        && vocabulary.needs("permits")
+        && input instanceof Long
+        && (isGrant(function) || function.equals("release"))) {
+      return input;
+    }
     notes.add(Kind.UNREAD_VALUES, draft.invokedLine(id), function + " " + Values.shown(input));
     // A number may be a token and a list a pair with a key: models with tokens must refuse them.
     if (input instanceof List || Values.integer(input) != NONE) {
@@ -114,9 +126,16 @@ final class LockValues {
     return null;
   }
 
+  private boolean isBareToken(Object value) {
+    return vocabulary != null && vocabulary.requiresTokens() && value instanceof Long;
+  }
+
   private void readOutput(int id, String function, @Nullable Object input, Object output) {
     int line = draft.returnedLine(id);
     Object read = output;
+    if (function.equals("read") && isBareToken(output)) {
+      draft.setOutput(id, LockValue.token((Long) output));
+    }
     if (output instanceof Map<?, ?> map) {
       read = convertAt(line, function, map);
       draft.setOutput(id, read == null ? map : read);

@@ -3,6 +3,7 @@ package io.holdfast.checker.input;
 import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Literal;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.PlainValues;
 import java.util.AbstractMap;
@@ -93,7 +94,7 @@ final class Maps {
           return null;
         }
         mode = word;
-      } else if (PlainValues.of(value) instanceof Long number
+      } else if ((value instanceof Literal ? PlainValues.of(value) : value) instanceof Long number
           && number != NONE
           && numbers[place] == NONE) {
         numbers[place] = number;

@@ -147,8 +147,8 @@ final class Notes {
               + first
               + ": "
               + examples
-              + "; expected fields such as {\"token\": n}; only --model semaphore reads a bare"
-              + " number, as {\"permits\": n}, and only --model rw-lock a bare shared or exclusive";
+              + "; expected fields such as {\"token\": n}; a bare number needs --model semaphore or"
+              + " fenced-lock, and a bare shared or exclusive --model rw-lock";
       case POSSIBLE_TOKENS ->
           "a grant has a smaller number than an earlier one"
               + first

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Questions {
   final ReadOptions options;
+
+  /** Whether only the evidence of keys counts that release 55f86a66 accepted. */
+  boolean asReleased;
+
   private @Nullable Question first;
 
   Questions(ReadOptions options) {

@@ -4,12 +4,14 @@ import static io.holdfast.checker.history.PlainValues.truth;
 
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -46,39 +48,37 @@ final class Results {
   }
 
   void interpret() {
+    // The results of one function are evidence about another, so none changes until all are known.
+    List<Runnable> changes = new ArrayList<>();
     for (String function : draft.functions()) {
       Returns returns = vocabulary.returns(function);
       if (returns == null) {
         continue;
       }
-      int[] ids =
+      int[] all =
           IntStream.range(0, draft.size())
               .filter(id -> draft.outcome(id) == Outcome.OK && draft.function(id).equals(function))
               .toArray();
       Meaning stated = stated(function, returns);
       if (returns.observes()) {
-        readObservations(function, returns, ids, stated);
+        changes.add(() -> readObservations(function, returns, all, stated));
         continue;
       }
-      ids = Arrays.stream(ids).filter(id -> !readPlainFailure(id)).toArray();
+      int[] ids = Arrays.stream(all).filter(id -> !readPlainFailure(id)).toArray();
       Meaning meaning =
-          stated == null
-              ? new Evidence(draft, recording, written, questions, returns, ids).meaning()
-              : stated;
-      for (int id : ids) {
-        apply(id, returns, meaning);
-      }
+          stated != null
+              ? stated
+              : new Evidence(draft, recording, vocabulary, written, questions, ids)
+                  .meaning(returns);
+      changes.add(() -> Arrays.stream(ids).forEach(id -> apply(id, returns, meaning)));
+      boolean count = returns == Returns.ANY_COUNT && meaning == Meaning.VALUE;
       if (recording.options.results().isEmpty()
-          && ids.length > 0
-          && draft.output(ids[0]) instanceof Observed checked
-          && checked.meaning() != Meaning.IGNORED) {
-        boolean count = meaning == Meaning.VALUE;
-        notes.add(
-            Kind.CHECKED_RESULTS,
-            0,
-            function + " returns " + (count ? "the new count" : meaning.phrase()));
+          && (count || meaning == Meaning.PREVIOUS || meaning == Meaning.EXISTED)) {
+        String phrase = count ? "the new count" : meaning.phrase();
+        notes.add(Kind.CHECKED_RESULTS, 0, function + " returns " + phrase);
       }
     }
+    changes.forEach(Runnable::run);
   }
 
   /** The meaning that the options give the function, under its own name or a borrowed one. */
@@ -140,6 +140,8 @@ final class Results {
       case VALUE -> {
         if (returns == Returns.ANY_COUNT) {
           readCount(id, meaning);
+        } else if (returns == Returns.GRANT) {
+          readToken(id);
         } else if (returns != Returns.NEW_COUNT && Evidence.answers(result) != null) {
           draft.setOutput(id, Evidence.answers(result));
         } else {
@@ -162,6 +164,15 @@ final class Results {
           draft.setOutcome(id, Outcome.FAIL);
         }
       }
+    }
+  }
+
+  /** Tokens begin at 1, so 0 is a refusal. */
+  private void readToken(int id) {
+    if (draft.output(id) instanceof Long token && token > 0) {
+      draft.setOutput(id, LockValue.token(token));
+    } else {
+      readStatus(id, Returns.GRANT, Evidence.says(draft.output(id)));
     }
   }
 
@@ -206,7 +217,7 @@ final class Results {
     }
     return returns == Returns.COMPARED
         || ((returns == Returns.GRANT || returns == Returns.HOLD)
-            && ((result instanceof Long number && number <= 0)
+            && ((result instanceof Long number && number < 0)
                 || (result instanceof String && draft.function(id).equals("tryAcquire"))));
   }
 
@@ -214,7 +225,7 @@ final class Results {
     return new HistoryException(
         Values.returned(draft.function(id), draft.output(id))
             + "; expected true or false, or an \"outcome\" field with ok, fail or info, because"
-            + " the result may be a refusal, a status or a token or other value",
+            + " the result may be a refusal or a value",
         draft.returnedLine(id));
   }
 

@@ -150,15 +150,19 @@ public final class Review {
     }
     try {
       UnaryOperator<String> naming = function -> Functions.of(model, function);
+      Questions former = new Questions(recording.options);
+      former.asReleased = true;
       History read =
           recording.format == null
               ? recording.history
-              : new ReleasedForm(recording, naming, new Questions(recording.options), new Notes())
-                  .demandInterpreted();
+              : new ReleasedForm(recording, naming, former, new Notes()).demandInterpreted();
       Draft draft = read.normalized();
       draft.renameFunctions(naming);
       ReleasedForm.readRefusals(draft);
-      new LockValues(draft, recording, new Notes(), builtIn.vocabulary()).read();
+      // That release read no bare tokens.
+      Vocabulary fields = builtIn.vocabulary();
+      new LockValues(draft, recording, new Notes(), fields.needs("mode") ? fields : Vocabulary.NONE)
+          .read();
       return Optional.of(draft.build());
     } catch (HistoryException rejected) {
       return Optional.empty();

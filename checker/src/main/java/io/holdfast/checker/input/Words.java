@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /** Makes strings of a parser's characters. A short one that repeats is made only once. */
 final class Words {
-  private static final int SLOTS = 256;
+  private static final int SLOTS = 1 << 10;
   private static final int LENGTH_MAX = 32;
 
   private final char[][] spellings = new char[SLOTS][];
@@ -18,9 +18,13 @@ final class Words {
     for (int i = from; i < from + length; i++) {
       hash = 31 * hash + text[i];
     }
-    int slot = (hash ^ (hash >>> 8)) & (SLOTS - 1);
+    int slot = (hash ^ (hash >>> 10)) & (SLOTS - 1);
     char[] known = spellings[slot];
-    if (known == null || !Arrays.equals(known, 0, known.length, text, from, from + length)) {
+    boolean same = known != null && known.length == length;
+    for (int i = 0; same && i < length; i++) {
+      same = known[i] == text[from + i];
+    }
+    if (!same) {
       spellings[slot] = Arrays.copyOfRange(text, from, from + length);
       words[slot] = new String(text, from, length);
     }

@@ -33,6 +33,7 @@ final class WrittenValues {
   private final boolean texts;
   private final @Nullable Object initial;
   private final Set<@Nullable Object> values = new HashSet<>();
+  private final Set<@Nullable Object> repeated = new HashSet<>();
   private final Set<Class<?>> shapes = new HashSet<>();
   private boolean collected;
 
@@ -58,6 +59,12 @@ final class WrittenValues {
     return isInitial(value) || values.contains(value);
   }
 
+  /** Whether several operations write the value. */
+  boolean isRepeated(@Nullable Object value) {
+    collect();
+    return repeated.contains(value);
+  }
+
   boolean isInitial(@Nullable Object value) {
     return areSame(value, initial);
   }
@@ -81,7 +88,9 @@ final class WrittenValues {
     collected = true;
     for (int id = 0; id < draft.size(); id++) {
       if (WRITES.contains(draft.function(id))) {
-        values.add(operand(id, draft.input(id)));
+        if (!values.add(operand(id, draft.input(id)))) {
+          repeated.add(operand(id, draft.input(id)));
+        }
         Object value = operand(id, shaped.operation(id).input());
         shapes.add(value == null ? Object.class : shape(value));
       }

@@ -10,7 +10,7 @@ public enum Meaning {
   STATUS("a status"),
   /** The input if it succeeded; any other boolean or word is a status. */
   ECHO("its input"),
-  /** What was read, the new count, or whether a set contains or has changed an element. */
+  /** What was read, the new count, a token, or whether a set contains or has changed an element. */
   VALUE("a value"),
   /** What the object held before. */
   PREVIOUS("the previous value"),

@@ -41,6 +41,7 @@ public enum Returns {
       case ECHO -> !observes();
       case VALUE ->
           observes()
+              || this == GRANT
               || this == ANY_COUNT
               || this == NEW_COUNT
               || this == CHANGED

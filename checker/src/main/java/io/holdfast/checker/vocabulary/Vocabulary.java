@@ -52,6 +52,11 @@ public final class Vocabulary {
     return lockFields.contains(field);
   }
 
+  /** Whether every grant must have a token, so that a bare number can be nothing else. */
+  public boolean requiresTokens() {
+    return needs("token") && !needs("mode");
+  }
+
   /** The model's name for the operation that has this usual name. */
   public String name(String usual) {
     return borrowed.getOrDefault(usual, usual);

@@ -98,11 +98,11 @@ class OwnModelTest {
   }
 
   @Test
-  void anUnansweredWriteMayCountAndAnIgnoredFailureIsNoted() {
+  void anUnansweredWriteMayCountAndAFailureReachesTheModel() {
     String history =
         "op,output,outcome,call,return\nwrite,,info,0,\nread,1,ok,1,2\nwrite,,fail,3,4\n";
     assertThat(check(MODEL, "-", history)).isZero();
-    assertThat(output.toString(UTF_8)).contains("1 failure was not checked");
+    assertThat(output.toString(UTF_8)).contains("2 checked").doesNotContain("not checked");
   }
 
   @Test

@@ -12,13 +12,16 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.verdict.Conclusion;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +68,38 @@ class HistoryReaderTest {
     assertThat(one.operation(1).output()).isEqualTo(LockValue.holder(8, 1));
     assertThat(one.invokedLine(1)).isEqualTo(3);
     assertThat(one.returnedLine(1)).isEqualTo(4);
+  }
+
+  /** An empty first line leaves the whole file to Jackson. */
+  @Test
+  void plainLinesAreReadAsJacksonReadsThem() throws IOException {
+    String line =
+        "{\"process\": 7,\"type\":\"invoke\",\"f\":\"write\",\"value\":[-10, 0, true,false,null,[],{},"
+            + "9223372036854775807,\"a b\",{\"token\":3},{\"a\":1,\"b\":[2]}]}\r\n";
+    String done = "{\"process\":7,\"type\":\"ok\"}\n";
+    String alphabet = "{}[]\",: -09.e\\\tn\u00e9";
+    Random random = new Random(1);
+    int rejected = 0;
+    for (int round = 0; round < 1_000; round++) {
+      StringBuilder changed = new StringBuilder(line);
+      int at = random.nextInt(line.length());
+      changed.replace(
+          at, at + random.nextInt(2), "" + alphabet.charAt(random.nextInt(alphabet.length())));
+      String text = (line + done).repeat(round % 100 == 0 ? 500 : 1) + changed + done;
+      Object expected = operationsOrRejection("\n" + text);
+      assertThat(operationsOrRejection(text)).as(changed.toString()).isEqualTo(expected);
+      rejected += expected instanceof List ? 0 : 1;
+    }
+    assertThat(rejected).isStrictlyBetween(100, 950);
+  }
+
+  private static Object operationsOrRejection(String text) {
+    try {
+      InputStream in = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+      return HistoryReader.readStream("h", in, ReadOptions.defaults()).history().operations();
+    } catch (InputException e) {
+      return "rejected";
+    }
   }
 
   @Test
