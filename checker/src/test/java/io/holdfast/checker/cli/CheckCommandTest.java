@@ -161,10 +161,10 @@ class CheckCommandTest {
             folder.resolve("h.jsonl"),
             """
             {"process":1,"type":"invoke","f":"acquire"}
-            {"process":1,"type":"ok","f":"acquire","value":7}
+            {"process":1,"type":"ok","f":"acquire","value":[7]}
             """);
     assertThat(run("--model", "fenced-lock", file.toString())).isEqualTo(2);
-    assertThat(text(err)).contains(file + ":2: acquire completes with value 7; expected");
+    assertThat(text(err)).contains(file + ":2: acquire completes with value [7]; expected");
   }
 
   @Test
