@@ -262,7 +262,8 @@ class ConvergenceTest {
 
   @Test
   void idleSessionStaysOpenForAHoldThatTheClientDidNotAskFor() {
-    script.held(lock.sessionTtl(Duration.ofMillis(TTL_MILLIS + 1))).releaseAsync();
+    CompletableFuture<Void> unused =
+        script.held(lock.sessionTtl(Duration.ofMillis(TTL_MILLIS + 1))).releaseAsync();
     script.line().answer(Request.Release.class, new Reply.Released("x"));
     script.holds = List.of(new Grant("y", 9));
     script.advanceMillis(3 * TTL_MILLIS);

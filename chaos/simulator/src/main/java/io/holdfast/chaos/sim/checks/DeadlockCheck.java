@@ -58,7 +58,7 @@ final class DeadlockCheck implements Ledger.Listener {
       checkNoCycle(entry);
     }
     // A cancellation repeats the response to its acquire.
-    if (entry.result() instanceof CommandResult.Deadlock refusal
+    if (entry.result() instanceof CommandResult.Deadlock
         && !(entry.command() instanceof Command.CancelWait)) {
       Asked asked = Asked.by(entry.command()).orElseThrow();
       if (ledger.follows(asked.items().get(0).lock())) {
