@@ -144,6 +144,7 @@ final class GuardedMethod {
   }
 
   /** What a blocking call returns if it is skipped. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns futures as objects.
   @Nullable Object skipped() {
     if (Ending.isStage(resultType)) {
       return CompletableFuture.<@Nullable Object>completedFuture(null);

@@ -41,7 +41,6 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
 
   private final CoreSubscriber<? super Object> advice;
   private final CompletableFuture<Boolean> ended;
-  private final Hold hold;
   private final List<Hold> enclosing;
   private final List<Hold> all;
   private volatile @Nullable Subscription subscription;
@@ -49,7 +48,6 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
   private ReactiveWork(
       CoreSubscriber<? super Object> advice, Hold hold, CompletableFuture<Boolean> ended) {
     this.advice = advice;
-    this.hold = hold;
     this.ended = ended;
     List<Hold> known = ReactiveCall.holds(advice.currentContext());
     // Advice may subscribe without the context.

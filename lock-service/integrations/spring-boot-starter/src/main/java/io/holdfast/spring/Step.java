@@ -37,6 +37,7 @@ final class Step {
   /**
    * @param place identifies the code that runs
    */
+  @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns futures as objects.
   @Nullable Object run(Object place, MethodInvocation invocation) throws Throwable {
     Object result;
     try {
