@@ -5,6 +5,7 @@ import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.search.PartitionSearch;
@@ -173,8 +174,23 @@ public final class LockExplanation<S> {
         + " held the lock"
         + tokenText(hold)
         + (end < 0 || holds.ends[hold] == Holds.NO_END
-            ? " and never released it"
+            ? (releasesLater(hold) ? " and had not released it" : " and never released it")
             : " and did not invoke its release until " + narrator.invoked(ids[end]));
+  }
+
+  /** Whether the holder has a release that may follow the grant, such as one after a re-entry. */
+  private boolean releasesLater(int hold) {
+    int granted = holds.grants[hold] < 0 ? -1 : history.invokedAt(ids[holds.grants[hold]]);
+    return Arrays.stream(ids)
+        .filter(id -> history.process(id) == holds.holder(hold) && history.returnedAt(id) > granted)
+        .mapToObj(history::operation)
+        .filter(
+            it ->
+                it.function().equals("release")
+                    && it.outcome() != Outcome.FAIL
+                    && it.outcome() != Outcome.NOT_DONE)
+        .mapToLong(release -> LockValue.tokenOf(release.input()))
+        .anyMatch(token -> token == LockValue.NONE || token == holds.token(hold));
   }
 
   private String observedReason() {

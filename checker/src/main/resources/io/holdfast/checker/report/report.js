@@ -101,7 +101,7 @@ function story(partition) {
   return element("ol", { className: "story" }, ...partition.story.map(([id, caption, text]) => {
     const o = byId.get(id);
     if (!o) return element("li", { textContent: text });
-    const role = id === accused(partition) ? " accused" : id === partition.decisive ? " decisive" : o.outcome === "fail" || o.outcome === "not_done" ? " refused" : "";
+    const role = id === accused(partition) ? " accused" : id === partition.decisive ? " decisive" : "";
     const bar = element("button", { className: "bar" + role, type: "button", textContent: caption, title: "Show in the timeline" });
     const from = place(o.invoked);
     bar.style.marginLeft = from + "%";

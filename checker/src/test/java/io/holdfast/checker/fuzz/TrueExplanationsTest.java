@@ -178,7 +178,10 @@ class TrueExplanationsTest {
       case "multi-register" -> judgeTransaction(model, history, reason, why);
       case "queue" -> judgeQueue((List<?>) state, reason);
       case "set" -> judgeSet(prefix, reason);
-      default -> judgeHolder(history, reason);
+      default -> {
+        judgeHolder(history, reason);
+        judgeNeverReleased(history, reason, why.decisive());
+      }
     }
   }
 
@@ -277,6 +280,17 @@ class TrueExplanationsTest {
     if (stated.find()) {
       String element = stated.group(1) != null ? stated.group(1) : stated.group(2);
       assertThat(elements.contains(element)).isEqualTo(!reason.contains("does not contain"));
+    }
+  }
+
+  private static void judgeNeverReleased(History history, String reason, int decisive) {
+    if (reason.endsWith("never released it")) {
+      Operation grant = history.operation(decisive);
+      assertThat(history.operations())
+          .filteredOn(it -> it.process() == grant.process() && it.invokedAt() > grant.invokedAt())
+          .filteredOn(it -> it.function().equals("release") && it.outcome() == Outcome.OK)
+          .extracting(it -> LockValue.tokenOf(it.input()))
+          .doesNotContain(LockValue.NONE, LockValue.tokenOf(grant.output()));
     }
   }
 
