@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A lock stays taken after work that succeeded, and after other work only on request. */
 @Timeout(120)
+@SuppressWarnings("FutureReturnValueIgnored") // The work returns its futures as objects.
 class KeepForTest {
   private static final Duration KEEP = Duration.ofMinutes(10);
   private static final Duration SECOND = Duration.ofSeconds(1);
