@@ -65,7 +65,7 @@ final class Evidence {
   /** Whether a result, read as a status, says success; {@code null} if it says neither. */
   static @Nullable Boolean says(@Nullable Object result) {
     long number = Values.integer(result);
-    return number == 0 || number == 1 ? Boolean.valueOf(number == 1) : truth(result);
+    return (number == 0 || number == 1) ? Boolean.valueOf(number == 1) : truth(result);
   }
 
   /** The same for the answer to a question, which a word such as "ok" is not. */

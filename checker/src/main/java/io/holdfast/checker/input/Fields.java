@@ -13,6 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The values of a row by what they mean, and its further fields. One serves a whole file. */
+@SuppressWarnings("EnumOrdinal") // indexes arrays that are read for every row
 final class Fields {
   private static final int NAMES_MAX = 10_000;
   private static final int FIELDS = Field.values().length;

@@ -26,7 +26,7 @@ public record ReadOptions(
     Map<String, String> results,
     boolean clientOrder,
     LongConsumer progress) {
-  private static final LongConsumer SILENT = bytes -> {};
+  private static final LongConsumer SILENT = ReadOptions::ignore;
 
   /**
    * Keeps its own copy of the map.
@@ -76,4 +76,6 @@ public record ReadOptions(
   public ReadOptions withProgress(LongConsumer listener) {
     return new ReadOptions(format, independent, strict, results, clientOrder, listener);
   }
+
+  private static void ignore(long unusedBytes) {}
 }

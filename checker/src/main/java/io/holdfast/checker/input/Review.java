@@ -115,7 +115,7 @@ public final class Review {
   }
 
   private static boolean isSame(Model<?> one, Model<?> other) {
-    return one instanceof BuiltIn && other instanceof BuiltIn
+    return (one instanceof BuiltIn && other instanceof BuiltIn)
         ? one.name().equals(other.name()) && Objects.equals(one.initial(), other.initial())
         : one.equals(other);
   }
