@@ -77,7 +77,8 @@ final class TextOutput {
    * line.
    */
   static String masked(String line) {
-    for (char one : line.toCharArray()) {
+    for (int i = 0; i < line.length(); i++) {
+      char one = line.charAt(i);
       if (one < ' ' || one > '~') {
         return INVISIBLE
             .matcher(line)
