@@ -30,7 +30,7 @@ type terms struct {
 	hasDeadline            bool // of the caller's context
 	scoped                 bool // the client runs the work, and releases when it ends
 	waiter                 *waiter
-	withoutWaiter          bool // after a deadlock that may be false
+	withoutWaiter          bool // after a try with it, or a deadlock that may be false
 }
 
 // Wait bounds the wait at the service, after which the acquire fails with [ErrBusy]. 0 tries once.
@@ -116,7 +116,7 @@ func (t *terms) check() error {
 	return checkText("the owner", t.owner, 0, ownerBytesMax)
 }
 
-func (t *terms) request() fields {
+func (t *terms) request(isTry bool) fields {
 	request := fields{"op": "acquire", "lock": t.locks[0], "mode": t.mode}
 	if len(t.locks) > 1 {
 		request = fields{"op": "acquireAll", "locks": t.locks}
@@ -127,7 +127,9 @@ func (t *terms) request() fields {
 	if t.shared {
 		request["mode"] = "shared"
 	}
-	if left := time.Until(t.waitEnd); !t.bounded || left > waitMax {
+	if left := time.Until(t.waitEnd); isTry {
+		request["waitMillis"] = 0
+	} else if !t.bounded || left > waitMax {
 		request["waitMillis"] = -1
 	} else if t.wait > 0 {
 		request["waitMillis"] = max(1, millis(left))
@@ -182,7 +184,8 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		ctx, cancel = withTimeout(ctx, max(t.wait+c.config.Timeout/10, c.config.Timeout/3))
 		defer cancel()
 	}
-	for again := false; ; again = true {
+	for again := false; ; {
+		wasUnnamed := t.withoutWaiter
 		var leases []*Lease
 		s, err := c.liveSession(ctx)
 		if err == nil {
@@ -194,5 +197,6 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		if leases != nil || err != nil {
 			return leases, err
 		}
+		again = again || t.withoutWaiter == wasUnnamed // A request that loses its waiter was refused.
 	}
 }

@@ -43,7 +43,7 @@ type message struct {
 	TTLMillis, LostOmitted, Index, Watch int64
 	Holders                              json.RawMessage // a list or a number, by result
 	Cycle                                []string
-	Level, Waiting                       int
+	Level, EnabledLevel, Waiting         int
 	Value                                string
 	Peer, Cluster                        string
 	Leader                               struct{ Peer, ClientAddress string }

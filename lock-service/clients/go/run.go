@@ -52,6 +52,7 @@ func (c *Client) runUnder(ctx context.Context, t *terms, leases []*Lease, work f
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	held := newLeases(ctx, leases...)
+	defer t.waiter.hold(t, leases)()
 	succeeded := false // also after a panic or runtime.Goexit
 	defer func() {
 		if succeeded || t.keepsAfterFailure {

@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -19,11 +20,54 @@ const overtakingLevel = 7
 //
 // Only the goroutine proves that. A context does not: whoever inherits it may run beside the block
 // or after it. Nor does Acquire have a waiter, because any goroutine may release its lease.
+//
+// A cycle is no deadlock if a bounded wait will end it, which the service does not consider. So a
+// nested block with a bounded wait names its waiter only in a try, and then waits without it.
 type waiter struct {
-	name string
+	name   string
+	blocks []block // the running ones; only the goroutine uses them
 
 	mu        sync.Mutex
 	leftovers []<-chan struct{} // of releases and withdrawals, which break the promise until they end
+}
+
+type block struct {
+	exclusive bool
+	leases    []*Lease
+}
+
+// hold records the leases of a block until the caller calls end. It does nothing without a waiter.
+func (w *waiter) hold(t *terms, leases []*Lease) (end func()) {
+	if w == nil {
+		return func() {}
+	}
+	w.blocks = append(w.blocks, block{t.isExclusive(), leases})
+	return func() { w.blocks = slices.Delete(w.blocks, len(w.blocks)-1, len(w.blocks)) }
+}
+
+// holdsOnlyOthers reports whether a request is nested, and would not be refused at once for
+// waiting for its own exclusive hold, or exclusively for its own hold.
+func (w *waiter) holdsOnlyOthers(t *terms) bool {
+	for _, b := range w.blocks {
+		for _, lease := range b.leases {
+			if (b.exclusive || t.isExclusive()) && slices.Contains(t.locks, lease.Lock()) && lease.Remaining() > 0 {
+				return false
+			}
+		}
+	}
+	return len(w.blocks) > 0
+}
+
+// mayEnd reports whether a reported cycle may end by itself. A request that can share its lock may
+// be behind one that gives up, and then proceed.
+func (a *acquisition) mayEnd(cycle []string) bool {
+	if len(cycle) < 2 {
+		return false
+	}
+	awaited := func(link string) string { return link[max(0, strings.LastIndex(link, " waits for ")):] }
+	welcome := a.call.conn.welcome
+	return cmp.Or(welcome.EnabledLevel, welcome.Level) < overtakingLevel ||
+		!a.isExclusive() && awaited(cycle[0]) == awaited(cycle[1])
 }
 
 // enterBlock gives the terms the waiter of this goroutine, until the caller calls leave.

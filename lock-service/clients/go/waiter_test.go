@@ -73,6 +73,46 @@ func TestOneOfTwoBlocksInOppositeOrdersFails(t *testing.T) {
 	}
 }
 
+func TestACycleWithABoundedWaitEndsByItsTimeout(t *testing.T) {
+	client, name := realClient(t)
+	const bound = 300 * time.Millisecond
+	for timeout, giveUp := range map[error]func(context.Context) error{
+		ErrBusy: func(ctx context.Context) error { return nest(ctx, client, []string{name}, nothing, Wait(bound)) },
+		context.DeadlineExceeded: func(ctx context.Context) error {
+			ctx, cancel := context.WithTimeout(ctx, bound)
+			defer cancel()
+			return nest(ctx, client, []string{name}, nothing)
+		},
+	} {
+		must(t, nest(background, client, []string{name}, func(ctx context.Context) error {
+			bounded := inBackground(func() error { return nest(background, client, []string{name + "inner"}, giveUp) })
+			awaitWaitingOrEnd(t, client, name, bounded)
+			must(t, nest(ctx, client, []string{name + "inner"}, nothing))
+			is(t, await(t, bounded), timeout)
+			return awaitWaiting(client, name, 0)
+		}))
+	}
+}
+
+func awaitWaitingOrEnd(t *testing.T, client *Client, name string, ended <-chan error) {
+	for waiting := 0; waiting == 0 && len(ended) == 0; time.Sleep(time.Millisecond) {
+		info, err := client.Read(background, name)
+		must(t, err)
+		waiting = info.Waiting
+	}
+}
+
+func TestANestedReaderOutlastsAWriterThatGivesUp(t *testing.T) {
+	client, name := realClient(t)
+	must(t, nest(background, client, []string{name}, func(ctx context.Context) error {
+		writer := inBackground(func() error { return nest(background, client, []string{name}, nothing, Wait(500*time.Millisecond)) })
+		awaitWaitingOrEnd(t, client, name, writer)
+		must(t, nest(ctx, client, []string{name}, nothing, Shared()))
+		is(t, await(t, writer), ErrBusy)
+		return nil
+	}, Shared()))
+}
+
 func TestAGoroutineThatInheritsAContextMayWaitForItsBlock(t *testing.T) {
 	client, name := realClient(t)
 	var detached <-chan error

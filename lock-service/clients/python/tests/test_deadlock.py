@@ -5,7 +5,9 @@ import threading
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
 
+from scripted_peer import eventually
 from test_idioms import Guard
+from test_protocol import ScriptedTest
 from test_service import TIMEOUT, WithService
 
 import holdfast
@@ -105,6 +107,38 @@ class DeadlockTest(WithService):
         self.assertIsInstance(raised.exception, holdfast.AcquireTimeoutError)
         self.assertEqual(raised.exception.code, "deadlock")
 
+    def test_a_cycle_with_a_bounded_wait_ends_by_its_timeout(self):
+        other, inner = self.connect(), self.name + "/inner"
+        for nesting in NESTINGS:
+            with self.client.lock(self.name):
+                bounded = other.lock(self.name, wait=0.3)
+                holds = threading.Event()
+                giving_up = self.threads.submit(nesting, other.lock(inner), holds.set, bounded)
+                holds.wait(TIMEOUT)
+                eventually(lambda it=giving_up: it.done() or self.client.read(self.name).waiting)
+                with self.client.lock(inner):
+                    self.assertEqual(giving_up.exception(TIMEOUT).code, "busy", nesting)
+
+    def test_a_nested_reader_outlasts_a_writer_that_gives_up(self):
+        reading = self.client.lock(self.name, shared=True)
+        with reading:
+            writer = self.threads.submit(self.connect().lock(self.name, wait=0.5).acquire)
+            eventually(lambda: writer.done() or self.client.read(self.name).waiting)
+            with reading:
+                self.assertIsInstance(writer.exception(TIMEOUT), holdfast.AcquireTimeoutError)
+
+    def test_locks_of_bounded_waits_are_part_of_a_cycle_of_unbounded_ones(self):
+        both_hold = threading.Barrier(2, timeout=TIMEOUT)
+
+        def cross(a, b):
+            with self.client.lock(self.name + a + "/around", wait=TIMEOUT):
+                outer = self.client.lock(self.name + a, wait=TIMEOUT)
+                statements(outer, both_hold.wait, self.client.lock(self.name + b))
+
+        runs = [self.threads.submit(cross, *order) for order in ("ab", "ba")]
+        errors = [type(error) for it in runs if (error := it.exception(TIMEOUT))]
+        self.assertEqual(errors, [holdfast.DeadlockError])
+
     def assert_waits_for(self, end):
         """A block of this thread is granted after another thread has called `end`."""
         ending = self.threads.submit(lambda: (self.await_waiting(1), end()))
@@ -179,3 +213,15 @@ class DeadlockTest(WithService):
             list(threads.map(work, NESTINGS))
         with self.lock as lease:
             self.assertEqual(lease.token, 10 * len(NESTINGS) + 1)
+
+
+class EarlierPeerTest(ScriptedTest):
+    def test_a_cycle_through_others_is_awaited_without_a_waiter(self):
+        block = self.threads.submit(self.client.lock("a")(lambda: None))
+        cycle = ["session 1, owner x waits for a", "session 2, owner y waits for b"]
+        with self.assertLogs("holdfast"):
+            request = self.peer.expect("acquire")
+            self.peer.answer(request, ok=False, error="deadlock", message="", cycle=cycle)
+            self.assertEqual(("waiter" in request, "waiter" in self.grant(1)), (True, False))
+        self.expect_release(1)
+        block.result(TIMEOUT)

@@ -7,9 +7,10 @@ import time
 import uuid
 from collections.abc import Coroutine
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
-from ._acquire import Acquisition, Terms
+from ._acquire import Acquisition, Terms, WaitUnnamedError
 from ._connection import Connection, Message
 from ._errors import HoldfastError, LeaseLostError, OutcomeUnknownError, UnavailableError
 from ._holds import Hold
@@ -42,6 +43,9 @@ class Engine:
                 holds = await Acquisition(session, terms, start + wait if wait else None).run(
                     deadline
                 )
+            except WaitUnnamedError:
+                terms = replace(terms, waiter=None, waits_unnamed=False)
+                continue
             except UnavailableError:
                 if granted_before:
                     raise self.link.timed_out(True) from None
