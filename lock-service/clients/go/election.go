@@ -85,25 +85,34 @@ func (c *Client) Leader(ctx context.Context, name string) (Leader, error) {
 
 // Observe calls report with the leader, now and after each change; a slow report gets the latest
 // state. It outlasts outages, and returns when ctx ends, the client is closed or a peer refuses.
-// Once it has reported, it also outlasts refused credentials, with a warning, and polls while the
-// connection is at its limit of watches.
+// Once it has reported, it polls while the connection is at its limit of watches. It then also
+// outlasts refused credentials, with a warning, if the client rereads [Files]. Otherwise it returns
+// the refusal after one Timeout, so that the caller can use [Client.SetToken].
 func (c *Client) Observe(ctx context.Context, name string, report func(Leader)) error {
-	return c.observe(ctx, name, report, true)
+	return c.observe(ctx, name, report, func(refusedFor time.Duration) bool {
+		return refusedFor < c.config.Timeout || c.link.hasFiles()
+	})
+}
+
+// ObserveDespiteRefusals is [Client.Observe], but outlasts refused credentials of any source.
+func (c *Client) ObserveDespiteRefusals(ctx context.Context, name string, report func(Leader)) error {
+	return c.observe(ctx, name, report, func(time.Duration) bool { return true })
 }
 
 // ObserveUntilRefused is [Client.Observe] for a caller that handles refused credentials itself, for
 // instance with [Client.SetToken]. It returns their refusal immediately.
 func (c *Client) ObserveUntilRefused(ctx context.Context, name string, report func(Leader)) error {
-	return c.observe(ctx, name, report, false)
+	return c.observe(ctx, name, report, func(time.Duration) bool { return false })
 }
 
-func (c *Client) observe(ctx context.Context, name string, report func(Leader), outlastsRefusals bool) error {
+func (c *Client) observe(ctx context.Context, name string, report func(Leader), retries func(refusedFor time.Duration) bool) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
 	defer runtime.KeepAlive(c)
 	known := Leader{Token: -1}
 	refusals := 0 // since the last read
+	var refusedSince time.Time
 	for ctx.Err() == nil {
 		conn, err := c.link.connect(ctx, nil)
 		if err == nil {
@@ -118,8 +127,11 @@ func (c *Client) observe(ctx context.Context, name string, report func(Leader), 
 		if err == nil {
 			continue
 		}
+		if refusals == 0 {
+			refusedSince = time.Now()
+		}
 		var refusal *RefusedError
-		if !errors.As(err, &refusal) || refusal.Code != "unauthorized" || known.Token < 0 || !outlastsRefusals {
+		if !errors.As(err, &refusal) || refusal.Code != "unauthorized" || known.Token < 0 || !retries(time.Since(refusedSince)) {
 			return err
 		}
 		if refusals == 0 {

@@ -1,7 +1,10 @@
 package holdfast
 
 import (
+	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -15,12 +18,17 @@ type observer struct {
 }
 
 func newObserver(t *testing.T, timeout time.Duration) observer {
-	s, leaders := newScriptWith(t, time.Second, timeout), make(chan Leader, 1)
+	s := newScriptWith(t, time.Second, timeout)
+	return observing(s, s.client.Observe)
+}
+
+func observing(s script, observe func(context.Context, string, func(Leader)) error) observer {
+	leaders := make(chan Leader, 1)
 	ended := inBackground(func() error {
-		return s.client.Observe(background, "a", func(leader Leader) { leaders <- leader })
+		return observe(background, "a", func(leader Leader) { leaders <- leader })
 	})
 	o := observer{s, leaders, ended}
-	must(t, o.serve(1, ""))
+	must(s.t, o.serve(1, ""))
 	return o
 }
 
@@ -66,8 +74,29 @@ func TestARunningObservationPollsAtTheLimitOfWatches(t *testing.T) {
 	must(t, o.serve(3, "limit-exceeded"))
 }
 
-func TestARunningObservationOutlastsRefusedCredentialsWithOneWarning(t *testing.T) {
+func TestATokenThatOnlyTheCallerCanRenewEndsAnObservation(t *testing.T) {
 	o := newObserver(t, time.Second)
+	o.takeOver("hello")
+	o.disconnect()
+	refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")
+}
+
+func TestAnObservationOutlastsTheRefusalOfATokenFile(t *testing.T) {
+	s := newScriptWith(t, time.Second, time.Second)
+	file := filepath.Join(t.TempDir(), "token")
+	must(t, os.WriteFile(file, []byte("token"), 0o600))
+	client, err := NewWithFiles(s.client.config, Files{Token: file})
+	must(t, err)
+	defer client.Close()
+	observing(s, client.Observe).outlastsRefusalsWithOneWarning(t)
+}
+
+func TestAnObservationMayOutlastTheRefusalOfAnyToken(t *testing.T) {
+	s := newScriptWith(t, time.Second, time.Second)
+	observing(s, s.client.ObserveDespiteRefusals).outlastsRefusalsWithOneWarning(t)
+}
+
+func (o observer) outlastsRefusalsWithOneWarning(t *testing.T) {
 	o.takeOver("hello")
 	o.disconnect()
 	for end := time.Now().Add(2 * o.client.config.Timeout); time.Now().Before(end); {
@@ -91,11 +120,8 @@ func TestRefusedCredentialsEndAnObservationThatNeverReported(t *testing.T) {
 }
 
 func TestAnObserverMayHandleRefusedCredentialsItself(t *testing.T) {
-	s, leaders := newScriptWith(t, time.Second, longTTL), make(chan Leader, 1)
-	o := observer{s, leaders, inBackground(func() error {
-		return s.client.ObserveUntilRefused(background, "a", func(leader Leader) { leaders <- leader })
-	})}
-	must(t, o.serve(1, ""))
+	s := newScriptWith(t, time.Second, longTTL)
+	o := observing(s, s.client.ObserveUntilRefused)
 	o.takeOver("hello")
 	o.disconnect()
 	refusedWith(t, o.serve(1, "unauthorized"), "unauthorized")

@@ -191,6 +191,13 @@ func (l *link) setToken(token string) {
 	}
 }
 
+// hasFiles reports whether credentials can change without a call of the application.
+func (l *link) hasFiles() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.tokenFile != nil || l.dialer.files.certificate != nil
+}
+
 // currentToken reads the token file, if there is one. An open connection keeps its token.
 func (l *link) currentToken() string {
 	l.mu.Lock()

@@ -1,7 +1,12 @@
 """Which refusals end an observation."""
 
+import tempfile
+from pathlib import Path
+
 from scripted_peer import TIMEOUT, eventually
 from test_protocol import ScriptedTest
+
+import holdfast
 
 
 class ObserveTest(ScriptedTest):
@@ -43,7 +48,7 @@ class ObserveTest(ScriptedTest):
         self.assertEqual(len(self.seen("hello")), 1)
 
     def test_an_observation_outlasts_a_token_that_is_replaced_too_late(self):
-        change = self.observe()
+        change = self.observe(raise_refused=False)
         self.client._settings.timeout = 0.1
         with self.assertLogs("holdfast") as logs:
             self.refuse_credentials()
@@ -55,8 +60,26 @@ class ObserveTest(ScriptedTest):
         self.answer_read(2)
         self.assertEqual(change.result(TIMEOUT).token, 2)
 
-    def test_credentials_that_stay_refused_end_an_observation_that_asks_for_it(self):
-        change = self.observe(raise_refused=True)
+    def test_an_observation_outlasts_a_token_file_that_is_renewed_too_late(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        file = Path(folder.name, "token")
+        file.write_text("old")
+        self.peer.token = "old"
+        self.client = holdfast.Client(self.peer.address, timeout=TIMEOUT, token_file=file)
+        self.addCleanup(self.client.close)
+        change = self.observe()
+        self.client._settings.timeout = 0.1
+        self.refuse_credentials()
+        eventually(lambda: len(self.seen("hello")) > 4)
+        self.client._settings.timeout = TIMEOUT
+        file.write_text("new")
+        self.peer.answer(self.peer.expect("watch"), watch=5)
+        self.answer_read(2)
+        self.assertEqual(change.result(TIMEOUT).token, 2)
+
+    def test_a_token_that_only_the_caller_can_renew_ends_an_observation(self):
+        change = self.observe()
         self.client._settings.timeout = 0.1
         self.refuse_credentials()
         self.assertEqual(change.exception(TIMEOUT).code, "unauthorized")

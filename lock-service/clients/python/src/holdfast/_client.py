@@ -171,11 +171,12 @@ class Client:
         """As `leader`."""
         return await self._reading(_reads.leader, name).run_async()
 
-    def observe(self, name: str, *, raise_refused: bool = False) -> Iterator[Leader | None]:
+    def observe(self, name: str, *, raise_refused: bool | None = None) -> Iterator[Leader | None]:
         """Yields the leader now and after each change. A slow consumer gets the latest state.
 
-        Once it has yielded, it outlasts refused credentials. With `raise_refused`, it raises
-        RefusedError when they have been refused for one `timeout`.
+        Once it has yielded, it outlasts refused credentials if `raise_refused` is False. If it is
+        True, it raises RefusedError when they have been refused for one `timeout`. By default it
+        raises unless the client rereads credential files, since only the caller can renew a token.
         """
         observation = Observation(name, self.leader(name), raise_refused)
         yield observation.known
@@ -183,7 +184,7 @@ class Client:
             yield self._change(observation).run()
 
     async def observe_async(
-        self, name: str, *, raise_refused: bool = False
+        self, name: str, *, raise_refused: bool | None = None
     ) -> AsyncIterator[Leader | None]:
         """As `observe`."""
         observation = Observation(name, await self.leader_async(name), raise_refused)

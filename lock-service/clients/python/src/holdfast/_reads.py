@@ -57,7 +57,7 @@ async def leader(link: Link, name: str) -> Leader | None:
 class Observation:
     """The changes of an election's leader after `known`."""
 
-    def __init__(self, name: str, known: Leader | None, raise_refused: bool) -> None:
+    def __init__(self, name: str, known: Leader | None, raise_refused: bool | None) -> None:
         self.name = name
         self.known = known
         self._raise_refused = raise_refused
@@ -77,9 +77,14 @@ class Observation:
                     self._refused_since = time.monotonic()
                     log.warning("the observer of %r is refused and retries: %s", self.name, refusal)
                 refused_for = time.monotonic() - self._refused_since
-                if self._raise_refused and refused_for >= link.settings.timeout:
+                if self._raises(link) and refused_for >= link.settings.timeout:
                     raise
                 await asyncio.sleep(min(POLL_SECONDS + refused_for / 10, REFUSED_SECONDS_MAX))
+
+    def _raises(self, link: Link) -> bool:
+        if self._raise_refused is None:
+            return not link.settings.credentials.has_files()
+        return self._raise_refused
 
     async def _watch(self, link: Link) -> bool:
         """Whether the leader changed while a watch lasted. Reads after each event, so misses none.
