@@ -221,7 +221,9 @@ class EarlierPeerTest(ScriptedTest):
         cycle = ["session 1, owner x waits for a", "session 2, owner y waits for b"]
         with self.assertLogs("holdfast"):
             request = self.peer.expect("acquire")
-            self.peer.answer(request, ok=False, error="deadlock", message="", cycle=cycle)
+            self.peer.answer(
+                request, ok=False, error="deadlock", message="", definite=True, cycle=cycle
+            )
             self.assertEqual(("waiter" in request, "waiter" in self.grant(1)), (True, False))
         self.expect_release(1)
         block.result(TIMEOUT)

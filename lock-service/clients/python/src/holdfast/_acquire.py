@@ -144,7 +144,7 @@ class Acquisition:
 
     def _may_end(self, cycle: list[str]) -> bool:
         """A request that can share its lock may be behind one that gives up, and then proceed."""
-        if len(cycle) < 2:
+        if len(cycle) < 2 or not self._terms.waiter:
             return False
         can_share = self._terms.fields.get("mode") in ("shared", "semaphore")
         own, following = (link.rpartition(" waits for ")[2] for link in cycle[:2])
@@ -155,7 +155,8 @@ class Acquisition:
         session, pending = self._session, self._pending
         while True:
             reply, connection = await session.call(self._call, deadline)
-            self._level = connection.welcome.get("enabledLevel", connection.welcome.get("level", 0))
+            welcome = connection.welcome
+            self._level = welcome.get("enabledLevel") or welcome.get("level", 0)
             if reply.get("result") != "queued":
                 return reply
             self._queued = self._call.uncertain = True
