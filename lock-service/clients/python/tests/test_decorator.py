@@ -59,22 +59,29 @@ class DecoratorTest(WithService):
         self.assertRegex("".join(logs.output), "cannot see through.*runs without the lock")
 
     def test_a_thread_that_a_cancellation_abandons_is_reported(self):
-        began, may_end = threading.Event(), threading.Event()
+        async def by_to_thread(work):
+            await asyncio.to_thread(work)
 
-        @self.client.lock(self.name)
-        async def export():
-            await asyncio.to_thread(lambda: began.set() or may_end.wait(TIMEOUT))
+        async def by_executor(work):
+            await asyncio.get_running_loop().run_in_executor(None, work)
 
-        async def run():
-            exporting = asyncio.create_task(export())
-            await asyncio.to_thread(began.wait, TIMEOUT)
-            exporting.cancel()
-            await asyncio.wait([exporting])
+        async def by_timeout(work):
+            await asyncio.wait_for(asyncio.get_running_loop().run_in_executor(None, work), 0.01)
+
+        async def run(export):
+            began, may_end = threading.Event(), threading.Event()
+            guarded = self.client.lock(self.name)(export)
+            exporting = asyncio.create_task(guarded(lambda: began.set() or may_end.wait(TIMEOUT)))
+            if export is not by_timeout:
+                await asyncio.to_thread(began.wait, TIMEOUT)
+                exporting.cancel()
+            await asyncio.gather(exporting, return_exceptions=True)
             may_end.set()
 
-        with self.assertLogs("holdfast") as logs:
-            asyncio.run(run())
-        self.assertIn("to_thread", logs.output[0])
+        for export in by_to_thread, by_executor, by_timeout:
+            with self.subTest(export.__name__), self.assertLogs("holdfast") as logs:
+                asyncio.run(run(export))
+                self.assertIn("may go on without the lock", logs.output[0])
 
 
 class WrapperTest(WithService):
@@ -100,6 +107,35 @@ class WrapperTest(WithService):
         guarded = self.client.lock(self.name)(inner)
         self.assertEqual([guarded(4), guarded(4), inner(4)], [8, 8, 8])
         self.assertEqual((misses, inner.calls), (1, 3))
+
+    def test_a_wrapper_that_needs_the_function_itself_gets_it_and_is_reported(self):
+        def once(function):
+            @functools.wraps(function)
+            def wrapper(number):
+                nonlocal function
+                first, function = function, abs
+                return first(number)
+
+            return wrapper
+
+        def by_identity(function):
+            return functools.wraps(function)(lambda _: id(function))
+
+        def through_helper(function):
+            def helper(number):
+                return function(number)
+
+            return functools.wraps(function)(lambda number: function.__name__ and helper(number))
+
+        for wrap, results in (
+            (once, [2, 1]),
+            (by_identity, [id(double)] * 2),
+            (through_helper, [2, 2]),
+        ):
+            with self.assertLogs("holdfast") as logs:
+                guarded = self.client.lock(self.name)(wrap(double))
+            self.assertIn("cannot see through", logs.output[0])
+            self.assertEqual([guarded(1), guarded(1)], results)
 
     def test_a_wrapper_may_reuse_the_function_of_an_earlier_call(self):
         lock, saved = self.client.lock(self.name, wait=0), []
@@ -235,6 +271,22 @@ class ReturnedWorkTest(WithService):
         future = Future()
         self.client.lock(self.name)(lambda: future)().set_result(7)
         self.assertEqual((future.result(0), self.is_held()), (7, False))
+
+    def test_the_copy_of_a_future_is_the_same_key(self):
+        future = Future()
+        copy = self.client.lock(self.name)(lambda: future)()
+        self.assertEqual(({future: 1}[copy], {copy: 2}[future]), (1, 2))
+        self.assertTrue(copy.set_running_or_notify_cancel() and future.running())
+        future.set_result(None)
+
+    def test_a_daemon_thread_does_not_prolong_the_hold_and_is_reported(self):
+        may_end = threading.Event()
+        self.addCleanup(may_end.set)
+        thread = threading.Thread(target=may_end.wait, daemon=True)
+        thread.start()
+        with self.assertLogs("holdfast"):
+            self.client.lock(self.name)(lambda: thread)()
+        self.assertFalse(self.is_held())
 
     def test_the_callers_own_thread_and_task_do_not_prolong_the_hold(self):
         lock = self.client.lock(self.name, wait=0)

@@ -14,6 +14,7 @@ from concurrent.futures import Future
 from contextlib import closing, contextmanager
 from contextvars import ContextVar
 from functools import partial
+from threading import Thread
 from types import FrameType
 from typing import Any, NamedTuple, Protocol, cast
 
@@ -23,7 +24,7 @@ from ._frames import stack_from
 from ._lease import Holding, is_failure
 from ._threads import log, running_loop
 from ._waiter import Claim
-from ._wrappers import Function, Kind, intercepted, kind_of, layers
+from ._wrappers import Function, Kind, hidden_wrapper, intercepted, kind_of, layers
 
 _ASYNC_KINDS = {Kind.COROUTINE, Kind.ASYNC_GENERATOR}
 
@@ -50,12 +51,11 @@ class Guard:
         self.lock = lock
         self.awaits_result = awaits_result
         self._has_warned = False
-        *_, innermost = layers(function)
-        if hasattr(innermost, "__wrapped__"):
+        if hidden := hidden_wrapper(function):
             log.warning(
                 "cannot see through the wrapper %r: the lock does not cover work that outlasts its"
                 " call; put the lock's decorator below it",
-                innermost,
+                hidden,
             )
 
     def call(
@@ -71,9 +71,13 @@ class Guard:
         return _Call(self, source, next(_numbers)).run(cover, function, *arguments, **options)
 
     def warn_of_lazy(self, function: Function, result: object) -> None:
-        if not self._has_warned and _results.is_lazy(result):
+        if _results.is_lazy(result):
+            self.warn_of_unguarded(function, result)
+
+    def warn_of_unguarded(self, function: Function, work: object) -> None:
+        if not self._has_warned:
             self._has_warned = True
-            log.warning("%r returned %r, which runs without the lock", function, result)
+            log.warning("%r returned %r, which runs without the lock", function, work)
 
 
 class _Call(NamedTuple):
@@ -199,6 +203,9 @@ class _Layer:
             on_loop = isinstance(work, asyncio.Future)
             if on_loop and not is_function:
                 continue  # Such a future may end before the function, which is a part by itself.
+            if is_function and isinstance(work, Thread) and work.daemon:  # It may never end.
+                self._call.guard.warn_of_unguarded(self._function, work)
+                continue
             part = self._part.cover.join()
             assert part
             part.is_function = is_function

@@ -7,6 +7,7 @@ import threading
 import weakref
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
+from traceback import walk_tb
 from typing import Any
 
 from ._cover import Part
@@ -111,6 +112,16 @@ class Relay(Future[Any]):
         vars(self).update(vars(source) | vars(self))  # Attributes that the application has set.
         source.add_done_callback(self._report)
 
+    def __eq__(self, other: object) -> bool:
+        """The function may have stored the other future as a key."""
+        return other is self or self._source == other
+
+    def __hash__(self) -> int:
+        return hash(self._source)
+
+    def set_running_or_notify_cancel(self) -> bool:
+        return self._source.set_running_or_notify_cancel()
+
     def cancel(self) -> bool:
         return self._source.cancel() and super().cancel()
 
@@ -133,7 +144,7 @@ class Relay(Future[Any]):
         finally:
             if source.cancelled():
                 super().cancel()
-                self.set_running_or_notify_cancel()
+                super().set_running_or_notify_cancel()
             elif error is not None:
                 super().set_exception(error)
             else:
@@ -141,14 +152,18 @@ class Relay(Future[Any]):
 
 
 def warn_of_abandoned_thread(function: object, error: BaseException) -> None:
-    """Python cannot stop a thread, and `asyncio.to_thread` does not wait for it if cancelled."""
+    """Python cannot stop a thread, and a cancelled `run_in_executor` does not wait for it.
+
+    The awaited future is gone by now, so this looks for interrupted code that calls that method,
+    as `asyncio.to_thread` does.
+    """
     cancellation = error if isinstance(error, asyncio.CancelledError) else error.__cause__
-    trace = cancellation.__traceback__ if isinstance(cancellation, asyncio.CancelledError) else None
-    while trace and trace.tb_frame.f_code is not asyncio.to_thread.__code__:
-        trace = trace.tb_next
-    if trace:
+    if not isinstance(cancellation, asyncio.CancelledError):
+        return
+    frames = [it for each in (error, cancellation) for it, _ in walk_tb(each.__traceback__)]
+    if any("run_in_executor" in it.f_code.co_names for it in frames):
         log.warning(
-            "%r was cancelled during asyncio.to_thread, whose thread goes on without the lock;"
-            " take the lock in the function that the thread runs",
+            "%r was cancelled, but a thread of its asyncio.to_thread or run_in_executor may go on"
+            " without the lock; take the lock in the function that the thread runs",
             function,
         )

@@ -2,16 +2,17 @@
 
 A wrapper made with `functools.wraps` names the wrapped function in `__wrapped__`, and refers to it
 from its closure. For each call, a copy of the wrapper refers to a stand-in instead. The copy shares
-all other state with the original, which is not changed.
+all other state with the original, which is not changed. A wrapper that would notice the difference,
+because it assigns that variable or calls `id`, is not copied.
 """
 
+import dis
 import enum
 import inspect
 import operator
 from collections.abc import Callable, Iterator
-from contextlib import suppress
-from functools import partial
-from types import CellType, FunctionType, MethodType
+from functools import lru_cache, partial
+from types import CellType, CodeType, FunctionType, MethodType
 from typing import Any
 
 Function = Callable[..., Any]
@@ -97,6 +98,21 @@ def layers(function: Function) -> Iterator[Function]:
         yield from layers(function.__dict__["__wrapped__"])
 
 
+def hidden_wrapper(function: Function) -> Function | None:
+    """A wrapper that may run its function without the stand-in, for instance through a helper."""
+    for layer in layers(function):
+        if not hasattr(layer, "__wrapped__"):
+            break
+        if not _cells_of_wrapped(layer):
+            return layer
+        wrapped = vars(layer)["__wrapped__"]
+        for helper in _closure(layer):
+            is_helper = type(helper) is FunctionType and helper not in (layer, wrapped)
+            if is_helper and any(it is wrapped for it in _closure(helper)):
+                return layer
+    return None
+
+
 def kind_of(function: Function) -> Kind:
     function = next(layers(function))
     for it in function, type(function).__call__:
@@ -125,11 +141,27 @@ def _unbound(function: Any) -> tuple[Function, Callable[[Function], Function]] |
 
 
 def _cells_of_wrapped(function: Function) -> list[int]:
-    indexes = []
     wrapped = vars(function).get("__wrapped__") if type(function) is FunctionType else None
-    if callable(wrapped) and not isinstance(wrapped, type):
-        for index, cell in enumerate(function.__closure__ or ()):
-            with suppress(ValueError):  # The cell is empty.
-                if cell.cell_contents is wrapped:
-                    indexes.append(index)
-    return indexes
+    if not callable(wrapped) or isinstance(wrapped, type):
+        return []
+    code = function.__code__
+    indexes = [index for index, it in enumerate(_closure(function)) if it is wrapped]
+    return [] if any(_needs_original(code, code.co_freevars[it]) for it in indexes) else indexes
+
+
+def _closure(function: Any) -> Iterator[object]:
+    for cell in function.__closure__ or ():
+        try:
+            content = cell.cell_contents
+        except ValueError:  # The cell is empty.
+            content = None
+        yield content
+
+
+@lru_cache(maxsize=1024)
+def _needs_original(code: CodeType, variable: str) -> bool:
+    uses = ("STORE_DEREF", variable), ("DELETE_DEREF", variable), ("LOAD_GLOBAL", "id")
+    nested = (it for it in code.co_consts if isinstance(it, CodeType))
+    return any((it.opname, it.argval) in uses for it in dis.get_instructions(code)) or any(
+        variable in it.co_freevars and _needs_original(it, variable) for it in nested
+    )
