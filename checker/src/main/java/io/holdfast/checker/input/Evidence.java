@@ -104,7 +104,11 @@ final class Evidence {
     if (returns == Returns.STEPS) {
       return ECHO;
     }
-    if (some(id -> isNumber(id, 0)) && every(this::isBit) && !every(this::isEcho)) {
+    boolean bits = some(id -> isNumber(id, 0)) && every(this::isBit);
+    if (bits && every(this::isEcho) && conditionsReturnBits()) {
+      return ask(OPEN, ECHO, STATUS);
+    }
+    if (bits && !every(this::isEcho)) {
       // 0 is a refusal to some programs, and success or "was there already" to others.
       if (!some(id -> isNumber(id, 1))) {
         return ask(BEFORE_CONVICTING, IGNORED, STATUS);
@@ -123,6 +127,11 @@ final class Evidence {
         answered.length == all.length
             && every(id -> Boolean.FALSE.equals(answers(draft.output(id))) && !isEcho(id));
     return never ? ask(BEFORE_CONVICTING, STATUS, IGNORED) : ECHO;
+  }
+
+  private boolean conditionsReturnBits() {
+    return IntStream.range(0, draft.size())
+        .anyMatch(id -> List.of("cas", "delete").contains(draft.function(id)) && isBit(id));
   }
 
   /** Whether the answers may say that a key was new: all but the first of each key are alike. */

@@ -130,6 +130,9 @@ final class Results {
         // A record with a single value has a lock's refusal as its input too.
         if (!echo || returns == Returns.GRANT || returns == Returns.HOLD) {
           readStatus(id, returns, truth(result));
+        } else if (returns == Returns.CHANGED && result instanceof Boolean) {
+          // The set would take it for whether it changed.
+          draft.setOutput(id, null);
         }
       }
       case IGNORED -> {

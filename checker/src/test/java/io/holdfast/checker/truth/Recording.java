@@ -57,12 +57,23 @@ public final class Recording {
 
   /** The truth. */
   public boolean isLinearizable() {
-    return run.isLinearizable(style);
+    // Writes that all return null have recorded nothing.
+    boolean isSilent =
+        style == Style.PREVIOUS
+            && !run.model.equals("counter")
+            && run.exchanges.stream()
+                .noneMatch(
+                    it ->
+                        it.result != null
+                            && it.result.kind() == Result.Kind.DONE
+                            && it.result.value() != null);
+    return run.isLinearizable(isSilent ? Style.BOOLEANS : style, false);
   }
 
-  /** The truth if what updates returned is ignored, apart from whether they succeeded. */
+  /** The truth if what updates returned is ignored. */
   public boolean isLinearizableWithoutResultsOfUpdates() {
-    return run.isLinearizable(Style.STATUS);
+    return run.isLinearizable(Style.STATUS, false)
+        || (style == Style.NUMBERS && run.isLinearizable(Style.STATUS, true));
   }
 
   /** The run in every shape. */

@@ -25,6 +25,19 @@ final class Run {
       this.call = call;
       this.invoked = invoked;
     }
+
+    private Exchange unrefused() {
+      Exchange copy = new Exchange(call, invoked);
+      copy.returned = returned;
+      copy.result =
+          Result.REFUSED.equals(result) && REFUSABLE.contains(call.function())
+              ? Result.DONE
+              : result;
+      if (call.function().equals("release") && result != null) {
+        copy.result = Result.tested(true);
+      }
+      return copy;
+    }
   }
 
   final String model;
@@ -91,10 +104,17 @@ final class Run {
     return subject.execute(call, null);
   }
 
-  /** Whether a correct object can give results that are recorded like these. Tries every order. */
-  boolean isLinearizable(Style style) {
+  /**
+   * Whether a correct object can give results that are recorded like these. Tries every order.
+   *
+   * @param ignoresRefusals whether an update or release that was refused counts as done
+   */
+  boolean isLinearizable(Style style, boolean ignoresRefusals) {
     List<Exchange> all =
-        exchanges.stream().filter(it -> !Result.REFUSED.equals(it.result)).toList();
+        exchanges.stream()
+            .map(it -> ignoresRefusals ? it.unrefused() : it)
+            .filter(it -> !Result.REFUSED.equals(it.result))
+            .toList();
     return keys.stream()
         .map(key -> all.stream().filter(it -> it.call.key().equals(key)).toList())
         .allMatch(ofKey -> canExtend(List.of(), ofKey, style));

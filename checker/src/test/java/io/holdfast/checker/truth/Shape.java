@@ -70,7 +70,7 @@ enum Shape {
     Map<Integer, Map<String, @Nullable Object>> events = new TreeMap<>();
     for (Exchange exchange : run.exchanges) {
       Call call = exchange.call;
-      Object input = style.input(call);
+      Object input = style.input(run.model, call);
       events.put(2 * exchange.invoked, event(call, "invoke", input, keys));
       if (exchange.result == null) {
         Object value = style == Style.ECHOES ? input : null;
@@ -111,7 +111,7 @@ enum Shape {
       if (keys == Keys.COLUMN) {
         record.put("key", call.key());
       }
-      record.put("input", keyed(call, style.input(call), keys));
+      record.put("input", keyed(call, style.input(run.model, call), keys));
       record.put("output", answer == null ? null : keyed(call, answer.value(), keys));
       record.put("call_ms", exchange.invoked);
       record.put("return_ms", answer == null ? null : (Object) exchange.returned);

@@ -28,8 +28,8 @@ enum Style {
     this.no = no;
   }
 
-  @Nullable Object input(Call call) {
-    return this == NUMBERS && call.input() instanceof Map<?, ?> lock && !lock.containsKey("mode")
+  @Nullable Object input(String model, Call call) {
+    return this == NUMBERS && call.input() instanceof Map<?, ?> lock && !model.equals("rw-lock")
         ? lock.values().iterator().next()
         : call.input();
   }
@@ -54,7 +54,8 @@ enum Style {
     if (model.equals("leased-lock")) {
       return Map.of("token", token, "ttl", 60_000L);
     }
-    return this == NUMBERS ? token : Map.of("token", token);
+    // The manual allows no bare token for this lock: the checker notes it as unchecked.
+    return this == NUMBERS && !model.equals("rw-lock") ? token : Map.of("token", token);
   }
 
   private Answer status(Call call, boolean succeeded) {
