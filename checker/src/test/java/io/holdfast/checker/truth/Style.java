@@ -5,6 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** How a program records results. */
+@SuppressWarnings("ImmutableEnumChecker") // booleans, numbers and strings
 enum Style {
   /** As the type or outcome, {@code ok} or {@code fail}. */
   STATUS(null, null),
