@@ -531,6 +531,9 @@ public sealed interface Reply {
    * @param leader who leads, if the peer knows it and the client can use it, or null
    * @param cycle of {@link ErrorCode#DEADLOCK}: the holders and locks that would wait for each
    *     other, otherwise empty
+   * @param cycleWaitMillis of {@link ErrorCode#DEADLOCK}: the shortest time limit of other waits
+   *     that ends the cycle; {@link Limits#WAIT_FOR_EVER} if none does; 0 without {@link
+   *     Feature#OVERTAKING}
    */
   record Failed(
       ErrorCode error,
@@ -538,10 +541,22 @@ public sealed interface Reply {
       @Nullable String field,
       @Nullable String value,
       @Nullable LeaderHint leader,
-      List<String> cycle)
+      List<String> cycle,
+      long cycleWaitMillis)
       implements Reply {
     public Failed {
       cycle = List.copyOf(cycle);
+    }
+
+    /** A failure without {@link #cycleWaitMillis}. */
+    public Failed(
+        ErrorCode error,
+        String message,
+        @Nullable String field,
+        @Nullable String value,
+        @Nullable LeaderHint leader,
+        List<String> cycle) {
+      this(error, message, field, value, leader, cycle, 0);
     }
 
     /** A failure without a field at fault. */
@@ -556,7 +571,12 @@ public sealed interface Reply {
 
     /** The same with the leader. */
     public Failed withLeader(@Nullable LeaderHint hint) {
-      return new Failed(error, message, field, value, hint, cycle);
+      return new Failed(error, message, field, value, hint, cycle, cycleWaitMillis);
+    }
+
+    /** The same with {@link #cycleWaitMillis}. */
+    public Failed withCycleWait(long millis) {
+      return new Failed(error, message, field, value, leader, cycle, millis);
     }
 
     @Override

@@ -117,6 +117,7 @@ final class ReplyJson {
       }
       json.writeEndArray();
     }
+    RequestJson.optional(json, "cycleWaitMillis", failed.cycleWaitMillis());
   }
 
   private static void welcome(JsonGenerator json, Reply.Welcome welcome) throws IOException {
@@ -428,7 +429,8 @@ final class ReplyJson {
         fields.optionalText("field", Limits.TEXT_BYTES_MAX),
         fields.optionalText("value", Limits.TEXT_BYTES_MAX),
         ClusterJson.takeLeader(fields.optionalObject("leader")),
-        fields.optionalTexts("cycle", Limits.HOLDERS_LISTED_MAX, Limits.TEXT_BYTES_MAX));
+        fields.optionalTexts("cycle", Limits.HOLDERS_LISTED_MAX, Limits.TEXT_BYTES_MAX),
+        fields.optionalLong("cycleWaitMillis", Limits.WAIT_FOR_EVER, Long.MAX_VALUE, 0));
   }
 
   private static Reply takeWelcome(JsonFields fields) {

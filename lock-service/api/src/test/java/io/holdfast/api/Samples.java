@@ -183,6 +183,7 @@ final class Samples {
           new Reply.Forgotten("orders/42", 41),
           Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "no answer in time"),
           Reply.Failed.of(ErrorCode.SESSION_EXPIRED, "session", "5", "open another"),
+          Reply.Failed.of(ErrorCode.DEADLOCK, "a cycle that ends").withCycleWait(1_000),
           new Reply.Failed(
               ErrorCode.DEADLOCK, "a cycle", null, null, LEADER, List.of("5/w", "a", "6/w", "b")));
 

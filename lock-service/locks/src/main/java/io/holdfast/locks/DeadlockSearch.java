@@ -99,6 +99,7 @@ final class DeadlockSearch {
   private final boolean former;
   private final boolean looksPastTries;
   private final boolean looksPastMultiLocks;
+  private final long timedOutMillis;
 
   /** By actor, or by wait if it has none. */
   private final Map<Object, Node> nodes = new LinkedHashMap<>();
@@ -115,6 +116,12 @@ final class DeadlockSearch {
    * @param level the feature level in force
    */
   DeadlockSearch(int level) {
+    this(level, 0);
+  }
+
+  /** A search as if all waits with a time limit of at most {@code timedOutMillis} had ended. */
+  DeadlockSearch(int level, long timedOutMillis) {
+    this.timedOutMillis = timedOutMillis;
     this.former = !Feature.SEPARATE_HOLDS.isIn(level);
     this.looksPastTries = Feature.TRANSPARENT_TRIES.isIn(level);
     this.looksPastMultiLocks = Feature.OVERTAKING.isIn(level);
@@ -187,7 +194,7 @@ final class DeadlockSearch {
   }
 
   private void addNeeds(Node node, Wait wait) {
-    if (wait.trying) {
+    if (wait.trying || hasTimedOut(wait)) {
       return;
     }
     for (QueueEntry entry : wait.entries) {
@@ -240,7 +247,13 @@ final class DeadlockSearch {
   }
 
   private boolean isLookedPast(Wait ahead) {
-    return ahead.trying ? looksPastTries : looksPastMultiLocks && ahead.canBeOvertaken();
+    return ahead.trying
+        ? looksPastTries
+        : hasTimedOut(ahead) || (looksPastMultiLocks && ahead.canBeOvertaken());
+  }
+
+  private boolean hasTimedOut(Wait wait) {
+    return wait.waitMillis > 0 && wait.waitMillis <= timedOutMillis;
   }
 
   private void addNeed(Node node, QueueEntry ahead) {

@@ -218,6 +218,16 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return wait != null && wait.trying;
   }
 
+  /**
+   * For an acquire that was refused as a deadlock: the shortest time limit such that the end of all
+   * waits with at most this limit lets it proceed. It is 1 if the cycle has ended since, and {@link
+   * Command#WAIT_FOR_EVER} if no limit ends it. Without {@link Feature#OVERTAKING} it is 0, because
+   * the cycle may be false.
+   */
+  public long cycleWaitMillis(Command refused) {
+    return Feature.OVERTAKING.isIn(state.level) ? CycleWait.millis(state, refused) : 0;
+  }
+
   /** The waits that can be overtaken at the feature level in force, in no order. */
   Collection<Wait> multiLocks() {
     return Feature.OVERTAKING.isIn(state.level) ? state.multiLocks : List.of();

@@ -353,6 +353,9 @@ final class LeaderRequests {
             return;
           }
           Reply reply = replies.of(call.request(), session, result);
+          if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.DEADLOCK) {
+            reply = failed.withCycleWait(context.machine().cycleWaitMillis(meant));
+          }
           RequestRef acquire = Commands.acquireOf(call.request());
           if (acquire != null && isInVain(result, reply)) {
             closeIfOpenedFor(new RequestRef(session, acquire.id()));

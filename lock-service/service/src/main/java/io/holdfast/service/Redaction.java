@@ -44,7 +44,8 @@ final class Redaction {
             failed.field(),
             failed.value(),
             failed.leader(),
-            cycle);
+            cycle,
+            failed.cycleWaitMillis());
       }
     }
     return reply;
