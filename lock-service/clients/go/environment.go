@@ -15,7 +15,8 @@ import (
 //	HOLDFAST_TLS_CERTIFICATE    Files.Certificate
 //	HOLDFAST_TLS_KEY            Files.Key
 //
-// What config sets wins over its variable. An empty variable counts as unset.
+// What config sets wins over its variable. An empty variable counts as unset, but an empty
+// HOLDFAST_TLS_CA is an error unless config sets TLS.
 func FromEnvironment(config Config) (*Client, error) {
 	if len(config.Endpoints) == 0 {
 		config.Endpoints = nil // so that append does not write to the caller's array
@@ -42,7 +43,11 @@ func FromEnvironment(config Config) (*Client, error) {
 		}
 	}
 	if !hasRoots(config.TLS) {
-		files.CA = os.Getenv("HOLDFAST_TLS_CA")
+		if ca, isSet := os.LookupEnv("HOLDFAST_TLS_CA"); strings.TrimSpace(ca) != "" {
+			files.CA = ca
+		} else if isSet && config.TLS == nil {
+			return nil, invalid("HOLDFAST_TLS_CA is empty; name a PEM file of CAs, or unset it to connect without TLS")
+		}
 	}
 	if !hasCertificate(config.TLS) {
 		files.Certificate, files.Key = os.Getenv("HOLDFAST_TLS_CERTIFICATE"), os.Getenv("HOLDFAST_TLS_KEY")

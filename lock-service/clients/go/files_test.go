@@ -207,6 +207,7 @@ func TestTheEnvironmentSuppliesWhatTheConfigurationOmits(t *testing.T) {
 		for _, name := range []string{"ENDPOINTS", "BEARER_TOKEN", "BEARER_TOKEN_FILE", "TLS_CA", "TLS_CERTIFICATE", "TLS_KEY"} {
 			t.Setenv("HOLDFAST_"+name, "")
 		}
+		must(t, os.Unsetenv("HOLDFAST_TLS_CA"))
 		for _, variable := range append([]string{"ENDPOINTS= 127.0.0.1:1, ,127.0.0.1,", "TOKEN=17"}, variables...) {
 			name, value, _ := strings.Cut(variable, "=")
 			t.Setenv("HOLDFAST_"+name, value)
@@ -236,6 +237,7 @@ func TestTheEnvironmentSuppliesWhatTheConfigurationOmits(t *testing.T) {
 		"(in HOLDFAST_ENDPOINTS)":                 {"ENDPOINTS=http://127.0.0.1:1"},
 		"HOLDFAST_BEARER_TOKEN has several lines": {"BEARER_TOKEN=a\nb"},
 		"HOLDFAST_TLS_KEY must be set together":   {"TLS_CA=" + ca, "TLS_CERTIFICATE=" + ca},
+		"HOLDFAST_TLS_CA is empty":                {"TLS_CA="},
 		"requires HOLDFAST_TLS_CA":                {"TLS_CERTIFICATE=" + ca, "TLS_KEY=" + keyFile},
 	} {
 		set(variables...)

@@ -123,7 +123,7 @@ class CredentialsTest(ScriptedTest):
 
     def test_an_argument_wins_over_a_file_and_a_file_over_a_token(self):
         for expected, options, variables in [
-            (None, {}, {"TOKEN": "42", "BEARER_TOKEN": "", "TLS_CA": ""}),
+            (None, {}, {"TOKEN": "42", "BEARER_TOKEN": ""}),
             ("plain", {}, {"BEARER_TOKEN": " plain\n"}),
             ("old", {}, {"BEARER_TOKEN": "plain", "BEARER_TOKEN_FILE": self.token}),
             ("given", {"token": "given"}, {"BEARER_TOKEN_FILE": self.token}),
@@ -137,6 +137,7 @@ class CredentialsTest(ScriptedTest):
         for message, variables in {
             "HOLDFAST_ENDPOINTS is not set": {"ENDPOINTS": ""},
             "HOLDFAST_ENDPOINTS: .*host:port": {"ENDPOINTS": "http://a"},
+            "HOLDFAST_TLS_CA is empty": {"TLS_CA": ""},
             "HOLDFAST_TLS_KEY is not": {"TLS_CERTIFICATE": "a"},
             "HOLDFAST_TLS_CA is not": {"TLS_CERTIFICATE": "a", "TLS_KEY": "a"},
         }.items():
