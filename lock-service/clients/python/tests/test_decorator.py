@@ -137,6 +137,13 @@ class WrapperTest(WithService):
             self.assertIn("cannot see through", logs.output[0])
             self.assertEqual([guarded(1), guarded(1)], results)
 
+    def test_a_wrapper_that_takes_the_id_of_something_else_is_seen_through(self):
+        def keyed(function):
+            return functools.wraps(function)(lambda number: id(number) and function(number))
+
+        with self.assertNoLogs("holdfast"):
+            self.assertEqual(self.client.lock(self.name)(keyed(double))(1), 2)
+
     def test_a_wrapper_may_reuse_the_function_of_an_earlier_call(self):
         lock, saved = self.client.lock(self.name, wait=0), []
 

@@ -3,7 +3,7 @@
 A wrapper made with `functools.wraps` names the wrapped function in `__wrapped__`, and refers to it
 from its closure. For each call, a copy of the wrapper refers to a stand-in instead. The copy shares
 all other state with the original, which is not changed. A wrapper that would notice the difference,
-because it assigns that variable or calls `id`, is not copied.
+because it assigns that variable or takes its `id`, is not copied.
 """
 
 import dis
@@ -12,6 +12,7 @@ import inspect
 import operator
 from collections.abc import Callable, Iterator
 from functools import lru_cache, partial
+from itertools import pairwise
 from types import CellType, CodeType, FunctionType, MethodType
 from typing import Any
 
@@ -160,8 +161,14 @@ def _closure(function: Any) -> Iterator[object]:
 
 @lru_cache(maxsize=1024)
 def _needs_original(code: CodeType, variable: str) -> bool:
-    uses = ("STORE_DEREF", variable), ("DELETE_DEREF", variable), ("LOAD_GLOBAL", "id")
+    padding = "EXTENDED_ARG", "PUSH_NULL"
+    steps = [
+        (it.opname, it.argval) for it in dis.get_instructions(code) if it.opname not in padding
+    ]
     nested = (it for it in code.co_consts if isinstance(it, CodeType))
-    return any((it.opname, it.argval) in uses for it in dis.get_instructions(code)) or any(
-        variable in it.co_freevars and _needs_original(it, variable) for it in nested
+    return (
+        ("STORE_DEREF", variable) in steps
+        or ("DELETE_DEREF", variable) in steps
+        or (("LOAD_GLOBAL", "id"), ("LOAD_DEREF", variable)) in pairwise(steps)
+        or any(variable in it.co_freevars and _needs_original(it, variable) for it in nested)
     )
