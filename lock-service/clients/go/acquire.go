@@ -27,10 +27,11 @@ type terms struct {
 	keepsAfterFailure      bool
 	wait, maxHold, keep    time.Duration
 	waitEnd                time.Time
-	hasDeadline            bool // of the caller's context
-	scoped                 bool // the client runs the work, and releases when it ends
+	deadline               time.Time // of the caller's context; zero without one
+	scoped                 bool      // the client runs the work, and releases when it ends
 	waiter                 *waiter
-	withoutWaiter          bool // after a try with it, or a deadlock that may be false
+	withoutWaiter          bool          // after a cycle that may end by itself
+	patience               time.Duration // the wait's whole time limit; math.MaxInt64 without one
 }
 
 // Wait bounds the wait at the service, after which the acquire fails with [ErrBusy]. 0 tries once.
@@ -116,7 +117,23 @@ func (t *terms) check() error {
 	return checkText("the owner", t.owner, 0, ownerBytesMax)
 }
 
-func (t *terms) request(isTry bool) fields {
+// endsByContext reports whether the context's deadline is the time limit of the wait. The service is
+// told that limit too, so that it knows which cycles will end.
+func (t *terms) endsByContext() bool {
+	return !t.deadline.IsZero() && (!t.bounded || t.wait > 0 && t.deadline.Before(t.waitEnd))
+}
+
+func (t *terms) timeLeft() time.Duration {
+	switch {
+	case t.endsByContext():
+		return time.Until(t.deadline)
+	case t.bounded:
+		return time.Until(t.waitEnd)
+	}
+	return math.MaxInt64
+}
+
+func (t *terms) request() fields {
 	request := fields{"op": "acquire", "lock": t.locks[0], "mode": t.mode}
 	if len(t.locks) > 1 {
 		request = fields{"op": "acquireAll", "locks": t.locks}
@@ -127,11 +144,9 @@ func (t *terms) request(isTry bool) fields {
 	if t.shared {
 		request["mode"] = "shared"
 	}
-	if left := time.Until(t.waitEnd); isTry {
-		request["waitMillis"] = 0
-	} else if !t.bounded || left > waitMax {
+	if left := t.timeLeft(); left > waitMax {
 		request["waitMillis"] = -1
-	} else if t.wait > 0 {
+	} else if !t.bounded || t.wait > 0 {
 		request["waitMillis"] = max(1, millis(left))
 	}
 	if t.owner != "" {
@@ -174,7 +189,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 	if err := t.check(); err != nil {
 		return nil, err
 	}
-	_, t.hasDeadline = ctx.Deadline()
+	t.deadline, _ = ctx.Deadline()
 	t.withoutWaiter = false
 	if t.bounded {
 		t.wait = min(t.wait, math.MaxInt64/2)
@@ -184,6 +199,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		ctx, cancel = withTimeout(ctx, max(t.wait+c.config.Timeout/10, c.config.Timeout/3))
 		defer cancel()
 	}
+	t.patience = t.timeLeft()
 	for again := false; ; {
 		wasUnnamed := t.withoutWaiter
 		var leases []*Lease

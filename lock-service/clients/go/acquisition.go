@@ -17,7 +17,6 @@ type acquisition struct {
 	number     int64
 	call       call
 	named      *waiter // of this request; nil if it names none
-	triesFirst bool    // it must not wait under that name
 	queued     bool
 	notGranted time.Time // the latest moment at which it was certainly not granted
 	// Events may overtake the answers that they belong to.
@@ -35,11 +34,10 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	if !a.withoutWaiter {
 		a.named = a.waiter.settled(ctx, s.link.config.Timeout/10)
 	}
-	a.triesFirst = a.named != nil && (a.wait > 0 || !a.bounded && a.hasDeadline) && a.named.holdsOnlyOthers(a.terms)
 	a.number, a.notGranted = s.openNumber(), time.Now()
 	a.outcome, a.recheck = make(chan *message, 1), make(chan struct{}, 1)
 	a.call.build = func() fields {
-		request := s.numbered(a.number, a.request(a.triesFirst))
+		request := s.numbered(a.number, a.request())
 		if a.named != nil {
 			request["waiter"] = a.named.name
 		}
@@ -139,7 +137,7 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return reply, nil
 	case tooOld:
 		return nil, nil
-	case reply.Error == "deadlock" && a.named != nil && a.mayEnd(reply.Cycle):
+	case reply.Error == "deadlock" && a.named != nil && a.mayEnd(reply):
 		a.session.link.log.warn("waiting despite a possible deadlock", "lock", a.quoted(), "cycle", reply.Cycle)
 		a.withoutWaiter = true
 		return nil, nil
@@ -147,9 +145,8 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return nil, a.deadlock(reply.Message)
 	case reply.Error != "":
 		return nil, failure(reply, false)
-	case a.triesFirst:
-		a.withoutWaiter = true
-		return nil, nil
+	case a.endsByContext() && (reply.Reason == "timeout" || reply.Result == "busy"):
+		return nil, nil // The service was ahead of the context, whose error the caller expects.
 	}
 	return nil, fmt.Errorf("%w: %s", ErrBusy, a.quoted())
 }

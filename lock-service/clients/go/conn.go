@@ -43,7 +43,8 @@ type message struct {
 	TTLMillis, LostOmitted, Index, Watch int64
 	Holders                              json.RawMessage // a list or a number, by result
 	Cycle                                []string
-	Level, EnabledLevel, Waiting         int
+	CycleWaitMillis                      int64
+	Waiting                              int
 	Value                                string
 	Peer, Cluster                        string
 	Leader                               struct{ Peer, ClientAddress string }

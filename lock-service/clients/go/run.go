@@ -15,8 +15,9 @@ import (
 // [KeepFor], is only logged: the lease was valid to the end of the work, and the release continues
 // in the background.
 //
-// If calls of Run, RunAll and Lead that are nested in one goroutine would wait for ever, for
-// themselves or for those of other goroutines or processes, the last one fails with [ErrDeadlock].
+// If calls of Run, RunAll and Lead that are nested in one goroutine would wait for
+// themselves or in a cycle with those of other goroutines or processes, the last one fails with [ErrDeadlock].
+// It waits instead if another wait with less than half its time limit will end the cycle.
 func (c *Client) Run(ctx context.Context, name string, work func(context.Context, *Lease) error, options ...Option) error {
 	if work == nil {
 		return errNoWork
@@ -52,7 +53,6 @@ func (c *Client) runUnder(ctx context.Context, t *terms, leases []*Lease, work f
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	held := newLeases(ctx, leases...)
-	defer t.waiter.hold(t, leases)()
 	succeeded := false // also after a panic or runtime.Goexit
 	defer func() {
 		if succeeded || t.keepsAfterFailure {

@@ -1,7 +1,6 @@
 package holdfast
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -12,62 +11,26 @@ import (
 	"time"
 )
 
-// Peers below this feature level also report a deadlock for ordered locks beside a multi-lock.
-const overtakingLevel = 7
-
 // A waiter names the nested blocks of one goroutine for the service's deadlock detection. The name
 // promises that no hold under it is released while a request under it waits.
 //
 // Only the goroutine proves that. A context does not: whoever inherits it may run beside the block
 // or after it. Nor does Acquire have a waiter, because any goroutine may release its lease.
-//
-// A cycle is no deadlock if a bounded wait will end it, which the service does not consider. So a
-// nested block with a bounded wait names its waiter only in a try, and then waits without it.
 type waiter struct {
-	name   string
-	blocks []block // the running ones; only the goroutine uses them
+	name string
 
 	mu        sync.Mutex
 	leftovers []<-chan struct{} // of releases and withdrawals, which break the promise until they end
 }
 
-type block struct {
-	exclusive bool
-	leases    []*Lease
-}
-
-// hold records the leases of a block until the caller calls end. It does nothing without a waiter.
-func (w *waiter) hold(t *terms, leases []*Lease) (end func()) {
-	if w == nil {
-		return func() {}
+// mayEnd reports whether to wait despite a deadlock refusal: if the cycle may be false, or if a wait
+// with less than half the time limit of this one will end it.
+func (a *acquisition) mayEnd(refusal *message) bool {
+	if refusal.CycleWaitMillis == 0 { // Below feature level 7, ordered locks beside a multi-lock look like a cycle.
+		return len(refusal.Cycle) > 1
 	}
-	w.blocks = append(w.blocks, block{t.isExclusive(), leases})
-	return func() { w.blocks = slices.Delete(w.blocks, len(w.blocks)-1, len(w.blocks)) }
-}
-
-// holdsOnlyOthers reports whether a request is nested, and would not be refused at once for
-// waiting for its own exclusive hold, or exclusively for its own hold.
-func (w *waiter) holdsOnlyOthers(t *terms) bool {
-	for _, b := range w.blocks {
-		for _, lease := range b.leases {
-			if (b.exclusive || t.isExclusive()) && slices.Contains(t.locks, lease.Lock()) && lease.Remaining() > 0 {
-				return false
-			}
-		}
-	}
-	return len(w.blocks) > 0
-}
-
-// mayEnd reports whether a reported cycle may end by itself. A request that can share its lock may
-// be behind one that gives up, and then proceed.
-func (a *acquisition) mayEnd(cycle []string) bool {
-	if len(cycle) < 2 {
-		return false
-	}
-	awaited := func(link string) string { return link[max(0, strings.LastIndex(link, " waits for ")):] }
-	welcome := a.call.conn.welcome
-	return cmp.Or(welcome.EnabledLevel, welcome.Level) < overtakingLevel ||
-		!a.isExclusive() && awaited(cycle[0]) == awaited(cycle[1])
+	other := time.Duration(refusal.CycleWaitMillis) * time.Millisecond
+	return other > 0 && 2*other < a.patience
 }
 
 // enterBlock gives the terms the waiter of this goroutine, until the caller calls leave.
@@ -135,7 +98,7 @@ func (t *terms) deadlock(cycle string) error {
 	if t.bounded {
 		err.causes = append(err.causes, ErrBusy)
 	}
-	if t.hasDeadline {
+	if !t.deadline.IsZero() {
 		err.causes = append(err.causes, context.DeadlineExceeded)
 	}
 	return err

@@ -73,24 +73,44 @@ func TestOneOfTwoBlocksInOppositeOrdersFails(t *testing.T) {
 	}
 }
 
-func TestACycleWithABoundedWaitEndsByItsTimeout(t *testing.T) {
-	client, name := realClient(t)
-	const bound = 300 * time.Millisecond
-	for timeout, giveUp := range map[error]func(context.Context) error{
-		ErrBusy: func(ctx context.Context) error { return nest(ctx, client, []string{name}, nothing, Wait(bound)) },
-		context.DeadlineExceeded: func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, bound)
-			defer cancel()
-			return nest(ctx, client, []string{name}, nothing)
-		},
-	} {
-		must(t, nest(background, client, []string{name}, func(ctx context.Context) error {
-			bounded := inBackground(func() error { return nest(background, client, []string{name + "inner"}, giveUp) })
-			awaitWaitingOrEnd(t, client, name, bounded)
-			must(t, nest(ctx, client, []string{name + "inner"}, nothing))
-			is(t, await(t, bounded), timeout)
-			return awaitWaiting(client, name, 0)
-		}))
+func TestTheRequestThatClosesACycleFailsUnlessAMuchShorterWaitEndsIt(t *testing.T) {
+	const none, short, usual, long = 0, time.Second, 15 * time.Second, time.Minute
+	for _, timeout := range []error{ErrBusy, context.DeadlineExceeded} {
+		for _, limits := range [][2]time.Duration{{none, none}, {usual, usual}, {short, none}, {none, short}, {short, long}, {long, short}} {
+			t.Run(fmt.Sprint(timeout, limits), func(t *testing.T) {
+				client, name := realClient(t)
+				enter := func(lock string, limit time.Duration) error {
+					if limit == none {
+						return nest(background, client, []string{lock}, nothing)
+					} else if timeout == ErrBusy {
+						return nest(background, client, []string{lock}, nothing, Wait(limit))
+					}
+					ctx, cancel := context.WithTimeout(background, limit)
+					defer cancel()
+					return nest(ctx, client, []string{lock}, nothing)
+				}
+				var first <-chan error
+				closing := await(t, inBackground(func() error {
+					return nest(background, client, []string{name}, func(context.Context) error {
+						first = inBackground(func() error {
+							return nest(background, client, []string{name + "b"}, func(context.Context) error { return enter(name, limits[0]) })
+						})
+						awaitWaitingOrEnd(t, client, name, first)
+						return enter(name+"b", limits[1])
+					})
+				}))
+				if limits[0] == short {
+					must(t, closing)
+					err := await(t, first)
+					is(t, err, timeout)
+					equal(t, errors.Is(err, ErrDeadlock), false)
+					return
+				}
+				is(t, closing, ErrDeadlock)
+				equal(t, errors.Is(closing, timeout), limits[1] != none)
+				must(t, await(t, first))
+			})
+		}
 	}
 }
 

@@ -15,8 +15,6 @@ from ._threads import log
 
 WAIT_SECONDS_MAX = 24 * 60 * 60
 NO_TOKEN = 2**63 - 1
-OVERTAKING_LEVEL = 7
-"""Below this feature level, ordered locks beside a multi-lock also look like a deadlock."""
 
 
 @dataclass(frozen=True)
@@ -30,8 +28,6 @@ class Terms:
     value: str | None = None
     keep: Keep = field(default_factory=Keep)
     waiter: str | None = None
-    waits_unnamed: bool = False
-    """Whether only a try may name the waiter."""
 
     @property
     def locks(self) -> list[str]:
@@ -60,14 +56,13 @@ class Acquisition:
         self._session = session
         self._terms = terms
         self._locks = terms.locks
-        self._wait_end = None if terms.waits_unnamed else wait_end
+        self._wait_end = wait_end
         self._number = session.open_number()
         loop = session.link.loop
         self._pending = Pending(self._locks, loop.create_future(), loop.create_future())
         self._sent = Moment.now()
         self._call = Call(self._request)
         self._queued = False
-        self._level = 0
 
     def _request(self) -> Message:
         self._sent = Moment.now()
@@ -132,31 +127,27 @@ class Acquisition:
         if reply.get("error") == "request-too-old":
             return None  # The id of a request that waits or holds is never forgotten.
         if reply.get("error") == "deadlock":
-            if self._may_end(cycle := reply.get("cycle", [])):
+            if self._terms.waiter and self._may_end(reply):
+                cycle = reply.get("cycle")
                 log.warning("waiting for %s despite a possible deadlock: %s", self._locks, cycle)
                 raise WaitUnnamedError
             raise deadlock(reply["message"], self._terms.wait)
         if "error" in reply:
             raise failure(reply, False)
-        if self._terms.waits_unnamed:
-            raise WaitUnnamedError
         raise AcquireTimeoutError("busy", f"{self._terms.names} was not granted in time")
 
-    def _may_end(self, cycle: list[str]) -> bool:
-        """A request that can share its lock may be behind one that gives up, and then proceed."""
-        if len(cycle) < 2 or not self._terms.waiter:
-            return False
-        can_share = self._terms.fields.get("mode") in ("shared", "semaphore")
-        own, following = (link.rpartition(" waits for ")[2] for link in cycle[:2])
-        return self._level < OVERTAKING_LEVEL or (can_share and own == following)
+    def _may_end(self, refusal: Message) -> bool:
+        """Whether the cycle may be false, or a wait of less than half this one will end it."""
+        other: int | None = refusal.get("cycleWaitMillis")
+        if other is None:  # Below feature level 7, ordered locks beside a multi-lock look like one.
+            return len(refusal.get("cycle", [])) > 1
+        return 0 < 2 * other / 1000 < self._terms.wait
 
     async def _wait(self, deadline: float) -> Message:
         """The last answer or event. It is `queued` if the time to wait ended first."""
         session, pending = self._session, self._pending
         while True:
             reply, connection = await session.call(self._call, deadline)
-            welcome = connection.welcome
-            self._level = welcome.get("enabledLevel") or welcome.get("level", 0)
             if reply.get("result") != "queued":
                 return reply
             self._queued = self._call.uncertain = True

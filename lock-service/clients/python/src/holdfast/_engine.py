@@ -44,7 +44,7 @@ class Engine:
                     deadline
                 )
             except WaitUnnamedError:
-                terms = replace(terms, waiter=None, waits_unnamed=False)
+                terms = replace(terms, waiter=None)
                 continue
             except UnavailableError:
                 if granted_before:

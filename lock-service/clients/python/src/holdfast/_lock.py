@@ -135,20 +135,20 @@ class Acquirable(Generic[H]):
     def _acquire(self, claim: Claim) -> H:
         with _claiming(claim):
             Part.refuse_to_block_loop(self._terms)
-            holds = self._acquiring(claim).run()
+            holds = self._acquiring(claim.waiter).run()
         claim.holds = [hold.gone for hold in holds]
         return self._granted(holds)
 
     async def _acquire_async(self, claim: Claim) -> H:
         with _claiming(claim):
-            holds = await self._acquiring(claim).run_async()
+            holds = await self._acquiring(claim.waiter).run_async()
         claim.holds = [hold.gone for hold in holds]
         return self._granted(holds)
 
-    def _acquiring(self, claim: Claim | None = None) -> Job[list[Hold]]:
+    def _acquiring(self, waiter: str | None = None) -> Job[list[Hold]]:
         terms, engine = self._terms, self._engine()
-        if claim:
-            terms = claim.naming(terms)
+        if waiter:
+            terms = replace(terms, waiter=waiter)
         return Job(engine.loop, functools.partial(engine.acquire, terms), undo=give_back)
 
     def _granted(self, holds: list[Hold]) -> H:
