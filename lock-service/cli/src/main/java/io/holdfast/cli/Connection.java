@@ -198,7 +198,11 @@ final class Connection {
   }
 
   private @Nullable Path authorities() {
-    return orVariable(tlsCertificates, Environment.TLS_CA);
+    try {
+      return tlsCertificates != null ? tlsCertificates : environment.tlsCa().orElse(null);
+    } catch (IOException e) {
+      throw usage(String.valueOf(e.getMessage()));
+    }
   }
 
   private @Nullable Path orVariable(@Nullable Path option, String variable) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.fixtures.Identity;
 import java.io.IOException;
@@ -198,6 +199,23 @@ class TlsOptionsTest {
   void plainRequestToATlsPortNamesTheMissingOption() {
     assertThat(locks()).isEqualTo(ExitCodes.REFUSED);
     assertThat(err.toString()).contains("uses TLS", "--tls-ca FILE");
+  }
+
+  @Test
+  void anEmptyCaVariableIsAnErrorAndDoesNotTurnTlsOff() throws Exception {
+    ProcessBuilder status =
+        new ProcessBuilder(
+            RunningJava.program(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            "io.holdfast.cli.Main",
+            "status",
+            "--endpoints=127.0.0.1:" + server.getAddress().getPort());
+    status.environment().put("HOLDFAST_TLS_CA", "");
+    Process process = status.redirectErrorStream(true).start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(said).isEqualTo(ExitCodes.USAGE);
+    assertThat(said).contains("HOLDFAST_TLS_CA is empty");
   }
 
   @Test

@@ -102,6 +102,8 @@ public final class ClientBuilder {
    *       HOLDFAST_TLS_KEY}: the {@link #tlsFiles(Path, Path, Path) TLS files}.
    * </ul>
    *
+   * <p>An empty TLS variable never turns TLS off: without a CA, {@link #build} refuses it.
+   *
    * @param variables usually {@code System.getenv()}
    * @throws IllegalArgumentException if one is invalid, or lacks another
    */
@@ -114,7 +116,18 @@ public final class ClientBuilder {
     } else {
       environment.text(Environment.BEARER_TOKEN).ifPresent(this::tokenFromVariable);
     }
-    Optional<Path> ca = environment.file(Environment.TLS_CA);
+    try {
+      return tlsFromVariables(environment.tlsCa(), environment);
+    } catch (IOException empty) {
+      tls =
+          () -> {
+            throw empty; // Not before build(), because a later call may override it.
+          };
+      return this;
+    }
+  }
+
+  private ClientBuilder tlsFromVariables(Optional<Path> ca, Environment environment) {
     Optional<Path> certificate = environment.file(Environment.TLS_CERTIFICATE);
     Optional<Path> key = environment.file(Environment.TLS_KEY);
     if (ca.isPresent() && certificate.isPresent() && key.isPresent()) {

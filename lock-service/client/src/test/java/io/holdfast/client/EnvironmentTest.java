@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Request;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,13 +52,20 @@ class EnvironmentTest {
         "BEARER_TOKEN= plain                          | plain",
         "BEARER_TOKEN=plain;BEARER_TOKEN_FILE=~/token | from-file",
         "BEARER_TOKEN=plain;BEARER_TOKEN_FILE=        | plain",
-        "BEARER_TOKEN=;TLS_CA=;TLS_KEY=               |",
+        "BEARER_TOKEN=;BEARER_TOKEN_FILE=             |",
         "TOKEN=17                                     |"
       })
   void theFileComesBeforeTheTokenAndAnEmptyVariableIsUnset(String text, String token) {
     assertThat(greeting(script.builder("b:1").environment(variables(text))).token())
         .isEqualTo(token);
     assertThat(script.line().address).isEqualTo("a:1");
+  }
+
+  @Test
+  void aLaterContextOverridesAnEmptyCa() throws Exception {
+    ClientBuilder builder =
+        HoldfastClient.builder().environment(variables("TLS_CA=")).tls(SSLContext.getDefault());
+    assertThatCode(() -> builder.build().close()).doesNotThrowAnyException();
   }
 
   @Test
@@ -77,6 +86,10 @@ class EnvironmentTest {
         "BEARER_TOKEN_FILE=~/two         | two has more than one line",
         "BEARER_TOKEN_FILE=~/empty       | empty is empty",
         "BEARER_TOKEN=hunter2\thunter2   | HOLDFAST_BEARER_TOKEN has a control character",
+        "TLS_CA=;BEARER_TOKEN=hunter2    | HOLDFAST_TLS_CA is empty",
+        "TLS_CA= ;TLS_KEY=               | HOLDFAST_TLS_CA is empty",
+        "TLS_CERTIFICATE=;TLS_KEY=       | HOLDFAST_TLS_CERTIFICATE is empty",
+        "TLS_CA=~/two;TLS_KEY=           | two holds no certificate",
         "TLS_CA=~/two                    | two holds no certificate",
         "TLS_CA=~/a;TLS_KEY=~/b          | must be set together",
         "TLS_CERTIFICATE=~/a;TLS_KEY=~/b | with HOLDFAST_TLS_CA"
