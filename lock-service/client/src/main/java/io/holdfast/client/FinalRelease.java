@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * forced release whose event is still in flight. Without an answer in time, the client retries the
  * release in the background.
  *
- * <p>A release that keeps the locks gets the whole request timeout: the application may close the
- * client next, which would free them.
+ * <p>A release that keeps the locks gets the whole request timeout: the process may exit next, and
+ * the end of its session would free them.
  */
 final class FinalRelease {
   private final Calls calls;

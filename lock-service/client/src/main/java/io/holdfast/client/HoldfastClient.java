@@ -297,7 +297,8 @@ public final class HoldfastClient implements AutoCloseable {
    * Ends all sessions, and with them all leases, then disconnects. Waits for the service for the
    * request timeout at most; if a close gets lost, its session ends with its TTL. May be called
    * again, and by several threads: each returns when the client is closed and its threads have
-   * ended. It waits for running callbacks for a second at most.
+   * ended. It waits for running callbacks for a second at most. A pending {@link
+   * Lease#release(Duration)} takes effect before its session is closed.
    */
   @Override
   public void close() {

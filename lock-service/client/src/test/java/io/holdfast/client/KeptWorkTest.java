@@ -65,6 +65,42 @@ class KeptWorkTest {
   }
 
   @Test
+  void closingTheClientRepeatsAnUnconfirmedKeepBeforeItEndsTheSession() {
+    CompletableFuture<String> result = workUntilItsRelease();
+    Request.Release first = lastRelease();
+    script.advanceMillis(9_000);
+    assertThat(result).isCompletedWithValue("ok");
+    script.line().breakOff();
+    CompletableFuture<Void> closed = client.closeAsync();
+    script.advanceMillis(1_000);
+    assertThat(lastRelease().requestId()).isEqualTo(first.requestId());
+    assertThat(lastRelease().keepMillis()).isEqualTo(KEEP.toMillis());
+    assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
+
+    script.line().answer(Request.Release.class, new Reply.Released("x"));
+    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(Script.SESSION));
+    assertThat(closed).isCompleted();
+  }
+
+  @Test
+  void aRefusedKeepDoesNotDelayTheClose() {
+    CompletableFuture<String> unused = workUntilItsRelease();
+    CompletableFuture<Void> closed = client.closeAsync();
+    script.line().answer(Request.Release.class, Reply.Failed.of(ErrorCode.NOT_HOLDER, "gone"));
+    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(Script.SESSION));
+    assertThat(closed).isCompleted();
+  }
+
+  @Test
+  void aKeepWithoutAnAnswerLeavesTheSessionToItsTtl() {
+    CompletableFuture<String> unused = workUntilItsRelease();
+    CompletableFuture<Void> closed = client.closeAsync();
+    script.advanceMillis(9_000);
+    assertThat(closed).isCompleted();
+    assertThat(script.lines).allMatch(line -> line.all(Request.CloseSession.class).isEmpty());
+  }
+
+  @Test
   void aSkipIsLoggedWithItsReason() throws Exception {
     script.acquireAnswer = new Reply.Busy("x", List.of(), Script.SESSION);
     assertThat(client.lock("x").runIfFree(Lease::close)).isFalse();

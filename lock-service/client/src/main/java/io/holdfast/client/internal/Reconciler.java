@@ -8,7 +8,7 @@ import io.holdfast.api.LostHold;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.internal.LeaseCore.Loss;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reconciler {
   private final SessionCore session;
-  private final Map<Grant, Release> releases = new HashMap<>();
+  private final Map<Grant, Release> releases = new LinkedHashMap<>();
 
   /** How many losses keep-alives have omitted, and how many of them a comparison has covered. */
   private long omitted;
@@ -49,6 +49,11 @@ final class Reconciler {
 
   boolean isReleasing(Grant hold) {
     return releases.containsKey(hold);
+  }
+
+  /** The requests of the pending releases that keep their locks taken. */
+  List<Request> pendingKeeps() {
+    return releases.values().stream().filter(Release::keeps).map(Release::repetition).toList();
   }
 
   void release(Release release) {

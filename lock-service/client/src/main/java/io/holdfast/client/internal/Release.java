@@ -5,6 +5,7 @@ import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,13 +80,24 @@ final class Release implements Completion<Reply> {
       failed(CallFailure.sessionLost("the session ended before the lock was released"));
       return;
     }
+    sequence = session.sequence().next();
+    session.callUntilAnswered(template(), this);
+  }
+
+  private RequestSequence.Template template() {
     String named = confirmedOwner == null ? owner : confirmedOwner;
     long keep = keepMillis;
-    sequence = session.sequence().next();
-    session.callUntilAnswered(
-        (id, below) ->
-            new Request.Release(session.id(), id, below, grant.lock(), named, grant.token(), keep),
-        this);
+    return (id, below) ->
+        new Request.Release(session.id(), id, below, grant.lock(), named, grant.token(), keep);
+  }
+
+  boolean keeps() {
+    return keepMillis > 0;
+  }
+
+  /** The latest attempt once more, under the same request id. */
+  Request repetition() {
+    return template().make(RequestId.of(sequence), 0);
   }
 
   @Override

@@ -510,18 +510,51 @@ public final class SessionCore {
     holds.release(new Release(this, grant, owner, waiter, keepMillis, completion));
   }
 
-  /** Ends the session here at once, and at the service as soon as it can be reached. */
+  /**
+   * Ends the session here at once, and at the service as soon as it can be reached. Pending
+   * releases that keep their locks are answered first, because the end of the session would free
+   * those.
+   */
   public void close(Completion<Reply> completion) {
     boolean wasOpen = state == State.OPEN;
+    Queue<Request> keeps = new ArrayDeque<>(holds.pendingKeeps());
     end(Loss.CLOSED, CallFailure.sessionLost("the session was closed"));
     if (!wasOpen) {
       completion.succeeded(new Reply.SessionClosed(Math.max(1, id)));
       return;
     }
-    Request request = new Request.CloseSession(id);
+    closeAfter(keeps, runtime.nanoTime(), completion);
+  }
+
+  /** All requests share one timeout. If a release gets no answer, the session ends with its TTL. */
+  private void closeAfter(Queue<Request> keeps, long startedNanos, Completion<Reply> completion) {
+    Request keep = keeps.poll();
+    if (keep == null) {
+      submit(new Request.CloseSession(id), startedNanos, completion);
+      return;
+    }
+    submit(
+        keep,
+        startedNanos,
+        new Completion<>() {
+          @Override
+          public void succeeded(Reply reply) {
+            closeAfter(keeps, startedNanos, completion);
+          }
+
+          @Override
+          public void failed(CallFailure failure) {
+            switch (failure.kind()) {
+              case REFUSED, SESSION_LOST -> closeAfter(keeps, startedNanos, completion);
+              case UNAVAILABLE, UNKNOWN, CLOSED -> completion.failed(failure);
+            }
+          }
+        });
+  }
+
+  private void submit(Request request, long startedNanos, Completion<Reply> completion) {
     link.submit(
-        new Call(
-            () -> request, true, runtime.nanoTime(), settings.requestTimeoutNanos(), completion));
+        new Call(() -> request, true, startedNanos, settings.requestTimeoutNanos(), completion));
   }
 
   private void end(Loss why, CallFailure failure) {
