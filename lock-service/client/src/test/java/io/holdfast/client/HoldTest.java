@@ -188,8 +188,10 @@ class HoldTest {
       assertThat(releasing).isCompleted();
     }
     script.holds = List.of();
-    script.advanceMillis(Script.TTL_MILLIS);
+    script.advanceMillis(1_000);
     assertThat(last(Request.CloseSession.class).session()).isEqualTo(quick.session());
+    script.line().answer(Request.CloseSession.class, new Reply.SessionClosed(quick.session()));
+    script.advanceMillis(Script.TTL_MILLIS);
     assertThat(usual.isValid()).isTrue();
   }
 
