@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A multi-lock <em>loses its turn</em> when only overtakers keep it waiting. It then pauses for
- * as long as it has waited, so its pauses double until one outlasts their holds.
+ * as long as it has waited since its first lost turn, so its pauses double until one outlasts their
+ * holds. Its earlier wait does not count: an overtaker that needs another of its locks would sit
+ * out that time with nobody working.
  *
  * <p>Nothing here is replicated: any choice is safe, and a new leader starts afresh.
  */
@@ -48,15 +50,14 @@ public final class OvertakingPolicy {
 
   /** What the leader remembers of a waiting multi-lock. */
   private static final class Turn {
-    final long seenNanos;
     long pauseEndNanos;
     boolean wasLost;
+    long firstLostNanos;
 
     /** The latest grant of its locks when it came first in all their queues; 0 before that. */
     long lastGrantAhead;
 
     Turn(long nowNanos) {
-      seenNanos = nowNanos;
       pauseEndNanos = nowNanos + PAUSE_NANOS;
     }
 
@@ -76,8 +77,11 @@ public final class OvertakingPolicy {
         lastGrantAhead = newest;
       } else if (oldest > lastGrantAhead) {
         lastGrantAhead = newest;
-        wasLost = true;
-        pauseEndNanos = nowNanos + Math.max(PAUSE_NANOS, nowNanos - seenNanos);
+        if (!wasLost) {
+          wasLost = true;
+          firstLostNanos = nowNanos;
+        }
+        pauseEndNanos = nowNanos + Math.max(PAUSE_NANOS, nowNanos - firstLostNanos);
       }
     }
   }

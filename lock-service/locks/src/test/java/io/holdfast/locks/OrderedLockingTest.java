@@ -201,6 +201,18 @@ class OrderedLockingTest {
     assertThat(workers.nowMillis >= PAUSE_MILLIS).isEqualTo(pauses);
   }
 
+  /** The overtaker holds a and waits for b, which the multi-lock has long been waiting for. */
+  @Test
+  void longWaitOfAMultiLockDoesNotLengthenItsPause() {
+    Workers workers = new Workers(new Random(1), LEVEL);
+    Worker slow = workers.start(Identity.OWN_SESSION, 1, () -> nested(3_600_000, "b"));
+    Worker multi = workers.start(Identity.OWN_SESSION, 1, () -> Order.program("a", "b"));
+    Worker overtaker = workers.start(Identity.SESSION_PER_ACQUIRE, 1, () -> nested(1, "a", "b"));
+    assertThat(finish(workers, List.of(slow), FOR_EVER_MILLIS)).isTrue();
+    assertThat(workers.nowMillis).isGreaterThan(10 * PAUSE_MILLIS);
+    assertThat(finish(workers, List.of(multi, overtaker), 2 * PAUSE_MILLIS)).isTrue();
+  }
+
   @Test
   void namedWaitersNeverNeedThePause() {
     for (int seed = 1; seed <= SEEDS; seed++) {
