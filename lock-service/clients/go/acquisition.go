@@ -145,8 +145,10 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return nil, a.deadlock(reply.Message)
 	case reply.Error != "":
 		return nil, failure(reply, false)
-	case a.endsByContext() && (reply.Reason == "timeout" || reply.Result == "busy"):
-		return nil, nil // The service was ahead of the context, whose error the caller expects.
+	case a.endsByContext() && (reply.Reason == "timeout" || a.timeLeft() < a.patience/100):
+		// The service was ahead of the context, whose error the caller expects. An answer has no
+		// reason, so only the time tells its timeout from a cancellation.
+		return nil, nil
 	}
 	return nil, fmt.Errorf("%w: %s", ErrBusy, a.quoted())
 }

@@ -22,6 +22,7 @@ const (
 
 type received struct {
 	ID, RequestID, Acknowledged, Session, TTLMillis, HoldMillis, KeepMillis, Watch int64
+	WaitMillis                                                                     int64
 	Op, Nonce, Lock, Waiter                                                        string
 	Token                                                                          int64           `json:"-"`
 	AnyToken                                                                       json.RawMessage `json:"token"` // a fencing token, or the bearer token of hello

@@ -226,6 +226,24 @@ func TestAnEarlierPeerIsBelievedOnlyIfABlockWaitsForItself(t *testing.T) {
 	s.log.expect(t, "possible deadlock")
 }
 
+func TestADeadlineIsSentAsTheLimitAndOnlyACancellationEndsTheWaitBeforeIt(t *testing.T) {
+	s := newScript(t)
+	ctx, cancel := context.WithTimeout(background, time.Hour)
+	defer cancel()
+	acquiring := s.start(ctx, "a")
+	request := s.expect("acquire")
+	equal(t, (time.Duration(request.WaitMillis) * time.Millisecond).Round(10*time.Minute), time.Hour)
+	request.answer(fields{"result": "queued"})
+	s.event(fields{"event": "waitEnded", "requestId": request.RequestID, "reason": "timeout"})
+
+	again := s.expect("acquire")
+	equal(t, again.RequestID > request.RequestID, true)
+	again.answer(fields{"result": "queued"})
+	s.event(fields{"event": "waitEnded", "requestId": again.RequestID, "reason": "cancelled"})
+	s.expect("acquire").answer(fields{"result": "busy", "repeated": true})
+	is(t, await(t, acquiring).err, ErrBusy)
+}
+
 // An orderedProgram takes random locks, and only ones above those that it holds or that wait for it.
 type orderedProgram struct {
 	prefix   string
