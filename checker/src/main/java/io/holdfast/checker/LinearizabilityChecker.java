@@ -34,23 +34,14 @@ public final class LinearizabilityChecker {
   private final CheckOptions options;
   private final LongSupplier clock;
 
-  /** The deadline of all its checks; {@code null} if each has its own. */
-  private final @Nullable Deadline shared;
-
   /** A checker with these budgets. */
   public LinearizabilityChecker(CheckOptions options) {
-    this(options, System::nanoTime, null);
+    this(options, System::nanoTime);
   }
 
-  LinearizabilityChecker(CheckOptions options, LongSupplier clock, @Nullable Deadline shared) {
+  LinearizabilityChecker(CheckOptions options, LongSupplier clock) {
     this.options = options;
     this.clock = clock;
-    this.shared = shared;
-  }
-
-  /** A checker whose checks share one time limit, which starts now. */
-  public LinearizabilityChecker withSharedTimeLimit() {
-    return new LinearizabilityChecker(options, clock, Deadline.after(options.timeLimit(), clock));
   }
 
   /**
@@ -71,8 +62,8 @@ public final class LinearizabilityChecker {
    */
   public <S> Judgement judge(Model<S> model, History recorded) {
     Review review = Review.of(model, recorded);
-    Deadline deadline = shared != null ? shared : Deadline.after(options.timeLimit(), clock);
-    return new Readings(model, history -> checkReading(model, history, deadline)).judge(review);
+    Deadline deadline = Deadline.after(options.timeLimit(), clock);
+    return new Readings(model, deadline, history -> checkReading(model, history, deadline)).judge(review);
   }
 
   private <S> Verdict checkReading(Model<S> model, History history, Deadline deadline) {

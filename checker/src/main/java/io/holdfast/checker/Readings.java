@@ -6,6 +6,7 @@ import io.holdfast.checker.input.Question;
 import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
+import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Verdict;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 /** Checks each reading that a history leaves open, and combines their verdicts. */
 final class Readings {
   private final Model<?> model;
+  private final Deadline deadline;
   private final Function<History, Verdict> check;
 
   /** A review that leaves nothing open, with the answers that led to it. */
@@ -34,8 +36,9 @@ final class Readings {
     }
   }
 
-  Readings(Model<?> model, Function<History, Verdict> check) {
+  Readings(Model<?> model, Deadline deadline, Function<History, Verdict> check) {
     this.model = model;
+    this.deadline = deadline;
     this.check = check;
   }
 
@@ -87,7 +90,7 @@ final class Readings {
   /** The readings that count, at least one. */
   private List<Checked> check(Review review, List<Question.Reading> answers) {
     Question question = review.question().orElse(null);
-    if (question == null) {
+    if (question == null || deadline.hasPassed()) {
       return List.of(new Checked(answers, review, check.apply(review.history())));
     }
     List<Checked> all = new ArrayList<>();
@@ -97,7 +100,10 @@ final class Readings {
       longer.add(reading);
       List<Checked> found;
       try {
-        found = check(Review.of(model, review.history(), reading.options()), longer);
+        // After the deadline every reading is undecided, so none is worth its review.
+        Review next =
+            deadline.hasPassed() ? review : Review.of(model, review.history(), reading.options());
+        found = check(next, longer);
       } catch (RuntimeException ruledOut) {
         // A user's model has no other way to reject values of a shape that it was not written for.
         boolean ofShape = ruledOut instanceof ClassCastException || !all.isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.input.Review;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Overwriting;
@@ -168,12 +169,17 @@ class TimeLimitTest {
   }
 
   @Test
-  void checksCanShareOneLimit() {
-    History history = writesAndReads(20, 1, false, false);
-    LinearizabilityChecker checker = checker(options(100)).withSharedTimeLimit();
-    assertThat(checker.check(new Slow("step"), history).conclusion()).isEqualTo(Conclusion.VALID);
-    assertThat(checker.check(new Slow("step"), history).conclusion()).isEqualTo(Conclusion.UNKNOWN);
-    assertThat(clock).hasValue(100);
+  void noReadingIsReviewedOnceTheTimeIsUp() {
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.invoke(0, "cas", "", List.of(1, 2), 0);
+    builder.ok(0, 0, 1);
+    Model<?> model = Models.named("cas-register");
+    Review open = Review.of(model, builder.build());
+    assertThat(open.question()).isPresent();
+
+    Judgement late = checker(options(0)).judge(model, open.history());
+    assertThat(late.verdict().conclusion()).isEqualTo(Conclusion.UNKNOWN);
+    assertThat(late.review()).isSameAs(open);
   }
 
   @Test
@@ -214,7 +220,7 @@ class TimeLimitTest {
   }
 
   private LinearizabilityChecker checker(CheckOptions options) {
-    return new LinearizabilityChecker(options, clock::get, null);
+    return new LinearizabilityChecker(options, clock::get);
   }
 
   private static CheckOptions options(long limitNanos) {

@@ -439,11 +439,6 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
   }
 
   @Override
-  public boolean ignoresOutput(Operation operation) {
-    return vocabulary().ignores(operation);
-  }
-
-  @Override
   public @Nullable String problem(Operation operation) {
     boolean ok = operation.outcome() == Outcome.OK;
     return switch (operation.function()) {

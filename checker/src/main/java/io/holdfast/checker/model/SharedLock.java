@@ -194,11 +194,6 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
   }
 
   @Override
-  public boolean ignoresOutput(Operation operation) {
-    return VOCABULARY.ignores(operation);
-  }
-
-  @Override
   public @Nullable String problem(Operation operation) {
     return switch (operation.function()) {
       case "acquire", "tryAcquire" -> {
