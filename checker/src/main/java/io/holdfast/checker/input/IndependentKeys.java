@@ -108,7 +108,10 @@ final class IndependentKeys {
           || arePermits(permits)) {
         return true;
       }
-      questions.askAboutPairs();
+      // Releases differ in whether they split the pairs of locks. Other pairs stay whole.
+      if (!questions.ofReleasedModel || !understood.isEmpty()) {
+        questions.askAboutPairs();
+      }
     }
     notes.add(Kind.UNSPLIT_PAIRS, 0);
     return false;

@@ -15,6 +15,9 @@ final class Questions {
   /** Whether only the evidence of keys counts that release 55f86a66 accepted. */
   boolean asReleased;
 
+  /** Whether the model was written for the forms of a release, and may understand no others. */
+  boolean ofReleasedModel;
+
   private @Nullable Question first;
 
   Questions(ReadOptions options) {

@@ -121,7 +121,8 @@ final class ReleasedForm {
       String function = draft.function(id);
       Object output = draft.output(id);
       if (REFUSABLE.contains(function) && Boolean.FALSE.equals(truth(output))) {
-        objectIf(isOperand(id) && recording.is(id, Recording.UNSTATED), id);
+        boolean plain = !recording.is(id, Recording.UNSTATED) || Values.outcomeNamed(output) != null;
+        objectIf(!plain && isOperand(id), id);
         notes.add(Kind.FALSE_OUTCOMES, draft.invokedLine(id), Values.returned(function, output));
         draft.refuse(id);
       } else if (recording.is(id, Recording.UNSTATED)) {

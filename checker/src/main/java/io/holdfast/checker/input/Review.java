@@ -250,6 +250,7 @@ public final class Review {
     if (recording.format == null) {
       return model.usesPlainValues() ? recording.history.normalized().build() : recording.history;
     }
+    questions.ofReleasedModel = true;
     Draft draft =
         new ReleasedForm(recording, UnaryOperator.identity(), questions, notes)
             .demandInterpreted()

@@ -382,6 +382,24 @@ class ReviewTest {
     assertThat(history.operation(0).input()).isEqualTo("door");
   }
 
+  @Test
+  void aModelOfAReleaseGetsPairsThatProveNoKeysOnlyWhole() {
+    String text = "op,input,output,call,return\nlink,[1 2],true,0,1\nlink,[2 3],false,2,3\n";
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    List<Operation> seen = new ArrayList<>();
+    assertThat(judge(observer(seen, false), history)).isEqualTo(VALID);
+    assertThat(seen).extracting(Operation::input).containsOnly(List.of(1L, 2L), List.of(2L, 3L));
+    assertThat(Review.of(observer(seen, true), history).question()).isPresent();
+  }
+
+  @Test
+  void aModelOfAReleaseGetsACasThatFailedOnTheWordFailed() {
+    String text = "op,input,output,call,return\ncas,[:failed :done],failed,0,1\n";
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    Review review = Review.of(observer(new ArrayList<>(), false), history);
+    assertThat(review.history().outcome(0)).isEqualTo(Outcome.FAIL);
+  }
+
   private static InputStream stream(String text) {
     return new ByteArrayInputStream(text.getBytes(UTF_8));
   }
