@@ -16,6 +16,13 @@ import java.util.Set;
 final class Conventions {
   static final Set<String> OBSERVERS = Set.of("read", "get", "dequeue");
 
+  /** A write may return an earlier "ok" beside its own value. */
+  private static final Set<String> WRITES = Set.of("put", "write");
+
+  /** The only value of these is their argument, so it is not their result too. */
+  private static final Set<String> UPDATES =
+      Set.of("append", "enqueue", "add", "remove", "increment", "decrement");
+
   private final Recording recording;
   private final History recorded;
   private final Draft draft;
@@ -61,9 +68,8 @@ final class Conventions {
       } else if (value != null
           && recording.is(id, Recording.UNSTATED)
           && Values.outcomeNamed(draft.output(id)) == Outcome.OK
-          && !function.equals("put")
-          && !function.equals("write")) {
-        // Only a write may return an earlier "ok" beside its own value.
+          && !WRITES.contains(function)
+          && !(UPDATES.contains(function) && recording.is(id, Recording.VALUE_IS_INPUT))) {
         draft.setOutput(id, value);
       }
       if (OBSERVERS.contains(function)) {

@@ -198,6 +198,10 @@ final class Evidence {
       }
       return questions.ask(function, newValues ? OPEN : BEFORE_CONVICTING, meanings);
     }
+    if (varies(answered) && every(id -> isOperand(id, 1) && !isOperand(id, 0))) {
+      // As previous values, they would all be the new value by coincidence.
+      return ask(BEFORE_CONVICTING, IGNORED, PREVIOUS);
+    }
     if (found) {
       return some(id -> isOperand(id, 0) && !isOperand(id, 1))
           ? PREVIOUS
@@ -206,16 +210,25 @@ final class Evidence {
     return ECHO;
   }
 
-  /** Integers that vary, and that the updates can add up to, are counts. */
+  /**
+   * Integers that vary, and that the updates can add up to, are counts. So are 0 and 1, if another
+   * update returns other numbers.
+   */
   private Meaning ofCount() {
     double reach = 0;
+    boolean beyondBits = false;
     for (int id = 0; id < draft.size(); id++) {
+      beyondBits |=
+          vocabulary.returns(draft.function(id)) != Returns.READ
+              && draft.output(id) instanceof Long
+              && !isBit(id)
+              && !isEcho(id);
       reach += draft.input(id) instanceof Long amount ? Math.abs((double) amount) : 1;
     }
     double most = reach;
     if (!varies(answered)
         || every(this::isEcho)
-        || every(this::isBit)
+        || (every(this::isBit) && !beyondBits)
         || !every(
             id -> draft.output(id) instanceof Long count && Math.abs((double) count) <= most)) {
       return ofUpdate(Returns.ANY_COUNT);

@@ -73,7 +73,9 @@ public record Note(Kind kind, long count, String text) {
     /** Results of updates were checked by the meaning that the history shows them to have. */
     CHECKED_RESULTS,
     /** Operations of one client were taken for concurrent, because their times are equal. */
-    CLIENT_TIES;
+    CLIENT_TIES,
+    /** Failures returned values, which were not judged. */
+    VALUES_OF_FAILURES;
 
     /** Its name in JSON output, such as {@code nil-reads}. */
     public String title() {

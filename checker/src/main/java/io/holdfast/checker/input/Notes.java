@@ -213,6 +213,13 @@ final class Notes {
               + first
               + ", and may be ordered before it; "
               + examples;
+      case VALUES_OF_FAILURES ->
+          counted(tally, "result of a failure was", "results of failures were")
+              + " not checked"
+              + first
+              + ": "
+              + examples
+              + "; record such an operation as ok to have its result interpreted";
       case APPENDED_LISTS ->
           counted(tally, "list was", "lists were")
               + " appended as text"

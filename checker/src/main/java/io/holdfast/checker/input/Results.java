@@ -5,6 +5,7 @@ import static io.holdfast.checker.history.PlainValues.truth;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import io.holdfast.checker.vocabulary.Meaning;
@@ -48,6 +49,7 @@ final class Results {
   }
 
   void interpret() {
+    noteValuesOfFailures();
     // The results of one function are evidence about another, so none changes until all are known.
     List<Runnable> changes = new ArrayList<>();
     for (String function : draft.functions()) {
@@ -64,7 +66,7 @@ final class Results {
         changes.add(() -> readObservations(function, returns, all, stated));
         continue;
       }
-      int[] ids = Arrays.stream(all).filter(id -> !readPlainFailure(id)).toArray();
+      int[] ids = Arrays.stream(all).filter(id -> !readPlainFailure(id, stated)).toArray();
       Meaning meaning =
           stated != null
               ? stated
@@ -103,12 +105,31 @@ final class Results {
     return null;
   }
 
-  /** A word such as "timeout" or "failed" that nobody wrote is a status under every meaning. */
-  private boolean readPlainFailure(int id) {
+  /** Names what failures returned besides a status or their input. No model checks it. */
+  private void noteValuesOfFailures() {
+    for (int id = 0; id < draft.size(); id++) {
+      if (draft.outcome(id) == Outcome.FAIL && !LockValues.FUNCTIONS.contains(draft.function(id))) {
+        Operation recorded = recording.history.operation(id);
+        Object result = recorded.output();
+        boolean status = Evidence.says(result) != null || Values.outcomeNamed(result) != null;
+        if (result != null && !status && !result.equals(recorded.input())) {
+          String example = Values.returned(draft.function(id), result);
+          notes.add(Kind.VALUES_OF_FAILURES, draft.returnedLine(id), example);
+        }
+      }
+    }
+  }
+
+  /**
+   * A word such as "timeout" or "failed" that nobody wrote is a status. Only ignoring the results
+   * overrides a failure.
+   */
+  private boolean readPlainFailure(int id, @Nullable Meaning stated) {
     Object result = draft.output(id);
     Outcome named = Values.outcomeNamed(result);
     if (named == null
         || named == Outcome.OK
+        || (named == Outcome.FAIL && stated == Meaning.IGNORED)
         || Objects.equals(result, draft.input(id))
         || written.contains(result)) {
       return false;

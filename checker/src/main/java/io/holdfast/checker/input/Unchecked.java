@@ -28,7 +28,8 @@ final class Unchecked {
     for (int id = 0; id < history.size(); id++) {
       Outcome outcome = history.outcome(id);
       if (outcome == Outcome.OK) {
-        if (tokens && history.outputToken(id) != LockValue.NONE) {
+        String function = history.functions().get(history.functionId(id));
+        if (tokens && history.outputToken(id) != LockValue.NONE && LockValues.isGrant(function)) {
           continue;
         }
         unchecked.success(history.operation(id));
