@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonReader {
   private static final int DEPTH_MAX = 200;
 
-  /** Python writes NaN and Infinity. */
+  /** Python writes NaN and Infinity. Jackson may begin in mid-file, where no encoding starts. */
   private static final JsonFactory FACTORY =
-      JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
+      JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).disable(JsonFactory.Feature.CHARSET_DETECTION).build();
 
   private final Words words = new Words();
   private final Maps maps = new Maps();

@@ -93,6 +93,17 @@ class HistoryReaderTest {
     assertThat(rejected).isStrictlyBetween(100, 950);
   }
 
+  /** A crash can leave zeros at the end of a file. */
+  @Test
+  void zerosAfterPlainLinesAreNoOtherEncoding() {
+    String pair = "{\"process\":7,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":7,\"type\":\"ok\"}\n";
+    byte[] bytes = (pair.repeat(100) + "\0\0\0\n").getBytes(StandardCharsets.UTF_8);
+    assertThatThrownBy(
+            () -> HistoryReader.readStream("h", new ByteArrayInputStream(bytes), ReadOptions.defaults()))
+        .isInstanceOf(InputException.class)
+        .hasMessageContaining("h:201");
+  }
+
   private static Object operationsOrRejection(String text) {
     try {
       InputStream in = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
