@@ -63,7 +63,8 @@ public final class LinearizabilityChecker {
   public <S> Judgement judge(Model<S> model, History recorded) {
     Review review = Review.of(model, recorded);
     Deadline deadline = Deadline.after(options.timeLimit(), clock);
-    return new Readings(model, deadline, history -> checkReading(model, history, deadline)).judge(review);
+    return new Readings(model, deadline, history -> checkReading(model, history, deadline))
+        .judge(review);
   }
 
   private <S> Verdict checkReading(Model<S> model, History history, Deadline deadline) {

@@ -22,7 +22,10 @@ final class JsonReader {
 
   /** Python writes NaN and Infinity. Jackson may begin in mid-file, where no encoding starts. */
   private static final JsonFactory FACTORY =
-      JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).disable(JsonFactory.Feature.CHARSET_DETECTION).build();
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          .disable(JsonFactory.Feature.CHARSET_DETECTION)
+          .build();
 
   private final Words words = new Words();
   private final Maps maps = new Maps();

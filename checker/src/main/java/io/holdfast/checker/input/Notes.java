@@ -181,7 +181,7 @@ final class Notes {
               + first;
       case FALSE_OUTCOMES ->
           counted(tally, "operation is", "operations are")
-              + " treated as failed because of the answer false"
+              + " treated as failed because of the answer"
               + first
               + ": "
               + examples

@@ -7,6 +7,7 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Literal;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.input.Note.Kind;
 import java.math.BigDecimal;
 import java.util.List;
@@ -57,6 +58,11 @@ final class ReleasedForm {
     conventions.readRecords();
     if (recording.records) {
       readOutcomes();
+    }
+    // These come from the recording, and are not in normal form yet.
+    for (int id : recording.thirdValues.keySet()) {
+      draft.setOutput(
+          id, Values.converted(PlainValues.of(draft.output(id)), ReleasedForm::rounded));
     }
     new IndependentKeys(draft, recording, notes).apply(questions, 0);
     new LockValues(draft, recording, notes, null).read();
@@ -121,7 +127,8 @@ final class ReleasedForm {
       String function = draft.function(id);
       Object output = draft.output(id);
       if (REFUSABLE.contains(function) && Boolean.FALSE.equals(truth(output))) {
-        boolean plain = !recording.is(id, Recording.UNSTATED) || Values.outcomeNamed(output) != null;
+        boolean plain =
+            !recording.is(id, Recording.UNSTATED) || Values.outcomeNamed(output) != null;
         objectIf(!plain && isOperand(id), id);
         notes.add(Kind.FALSE_OUTCOMES, draft.invokedLine(id), Values.returned(function, output));
         draft.refuse(id);

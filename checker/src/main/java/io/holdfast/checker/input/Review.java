@@ -235,6 +235,9 @@ public final class Review {
     Draft draft = recording.history.draft();
     Conventions conventions = new Conventions(recording, draft, notes);
     conventions.readErrors();
+    if (!recording.thirdValues.isEmpty()) {
+      notes.add(Note.Kind.UNKNOWN_FIELDS, 0, "value");
+    }
     new IndependentKeys(draft, recording, notes).apply(questions, 0);
     Values.convert(
         draft,

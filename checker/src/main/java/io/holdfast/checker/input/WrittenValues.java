@@ -160,7 +160,11 @@ final class WrittenValues {
       return false;
     }
     boolean outcome = Values.outcomeNamed(result) != null;
-    if (outcome && (told || (recording.is(id, Recording.UNSTATED) && isInResultField(id)))) {
+    // As a status, "ok" would have the value beside it.
+    boolean complete =
+        Values.outcomeNamed(result) != Outcome.OK || recording.is(id, Recording.HAS_VALUE);
+    if (outcome
+        && (told || (complete && recording.is(id, Recording.UNSTATED) && isInResultField(id)))) {
       return true;
     }
     if (contains(result)) {

@@ -95,7 +95,8 @@ public final class Vocabulary {
       // Other values of grants, and the fields of maps, have notes of their own.
       case GRANT -> LockValue.tokenOf(result) > 0 && !needs("token");
       case NOTHING, REPLACED, COMPARED, HOLD ->
-          operations.containsKey("acquire") && (result instanceof LockValue || result instanceof Map)
+          operations.containsKey("acquire")
+                  && (result instanceof LockValue || result instanceof Map)
               ? LockValue.tokenOf(result) > 0
                   && LockValue.tokenOf(result) != LockValue.tokenOf(operation.input())
               : saysMore(operation);

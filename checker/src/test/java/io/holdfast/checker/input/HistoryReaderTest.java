@@ -96,10 +96,13 @@ class HistoryReaderTest {
   /** A crash can leave zeros at the end of a file. */
   @Test
   void zerosAfterPlainLinesAreNoOtherEncoding() {
-    String pair = "{\"process\":7,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":7,\"type\":\"ok\"}\n";
+    String pair =
+        "{\"process\":7,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":7,\"type\":\"ok\"}\n";
     byte[] bytes = (pair.repeat(100) + "\0\0\0\n").getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(
-            () -> HistoryReader.readStream("h", new ByteArrayInputStream(bytes), ReadOptions.defaults()))
+            () ->
+                HistoryReader.readStream(
+                    "h", new ByteArrayInputStream(bytes), ReadOptions.defaults()))
         .isInstanceOf(InputException.class)
         .hasMessageContaining("h:201");
   }

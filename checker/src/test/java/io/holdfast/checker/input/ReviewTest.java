@@ -400,6 +400,16 @@ class ReviewTest {
     assertThat(review.history().outcome(0)).isEqualTo(Outcome.FAIL);
   }
 
+  @Test
+  void aValueBesideAStatusReachesAModelInNormalFormOrIsNamed() {
+    String text = "op,input,result,value,call,return\nread,,ok,1.50,0,1\n";
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+    assertThat(history.operation(0).output()).isEqualTo(1.5);
+    assertThat(Review.of(observer(new ArrayList<>(), true), history).notes())
+        .extracting(Note::text)
+        .contains("unknown fields were ignored: value");
+  }
+
   private static InputStream stream(String text) {
     return new ByteArrayInputStream(text.getBytes(UTF_8));
   }
