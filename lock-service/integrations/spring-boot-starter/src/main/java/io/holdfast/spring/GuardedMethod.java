@@ -216,12 +216,12 @@ final class GuardedMethod {
    * @param place identifies the advice
    */
   @Nullable Object beforeAdvice(ProxyMethodInvocation invocation, Object place) throws Throwable {
-    return new Step(this, retain(invocation), false).run(place, invocation);
+    return new Step(this, retain(invocation), place).run(invocation);
   }
 
   @Nullable Object beforeMethod(ProxyMethodInvocation invocation) throws Throwable {
     Hold hold = retain(invocation);
-    Object result = new Step(this, hold, true).run(this, invocation);
+    Object result = new Step(this, hold, this).run(invocation);
     return isReactive() ? ReactiveCall.watched(this, hold, result) : result;
   }
 

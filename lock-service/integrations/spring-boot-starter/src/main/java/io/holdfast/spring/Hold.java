@@ -7,9 +7,7 @@ import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.UnavailableException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -33,10 +31,8 @@ final class Hold {
   private final CompletableFuture<Boolean> released = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private final Activity activity = new Activity();
+  private final Turns turns = new Turns();
   private final boolean keepsAfterFailure;
-
-  /** For each place in the advice chain, the end of all its runs so far. */
-  private final Map<Object, CompletableFuture<?>> turns = new HashMap<>();
 
   private volatile @Nullable Thread caller;
   private volatile boolean entered;
@@ -84,11 +80,8 @@ final class Hold {
     entered = true;
   }
 
-  /** Returns the end of the earlier runs at a place. Later ones wait for {@code end} as well. */
-  synchronized CompletableFuture<?> takeTurn(Object place, CompletableFuture<?> end) {
-    CompletableFuture<?> earlier = turns.getOrDefault(place, CompletableFuture.allOf());
-    turns.put(place, CompletableFuture.allOf(earlier, end));
-    return earlier;
+  Turns turns() {
+    return turns;
   }
 
   /** The subscriber has cancelled, which is neither a failure nor a success. */

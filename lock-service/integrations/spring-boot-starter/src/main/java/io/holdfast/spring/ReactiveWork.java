@@ -83,6 +83,7 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
     return turn(method, hold, ended)
         .doOnError(late -> ended.complete(true))
         .thenMany(watched)
+        .doOnCancel(hold.turns()::abandon)
         .doFinally(signal -> hold.activity().whenIdle(() -> ended.complete(true)));
   }
 
@@ -92,8 +93,8 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
     if (limit.isEmpty()) {
       return Mono.empty();
     }
-    CompletableFuture<?> earlier = hold.takeTurn(ReactiveWork.class, ended);
-    if (earlier.isDone()) {
+    CompletableFuture<?> earlier = hold.turns().take(ReactiveWork.class, ended);
+    if (earlier.isDone() || !hold.turns().isAbandoned()) {
       return Mono.empty();
     }
     return Mono.fromFuture(

@@ -16,32 +16,31 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The advice before it may have changed threads, answered the caller already, or proceeded more
  * than once. So every step uses the hold until its code has returned and its future is complete,
- * puts the leases on its own thread, and waits for an earlier run of the same code to end.
+ * puts the leases on its own thread, and {@linkplain Turns takes turns} with earlier runs.
  */
 final class Step {
   private final GuardedMethod method;
   private final Hold hold;
+  private final Object place;
   private final boolean ofMethod;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   /**
    * @param hold retained for this step
-   * @param ofMethod whether no advice follows
+   * @param place identifies the code that runs: an advice, or {@code method} itself
    */
-  Step(GuardedMethod method, Hold hold, boolean ofMethod) {
+  Step(GuardedMethod method, Hold hold, Object place) {
     this.method = method;
     this.hold = hold;
-    this.ofMethod = ofMethod;
+    this.place = place;
+    this.ofMethod = place.equals(method);
   }
 
-  /**
-   * @param place identifies the code that runs
-   */
   @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns futures as objects.
-  @Nullable Object run(Object place, MethodInvocation invocation) throws Throwable {
+  @Nullable Object run(MethodInvocation invocation) throws Throwable {
     Object result;
     try {
-      awaitTurn(place);
+      awaitTurn();
       result = proceed(invocation);
     } catch (Throwable thrown) {
       end(null, thrown);
@@ -56,12 +55,13 @@ final class Step {
     return result;
   }
 
-  private void awaitTurn(Object place) throws ExecutionException {
+  private void awaitTurn() throws ExecutionException {
     Optional<Duration> limit = method.plan().waitForEarlierAttempt();
-    if (limit.isPresent()) {
+    CompletableFuture<?> earlier = hold.turns().take(place, ended);
+    // While a publisher is being assembled, its cancellation cannot be seen yet.
+    if (limit.isPresent() && (method.isReactive() || hold.turns().isAbandoned())) {
       try {
-        hold.takeTurn(place, ended)
-            .get(TimeUnit.NANOSECONDS.convert(limit.get()), TimeUnit.NANOSECONDS);
+        earlier.get(TimeUnit.NANOSECONDS.convert(limit.get()), TimeUnit.NANOSECONDS);
       } catch (TimeoutException late) {
         throw method.stillRunning();
       } catch (InterruptedException interrupted) {
@@ -99,6 +99,7 @@ final class Step {
   private CompletableFuture<@Nullable Object> copy(CompletionStage<?> stage) {
     CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
     CompletableFuture<?> work = stage.toCompletableFuture();
+    hold.turns().handOut(copy, ended);
     if (!work.isDone()) {
       hold.onLost(() -> work.cancel(true));
     }
@@ -116,8 +117,8 @@ final class Step {
   }
 
   private void end(@Nullable Object result, @Nullable Throwable failure) {
-    if (ofMethod && failure != null && hold.isFinished()) {
-      hold.failed(Hold.cause(failure)); // The caller was answered before.
+    if (failure != null) {
+      failed(Hold.cause(failure));
     }
     if (ofMethod && method.followsResult() && method.hasOpenResult()) {
       // The call waits for the futures in the result, unless advice has replaced the result.
@@ -126,5 +127,19 @@ final class Step {
       hold.leaveUnheard();
     }
     ended.complete(true);
+    if (!ofMethod) {
+      hold.turns().adviceEnded(place, method);
+    }
+  }
+
+  private void failed(Throwable failure) {
+    if (!ofMethod) {
+      hold.turns().adviceFailed(failure);
+      return;
+    }
+    hold.turns().methodFailed(failure);
+    if (hold.isFinished()) {
+      hold.failed(failure); // The caller was answered before.
+    }
   }
 }
