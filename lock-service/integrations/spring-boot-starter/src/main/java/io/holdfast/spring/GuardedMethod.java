@@ -12,7 +12,6 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -173,22 +172,19 @@ final class GuardedMethod {
     return ending == Ending.RETURN || ending == Ending.FUTURE;
   }
 
-  /** The holds of one invocation: one for each attempt or subscription that is in progress. */
-  private record Holds(List<Hold> inUse) {}
-
   @Nullable Object outside(ProxyMethodInvocation invocation) throws Throwable {
     // Clones of an invocation share its attributes, which are a plain map.
     synchronized (this) {
       if (invocation.getUserAttribute(annotation.getName()) == null) {
-        invocation.setUserAttribute(annotation.getName(), new Holds(new CopyOnWriteArrayList<>()));
+        invocation.setUserAttribute(annotation.getName(), new Attempts(this));
       }
     }
     return isReactive() ? ReactiveCall.run(this, invocation) : LeasedCall.run(this, invocation);
   }
 
-  private List<Hold> holds(ProxyMethodInvocation invocation) {
-    if (invocation.getUserAttribute(annotation.getName()) instanceof Holds holds) {
-      return holds.inUse;
+  Attempts attempts(ProxyMethodInvocation invocation) {
+    if (invocation.getUserAttribute(annotation.getName()) instanceof Attempts attempts) {
+      return attempts;
     }
     throw refusal("other advice reached it without passing the guard");
   }
@@ -206,9 +202,7 @@ final class GuardedMethod {
         arguments[i] = hold.leases();
       }
     }
-    List<Hold> holds = holds(invocation);
-    holds.add(hold);
-    hold.onReleased(() -> holds.remove(hold));
+    attempts(invocation).begin(hold);
     return ThreadHolds.proceed(hold, invocation.invocableClone(arguments));
   }
 
@@ -227,7 +221,7 @@ final class GuardedMethod {
 
   /** Prefers the hold of the calling thread, which is missing if advice has changed threads. */
   private Hold retain(ProxyMethodInvocation invocation) {
-    List<Hold> holds = holds(invocation);
+    List<Hold> holds = attempts(invocation).holds();
     for (boolean anyThread : List.of(false, true)) {
       for (Hold hold : holds) {
         if ((anyThread || ThreadHolds.contains(hold)) && hold.retain()) {

@@ -42,10 +42,16 @@ final class LeasedCall {
       return CompletableFuture.failedFuture(Objects.requireNonNullElse(failed.getCause(), failed));
     }
     if (admitted.isEmpty()) {
+      method.attempts(invocation).requireSkippable(enclosing.tick());
       return method.skipped();
     }
     method.running().admit(admitted.get(), future ? null : Thread.currentThread());
-    return run(method, invocation, admitted.get());
+    try {
+      return run(method, invocation, admitted.get());
+    } catch (Throwable thrown) {
+      method.attempts(invocation).failed(thrown);
+      throw thrown;
+    }
   }
 
   private static Optional<Hold> await(CompletableFuture<Optional<Hold>> admission)

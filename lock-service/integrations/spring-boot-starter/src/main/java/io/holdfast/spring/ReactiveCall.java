@@ -63,17 +63,20 @@ final class ReactiveCall {
     List<Hold> outer = holds(context);
     TransactionHolds kept =
         GuardedMethod.TRANSACTIONS ? ReactiveTransaction.holds(context) : new TransactionHolds();
+    boolean tick = method.isTick();
     CompletableFuture<Optional<Hold>> admission =
-        method
-            .plan()
-            .admitAsync(
-                invocation.getArguments(), new Guard.Enclosing(outer, kept, method.isTick()));
+        method.plan().admitAsync(invocation.getArguments(), new Guard.Enclosing(outer, kept, tick));
     return Mono.fromFuture(admission, true)
         .onErrorComplete(withdrawn -> admission.isCancelled())
         // The method may block, which the client's callback threads must not.
         .publishOn(Schedulers.boundedElastic())
-        .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElseGet(Flux::empty))
+        .flatMapMany(found -> found.map(hold -> work(hold, outer)).orElseGet(() -> skip(tick)))
         .doFinally(signal -> LeasedCall.withdraw(admission, this::subscriberLeft));
+  }
+
+  private Flux<Object> skip(boolean tick) {
+    method.attempts(invocation).requireSkippable(tick);
+    return Flux.empty();
   }
 
   private void subscriberLeft(Hold hold) {
@@ -112,7 +115,8 @@ final class ReactiveCall {
                 release
                     .onErrorMap(notReleased -> Exceptions.addSuppressed(own, notReleased))
                     .then(Mono.error(own)))
-        .concatWith(release);
+        .concatWith(release)
+        .doOnError(method.attempts(invocation)::failed);
   }
 
   private Flux<Object> proceed(Hold hold) {

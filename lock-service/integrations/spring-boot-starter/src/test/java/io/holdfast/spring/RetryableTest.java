@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.testing.InMemoryHoldfast;
@@ -76,14 +77,15 @@ class RetryableTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aRetryIsSkippedVisiblyIfAnotherInstanceHasTakenOver(boolean reactive) {
+  void aRetryThatFindsTheLockBusyFails(boolean reactive) {
     context.addApplicationListener(
         event -> {
           if (event instanceof MethodRetryEvent && runs.compareAndSet(1, 2)) {
             rival.lock("job").acquireAsync().join();
           }
         });
-    assertThat(call(reactive, this::failOnce)).isNull();
-    assertThat(context.getBean(HoldfastSkips.class).count()).isOne();
+    assertThatThrownBy(() -> call(reactive, this::failOnce))
+        .hasStackTraceContaining("does not get the lock again")
+        .hasRootCauseMessage("the first attempt");
   }
 }
