@@ -228,9 +228,8 @@ final class Claim {
         failure -> {
           for (Lease lease : acquired) {
             Failed failed = failures.add(lease, failure);
-            if (hold.keepFor(Objects.requireNonNull(parts.get(lease.lock()))).isZero()) {
-              hold.onReleased(() -> failures.remove(failed));
-            }
+            Hold.Part part = Objects.requireNonNull(parts.get(lease.lock()));
+            hold.onReleased(() -> failures.released(failed, hold.keepFor(part)));
           }
         });
     return hold;

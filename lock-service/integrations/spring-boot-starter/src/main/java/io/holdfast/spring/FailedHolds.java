@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Lease;
 import io.holdfast.client.Reads;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +12,24 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The holds of this instance whose calls have failed. While such a hold exists, a call that finds
  * its lock taken fails too, because a skip would report work as done that nobody has done. Only the
- * service knows when a kept hold ends, so it is asked. Safe for use by many threads.
+ * service knows when a kept hold ends, so it is asked. If it does not say, as to a client without
+ * the read permission, the hold counts as ended a little after it should have. Safe for use by many
+ * threads.
  */
 final class FailedHolds {
   private static final int LOCKS_MAX = 4_096;
 
-  record Failed(String lock, long token, Throwable failure) {}
+  /** Allows for a service whose timer is late. */
+  private static final Duration KEEP_MARGIN = Duration.ofSeconds(2);
+
+  /**
+   * @param overdueNanos completes at the release, with the time by which the hold should have ended
+   */
+  record Failed(String lock, long token, Throwable failure, CompletableFuture<Long> overdueNanos) {
+    boolean isOverdue() {
+      return overdueNanos.isDone() && System.nanoTime() - overdueNanos.join() >= 0;
+    }
+  }
 
   /** The oldest is first. */
   private final Map<String, Failed> byLock = new LinkedHashMap<>();
@@ -26,9 +39,17 @@ final class FailedHolds {
     if (byLock.size() == LOCKS_MAX) {
       byLock.remove(byLock.keySet().iterator().next());
     }
-    Failed failed = new Failed(lease.lock(), lease.token(), failure);
+    Failed failed = new Failed(lease.lock(), lease.token(), failure, new CompletableFuture<>());
     byLock.put(lease.lock(), failed);
     return failed;
+  }
+
+  void released(Failed failed, Duration keepFor) {
+    Duration left = keepFor.isZero() ? keepFor : keepFor.plus(KEEP_MARGIN);
+    failed.overdueNanos.complete(System.nanoTime() + left.toNanos());
+    if (keepFor.isZero()) {
+      remove(failed);
+    }
   }
 
   /** The hold has ended. */
@@ -52,7 +73,8 @@ final class FailedHolds {
         .handle(
             (state, unknown) -> {
               if (unknown == null
-                  && state.holders().stream().noneMatch(it -> it.token() == failed.token)) {
+                  ? state.holders().stream().noneMatch(it -> it.token() == failed.token)
+                  : failed.isOverdue()) {
                 remove(failed);
                 return true;
               }

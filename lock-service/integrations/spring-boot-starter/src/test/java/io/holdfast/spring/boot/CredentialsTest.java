@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Lease;
+import io.holdfast.client.Session;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.fixtures.Waits;
 import io.holdfast.server.embedded.EmbeddedPeer;
+import io.holdfast.spring.HoldfastLock;
+import io.holdfast.spring.WhenBusy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -55,7 +59,8 @@ class CredentialsTest {
             directory.resolve("principals.json"),
             """
             {"principals": [{"name": "jobs", "tokenSha256": ["%s"],
-              "permissions": [{"prefix": "", "allow": ["acquire", "read"]}]}]}
+              "permissions": [{"prefix": "", "allow": ["acquire"]},
+                              {"prefix": "a", "allow": ["read"]}]}]}
             """
                 .formatted(HexFormat.of().formatHex(hash)));
     peer =
@@ -87,6 +92,37 @@ class CredentialsTest {
     Waits.await("access")
         .ignoreExceptionsInstanceOf(HoldfastException.class)
         .until(() -> client.reads().lock("a").holders().isEmpty());
+  }
+
+  static class Unreadable {
+    @HoldfastLock(value = "job", waitFor = "0s", whenBusy = WhenBusy.SKIP, keepFor = "10ms")
+    public Integer divide(int by) {
+      return 1 / by;
+    }
+  }
+
+  @Test
+  void withoutTheReadPermissionAFailureIsNotRememberedForEver() {
+    application
+        .withBean(Unreadable.class)
+        .withPropertyValues(
+            "holdfast.endpoints=" + endpoint,
+            "holdfast.request-timeout=30s",
+            "holdfast.bearer-token=" + TOKEN,
+            "holdfast.tls-ca=" + trusted.certificateFile(),
+            "holdfast.tls-certificate=" + trusted.certificateFile(),
+            "holdfast.tls-key=" + trusted.keyFile())
+        .run(
+            context -> {
+              Unreadable job = context.getBean(Unreadable.class);
+              assertThatThrownBy(() -> job.divide(0)).isInstanceOf(ArithmeticException.class);
+              try (Session other = context.getBean(HoldfastClient.class).newSession();
+                  Lease unused = other.lock("job").acquire()) {
+                Waits.await("a skip")
+                    .ignoreExceptionsInstanceOf(IllegalStateException.class)
+                    .until(() -> job.divide(1) == null);
+              }
+            });
   }
 
   @Test
