@@ -3,7 +3,9 @@ package io.holdfast.spring;
 import io.holdfast.client.Candidate;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Leadership;
+import io.holdfast.client.Lease;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,6 +28,7 @@ final class Campaign {
   private final AtomicBoolean asking = new AtomicBoolean();
   private volatile @Nullable Candidate candidate;
   private volatile @Nullable Throwable lastFailure;
+  private volatile boolean overdue;
 
   Campaign(HoldfastClient client, String election) {
     this.client = client;
@@ -46,16 +49,20 @@ final class Campaign {
         decided.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Fails with an {@link IllegalStateException} if the outcome is not known in time. */
+  /**
+   * Fails with an {@link IllegalStateException} if the outcome is not known in time. After one such
+   * failure calls hardly wait, so that they leave a scheduler's thread to the other jobs.
+   */
   CompletableFuture<Boolean> outcome(Duration limit) {
     if (decided.isDone()) {
       return decided;
     }
     CompletableFuture<Boolean> outcome =
-        decided.copy().orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+        decided.copy().orTimeout(overdue ? PAUSE_MILLIS : limit.toMillis(), TimeUnit.MILLISECONDS);
     askUntil(outcome);
     return outcome.exceptionally(
         late -> {
+          overdue = true;
           throw new IllegalStateException(
               "election '%s' is undecided after %d s, so the call can neither run nor be skipped"
                   .formatted(election, limit.toSeconds()),
@@ -72,20 +79,28 @@ final class Campaign {
           client
               .lock(election)
               .tryAcquireAsync(Duration.ZERO)
+              .thenCompose(this::tried)
               .whenComplete(
-                  (lease, failure) -> {
+                  (done, failure) -> {
                     if (failure != null) {
                       lastFailure = Hold.cause(failure);
-                    } else if (lease.isPresent()) { // The candidate is pausing after a failure.
-                      CompletableFuture<Void> unusedRelease = lease.get().releaseAsync();
-                    } else if (!hasWon()) {
-                      decided.complete(true);
                     }
                     asking.set(false);
                   });
     }
     CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
         .execute(() -> askUntil(outcome));
+  }
+
+  /** The next try waits for the release, or it would take this one for another leader. */
+  private CompletableFuture<Void> tried(Optional<Lease> lease) {
+    if (lease.isPresent()) { // The candidate is pausing after a failure.
+      return lease.get().releaseAsync();
+    }
+    if (!hasWon()) {
+      decided.complete(true);
+    }
+    return CompletableFuture.allOf();
   }
 
   private boolean hasWon() {
