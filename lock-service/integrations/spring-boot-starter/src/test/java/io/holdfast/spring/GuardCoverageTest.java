@@ -29,13 +29,18 @@ import java.util.function.Consumer;
 import java.util.logging.Logger;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.EnableAspectJAutoProxy;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -233,6 +238,44 @@ class GuardCoverageTest {
                 assertThat(skipped(meters, "annotation")).isZero();
               });
     }
+  }
+
+  @Test
+  void shedLockStaysInsideOfAdviceThatChangesThreads() {
+    List<Runnable> later = new CopyOnWriteArrayList<>();
+    MethodInterceptor queues =
+        call -> {
+          later.add(() -> assertThat(catchThrowable(call::proceed)).isNull());
+          return null;
+        };
+    DefaultPointcutAdvisor own =
+        new DefaultPointcutAdvisor(
+            AnnotationMatchingPointcut.forMethodAnnotation(SchedulerLock.class), queues);
+    own.setOrder(1);
+    runner
+        .withUserConfiguration(Aspects.class, ShedLock.class, Queued.class)
+        .withBean(Advisor.class, () -> own)
+        .run(
+            context -> {
+              AtomicBoolean held = new AtomicBoolean();
+              context.getBean(Queued.class).run(() -> held.set(isHeld(context, "shedlock/job")));
+              later.forEach(Runnable::run);
+              assertThat(held).isTrue();
+            });
+  }
+
+  @EnableAspectJAutoProxy
+  static class Aspects {}
+
+  @EnableResilientMethods
+  static class Queued {
+    @SchedulerLock(name = "job")
+    public void run(Runnable work) {
+      work.run();
+    }
+
+    @org.springframework.resilience.annotation.Retryable
+    public void other() {}
   }
 
   static class Kept {
