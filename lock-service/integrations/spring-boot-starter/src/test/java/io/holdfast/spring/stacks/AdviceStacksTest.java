@@ -66,7 +66,9 @@ class AdviceStacksTest {
                 "rounds without work in %s: %s",
                 stack, rounds.stream().map(Round::lastFailure).distinct().toList())
             .isLessThan(5 * ROUNDS);
-        Round round = new Round("orders-" + rounds.size(), observer, random);
+        List<Call.Script> scripts =
+            rounds.isEmpty() ? Call.Script.loneRetry(random) : Call.Script.drawConcurrent(random);
+        Round round = new Round("orders-" + rounds.size(), observer, scripts);
         rounds.add(round);
         round.run(instances, skipLog);
       }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** One drawn call: who makes it, and what the method's body does. Public for SpEL. */
 public final class Call {
@@ -37,7 +38,17 @@ public final class Call {
    */
   record Script(
       int instance, Method method, Caller caller, Style style, int failures, int slowRuns) {
-    static Script draw(Random random) {
+    /** A dropped retry shows only where a call is alone, fails and may be skipped. */
+    static List<Script> loneRetry(Random random) {
+      Style style = Stack.pick(random, List.of(Style.values()));
+      return List.of(new Script(0, Method.SKIPPING, Caller.RETRIES, style, 5, 0));
+    }
+
+    static List<Script> drawConcurrent(Random random) {
+      return Stream.generate(() -> draw(random)).limit(random.nextInt(1, 4)).toList();
+    }
+
+    private static Script draw(Random random) {
       return new Script(
           random.nextInt(2),
           Stack.pick(random, List.of(Method.values())),

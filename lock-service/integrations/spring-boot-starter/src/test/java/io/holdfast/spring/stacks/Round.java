@@ -7,14 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.reactivestreams.Publisher;
 import org.springframework.core.NestedExceptionUtils;
@@ -35,13 +33,10 @@ final class Round {
 
   private volatile String lastFailure = "none";
 
-  Round(String lock, HoldfastClient observer, Random random) {
+  Round(String lock, HoldfastClient observer, List<Call.Script> scripts) {
     this.lock = lock;
     this.observer = observer;
-    this.calls =
-        IntStream.range(0, 1 + random.nextInt(3))
-            .mapToObj(unused -> new Call(this, Call.Script.draw(random)))
-            .toList();
+    this.calls = scripts.stream().map(script -> new Call(this, script)).toList();
   }
 
   String lock() {
