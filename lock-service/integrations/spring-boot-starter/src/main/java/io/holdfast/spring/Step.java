@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +110,9 @@ final class Step {
               end(value, failure);
               if (failure == null) {
                 copy.complete(value);
+              } else if (hold.isLost() && failure instanceof CancellationException) {
+                // Spring leaves a transaction open if its method returns a cancelled future.
+                copy.completeExceptionally(new CompletionException(failure));
               } else {
                 copy.completeExceptionally(failure);
               }

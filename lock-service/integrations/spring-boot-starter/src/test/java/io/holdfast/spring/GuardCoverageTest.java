@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -167,6 +168,33 @@ class GuardCoverageTest {
                     jobs.transactional(write);
                   });
               assertThat(jdbc.queryForList("select id from writes")).hasSize(3);
+            });
+  }
+
+  static class LosesEarly {
+    @Transactional
+    @HoldfastLock(value = "x", interruptOnLoss = true)
+    public CompletableFuture<String> run(HoldfastClient client) {
+      assertThatThrownBy(
+              () -> {
+                client.forceRelease("x");
+                new CountDownLatch(1).await();
+              })
+          .isInstanceOf(InterruptedException.class);
+      return new CompletableFuture<>();
+    }
+  }
+
+  @Test
+  void aLossBeforeTheMethodReturnsItsFutureEndsTheTransaction() {
+    runner
+        .withUserConfiguration(Transactions.class, LosesEarly.class)
+        .run(
+            context -> {
+              LosesEarly job = context.getBean(LosesEarly.class);
+              assertThatThrownBy(() -> job.run(context.getBean(HoldfastClient.class)).get())
+                  .hasCauseInstanceOf(LeaseLostException.class);
+              assertThat(TransactionSynchronizationManager.hasResource(source)).isFalse();
             });
   }
 
