@@ -95,12 +95,18 @@ public final class Vocabulary {
       // Other values of grants, and the fields of maps, have notes of their own.
       case GRANT -> LockValue.tokenOf(result) > 0 && !needs("token");
       case NOTHING, REPLACED, COMPARED, HOLD ->
-          operations.containsKey("acquire")
-                  && (result instanceof LockValue || result instanceof Map)
-              ? LockValue.tokenOf(result) > 0
-                  && LockValue.tokenOf(result) != LockValue.tokenOf(operation.input())
-              : saysMore(operation);
+          isOfLock(result) ? namesOtherToken(operation) : saysMore(operation);
     };
+  }
+
+  private boolean isOfLock(@Nullable Object result) {
+    return operations.containsKey("acquire")
+        && (result instanceof LockValue || result instanceof Map);
+  }
+
+  private static boolean namesOtherToken(Operation operation) {
+    long token = LockValue.tokenOf(operation.output());
+    return token > 0 && token != LockValue.tokenOf(operation.input());
   }
 
   /** Whether the result is more than nothing, the input, or a word for success. */
