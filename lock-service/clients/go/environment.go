@@ -16,7 +16,7 @@ import (
 //	HOLDFAST_TLS_KEY            Files.Key
 //
 // What config sets wins over its variable. An empty variable counts as unset, but an empty
-// HOLDFAST_TLS_CA is an error unless config sets TLS.
+// TLS variable is an error if the client would connect without TLS.
 func FromEnvironment(config Config) (*Client, error) {
 	if len(config.Endpoints) == 0 {
 		config.Endpoints = nil // so that append does not write to the caller's array
@@ -42,11 +42,12 @@ func FromEnvironment(config Config) (*Client, error) {
 			}
 		}
 	}
-	if !hasRoots(config.TLS) {
-		if ca, isSet := os.LookupEnv("HOLDFAST_TLS_CA"); strings.TrimSpace(ca) != "" {
-			files.CA = ca
-		} else if isSet && config.TLS == nil {
-			return nil, invalid("HOLDFAST_TLS_CA is empty; name a PEM file of CAs, or unset it to connect without TLS")
+	if ca := os.Getenv("HOLDFAST_TLS_CA"); !hasRoots(config.TLS) && strings.TrimSpace(ca) != "" {
+		files.CA = ca
+	}
+	for _, name := range []string{"HOLDFAST_TLS_CA", "HOLDFAST_TLS_CERTIFICATE", "HOLDFAST_TLS_KEY"} {
+		if value, isSet := os.LookupEnv(name); isSet && strings.TrimSpace(value) == "" && files.CA == "" && config.TLS == nil {
+			return nil, invalid("%s is empty; name a PEM file, or unset it to connect without TLS", name)
 		}
 	}
 	if !hasCertificate(config.TLS) {

@@ -205,9 +205,9 @@ func TestTheEnvironmentSuppliesWhatTheConfigurationOmits(t *testing.T) {
 	certificate, key := selfSigned(t, "client")
 	set := func(variables ...string) {
 		for _, name := range []string{"ENDPOINTS", "BEARER_TOKEN", "BEARER_TOKEN_FILE", "TLS_CA", "TLS_CERTIFICATE", "TLS_KEY"} {
-			t.Setenv("HOLDFAST_"+name, "")
+			t.Setenv("HOLDFAST_"+name, "") // so that it is restored
+			must(t, os.Unsetenv("HOLDFAST_"+name))
 		}
-		must(t, os.Unsetenv("HOLDFAST_TLS_CA"))
 		for _, variable := range append([]string{"ENDPOINTS= 127.0.0.1:1, ,127.0.0.1,", "TOKEN=17"}, variables...) {
 			name, value, _ := strings.Cut(variable, "=")
 			t.Setenv("HOLDFAST_"+name, value)
@@ -238,6 +238,7 @@ func TestTheEnvironmentSuppliesWhatTheConfigurationOmits(t *testing.T) {
 		"HOLDFAST_BEARER_TOKEN has several lines": {"BEARER_TOKEN=a\nb"},
 		"HOLDFAST_TLS_KEY must be set together":   {"TLS_CA=" + ca, "TLS_CERTIFICATE=" + ca},
 		"HOLDFAST_TLS_CA is empty":                {"TLS_CA="},
+		"HOLDFAST_TLS_KEY is empty":               {"TLS_KEY="},
 		"requires HOLDFAST_TLS_CA":                {"TLS_CERTIFICATE=" + ca, "TLS_KEY=" + keyFile},
 	} {
 		set(variables...)

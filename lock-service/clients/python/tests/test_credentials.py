@@ -138,6 +138,7 @@ class CredentialsTest(ScriptedTest):
             "HOLDFAST_ENDPOINTS is not set": {"ENDPOINTS": ""},
             "HOLDFAST_ENDPOINTS: .*host:port": {"ENDPOINTS": "http://a"},
             "HOLDFAST_TLS_CA is empty": {"TLS_CA": ""},
+            "HOLDFAST_TLS_KEY is empty": {"TLS_KEY": " "},
             "HOLDFAST_TLS_KEY is not": {"TLS_CERTIFICATE": "a"},
             "HOLDFAST_TLS_CA is not": {"TLS_CERTIFICATE": "a", "TLS_KEY": "a"},
         }.items():

@@ -120,10 +120,11 @@ def with_environment(given: dict[str, Any]) -> dict[str, Any]:
     options = found | given
     if "endpoints" not in options:
         raise ValueError("HOLDFAST_ENDPOINTS is not set; it must name at least one host:port")
-    if VARIABLES["tls_ca"] in os.environ and not options.keys() & {"tls", "tls_ca"}:
-        raise ValueError(
-            "HOLDFAST_TLS_CA is empty; name a PEM file of CAs, or unset it to connect without TLS"
-        )
+    for option in ("tls_ca", "tls_certificate", "tls_key"):
+        if VARIABLES[option] in os.environ and not options.keys() & {"tls", "tls_ca", option}:
+            raise ValueError(
+                f"{VARIABLES[option]} is empty; name a PEM file, or unset it to connect without TLS"
+            )
     for option, needed in (
         ("tls_certificate", "tls_key"),
         ("tls_key", "tls_certificate"),
