@@ -297,7 +297,7 @@ final class Edn {
   }
 
   private static boolean isSpace(int next) {
-    return next > ' ' && next < 0x80
+    return (next > ' ' && next < 0x80)
         ? next == ','
         : next == ' ' || Character.isWhitespace(next) || Character.isSpaceChar(next);
   }
