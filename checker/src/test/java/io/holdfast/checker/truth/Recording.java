@@ -47,7 +47,8 @@ public final class Recording {
   public Recording(String model, long seed) {
     this.seed = seed;
     run = new Run(model, new Random(new SplittableRandom(seed).nextLong()));
-    style = Style.values()[(int) (seed % Style.values().length)];
+    List<Style> styles = List.of(Style.values());
+    style = styles.get((int) (seed % styles.size()));
   }
 
   /** Whether the object has no fault. A faulty one may still have had a linearizable run. */
