@@ -83,18 +83,20 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
     return turn(method, hold, ended)
         .doOnError(late -> ended.complete(true))
         .thenMany(watched)
-        .doOnCancel(hold.turns()::abandon)
         .doFinally(signal -> hold.activity().whenIdle(() -> ended.complete(true)));
   }
 
-  /** A retry after a timeout waits until the cancelled subscription has stopped. */
+  /**
+   * A retry after a timeout waits until the earlier subscription has stopped. So does any other,
+   * because advice such as caching hides a cancellation.
+   */
   private static Mono<?> turn(GuardedMethod method, Hold hold, CompletableFuture<Boolean> ended) {
     Optional<Duration> limit = method.plan().waitForEarlierAttempt();
     if (limit.isEmpty()) {
       return Mono.empty();
     }
     CompletableFuture<?> earlier = hold.turns().take(ReactiveWork.class, ended);
-    if (earlier.isDone() || !hold.turns().isAbandoned()) {
+    if (earlier.isDone()) {
       return Mono.empty();
     }
     return Mono.fromFuture(

@@ -59,7 +59,7 @@ final class Step {
   private void awaitTurn() throws ExecutionException {
     Optional<Duration> limit = method.plan().waitForEarlierAttempt();
     CompletableFuture<?> earlier = hold.turns().take(place, ended);
-    // While a publisher is being assembled, its cancellation cannot be seen yet.
+    // Advice can abandon a subscription unseen, so reactive runs always take turns.
     if (limit.isPresent() && (method.isReactive() || hold.turns().isAbandoned())) {
       try {
         earlier.get(TimeUnit.NANOSECONDS.convert(limit.get()), TimeUnit.NANOSECONDS);

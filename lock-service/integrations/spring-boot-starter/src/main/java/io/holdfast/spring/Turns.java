@@ -42,10 +42,6 @@ final class Turns {
     futures.put(future, end);
   }
 
-  synchronized void abandon() {
-    abandoned = true;
-  }
-
   synchronized void methodFailed(Throwable failure) {
     methodFailures.add(failure);
   }

@@ -26,7 +26,6 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.EnableAspectJAutoProxy;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Advice that proceeds again while its earlier run is still in progress. */
@@ -107,20 +106,21 @@ class RepeatingAdviceTest {
   }
 
   @Test
-  void adviceMaySubscribeInParallel() {
-    Jobs jobs = start(call -> Flux.merge((Flux<?>) proceed(call), (Flux<?>) proceed(call)));
-    AtomicInteger runs = new AtomicInteger();
-    Sinks.One<String> both = Sinks.one();
-    Mono<String> work =
-        Mono.defer(
-            () -> {
-              if (runs.incrementAndGet() == 2) {
-                both.tryEmitValue("done").orThrow();
-              }
-              return both.asMono();
-            });
-    assertThat(jobs.flux(work.flux()).collectList().block(Duration.ofSeconds(30)))
-        .containsExactly("done", "done");
+  void aRetryDoesNotOverlapASubscriptionWhoseCancellationACacheHides() {
+    Jobs jobs =
+        start(
+            call -> {
+              ((Flux<?>) proceed(call)).subscribe().dispose();
+              return proceed(call);
+            },
+            call -> ((Flux<?>) proceed(call)).cache());
+    Sinks.One<String> work = Sinks.one();
+    try {
+      assertThatThrownBy(() -> jobs.flux(work.asMono().flux()).blockLast(Duration.ofSeconds(30)))
+          .hasMessageContaining("the earlier attempt is still running");
+    } finally {
+      work.tryEmitEmpty().orThrow();
+    }
   }
 
   private static void assertNoSecondRun(Jobs jobs) {
