@@ -66,7 +66,11 @@ import picocli.CommandLine.Spec;
       "",
       "To run a cron job once per period on several hosts, use --wait 0s and a --keep-for that is"
           + " longer than the hosts' start times differ, plus --timeout, and that ends before the"
-          + " next period. The other hosts print that they skipped the command and exit with 75.",
+          + " next period. Leave a margin, because the timer stops while all peers are down. The other"
+          + " hosts print that they skipped the command and exit with 75.",
+      "",
+      "The command may take further locks with 'holdfast acquire --session $HOLDFAST_SESSION'. They are"
+          + " renewed with its own, and released when it exits.",
       "",
       "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the"
           + " lease was lost or --max-hold elapsed while the command ran, 126 or 127 the command could not be started,"
