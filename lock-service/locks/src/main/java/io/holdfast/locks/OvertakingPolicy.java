@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OvertakingPolicy {
   /** The first pause of a multi-lock, and the shortest. */
-  public static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  public static final long PAUSE_NANOS = 1_000_000_000;
 
   /** Bounds the search for senders. Those that it does not reach pass after the pause. */
   private static final int SEARCH_STEPS_MAX = 20_000;
