@@ -65,7 +65,7 @@ class ClientPromisesTest {
             .map(text -> text.split("\n\n|\n##|\n```", -1)[0].replaceAll("\\s+", " "))
             .toList();
     List<String> quotes =
-        Stream.of(ClientPromisesTest.class, LockedWorkTest.class)
+        Stream.of(ClientPromisesTest.class, LockedWorkTest.class, KeepForTest.class)
             .flatMap(test -> Arrays.stream(test.getDeclaredMethods()))
             .flatMap(method -> Stream.ofNullable(method.getAnnotation(Promise.class)))
             .flatMap(promise -> Arrays.stream(promise.value()))
@@ -314,7 +314,7 @@ class ClientPromisesTest {
   }
 
   @Test
-  @Promise("The request that would close the cycle fails with a `DeadlockException`")
+  @Promise("the request that would close a cycle fails with a `DeadlockException`")
   void deadlocksAreFoundWithTheDefaults() throws Exception {
     try (InMemoryHoldfast real = InMemoryHoldfast.inRealTime();
         HoldfastClient one = real.newClient();

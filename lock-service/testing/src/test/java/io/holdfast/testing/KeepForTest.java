@@ -8,6 +8,7 @@ import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LockSet;
+import io.holdfast.testing.ClientPromisesTest.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +124,11 @@ class KeepForTest {
 
   @ParameterizedTest
   @MethodSource("cases")
+  @Promise({
+    "It counts from the end of the job",
+    "The lock is kept only after success",
+    "`run`, `call` and `callAsync` apply `keepFor` too"
+  })
   void theLockIsKeptForExactlyItsTimeBeyondTheClient(
       Form form, Outcome outcome, boolean afterFailure) throws Exception {
     Throwable thrown = catchThrowable(() -> work(form, outcome, afterFailure));
@@ -138,6 +144,16 @@ class KeepForTest {
     assertThat(isTaken("y")).isEqualTo(kept && form.name().startsWith("SET"));
     holdfast.advance(SECOND.multipliedBy(2));
     assertThat(isTaken("x") || isTaken("y")).isFalse();
+  }
+
+  @Test
+  @Promise("Closing the client waits for such a release.")
+  void aKeepingReleaseIsNotOvertakenByTheClose() throws Exception {
+    CompletableFuture<?> release = client.lock("x").acquire().releaseAsync(KEEP);
+    client.close();
+
+    release.join();
+    assertThat(isTaken("x")).isTrue();
   }
 
   @Test
@@ -178,6 +194,7 @@ class KeepForTest {
   }
 
   @Test
+  @Promise("A repeated name counts once")
   void aTransferToOneselfTakesItsLockOnce() throws Exception {
     client
         .locks("x", "x")

@@ -175,7 +175,8 @@ class OpenApiTest {
           continue;
         }
         harness.peer.answer(
-            request -> new Reply.Failed(code, "m", "f", "v", FakePeer.LEADER, List.of("a", "b")));
+            request ->
+                new Reply.Failed(code, "m", "f", "v", FakePeer.LEADER, List.of("a", "b"), 5));
         HttpResponse<String> answer = send(endpoint, sampleBody(endpoint).toString());
         assertThat(answer.statusCode()).isEqualTo(code.httpStatus());
         assertThat(answer.headers().firstValue("content-type"))
