@@ -123,10 +123,11 @@ final class Readings {
           all.addAll(found);
         }
         case BEST_FIT -> {
-          if (fits) {
+          if (reading.equals(question.readings().get(question.readings().size() - 1))) {
+            all.addAll(found);
+          } else if (fits) {
             return found;
-          }
-          if (all.isEmpty() || !found.stream().allMatch(one -> one.is(Conclusion.INVALID))) {
+          } else if (all.isEmpty() || !found.stream().allMatch(one -> one.is(Conclusion.INVALID))) {
             all = new ArrayList<>(found);
           }
         }

@@ -36,6 +36,7 @@ final class Evidence {
   private final Draft draft;
   private final Recording recording;
   private final WrittenValues written;
+  private final ZeroGrants zeros;
   private final Questions questions;
   private final Vocabulary vocabulary;
   private final String function;
@@ -50,11 +51,13 @@ final class Evidence {
       Recording recording,
       Vocabulary vocabulary,
       WrittenValues written,
+      ZeroGrants zeros,
       Questions questions,
       int[] all) {
     this.draft = draft;
     this.recording = recording;
     this.written = written;
+    this.zeros = zeros;
     this.questions = questions;
     this.vocabulary = vocabulary;
     this.all = all;
@@ -163,12 +166,12 @@ final class Evidence {
       boolean fromStart = Arrays.stream(all).anyMatch(id -> written.isInitial(draft.output(id)));
       boolean clear = some(id -> !isEcho(id) && !isStatus(draft.output(id)) && !isBit(id));
       if (clear && (fromStart || some(id -> Values.integer(draft.output(id)) == LockValue.NONE))) {
-        return PREVIOUS;
+        return ask(BEFORE_CONVICTING, PREVIOUS, IGNORED);
       }
       if (!clear && fromStart) {
         // A program that reports statuses reports one for every operation.
         return answered.length < all.length
-            ? ask(BEFORE_CONVICTING, PREVIOUS, STATUS)
+            ? ask(BEFORE_CONVICTING, PREVIOUS, STATUS, IGNORED)
             : ask(OPEN, every(this::isBit) ? IGNORED : STATUS, PREVIOUS);
       }
     }
@@ -177,7 +180,9 @@ final class Evidence {
         && some(id -> Boolean.FALSE.equals(answers(draft.output(id))))
         && every(id -> says(draft.output(id)) != null)
         && !written.hasEmptyText()) {
-      return ask(BEFORE_CONVICTING, EXISTED, STATUS);
+      return every(this::isBit)
+          ? ask(BEFORE_CONVICTING, EXISTED, STATUS, IGNORED)
+          : ask(BEFORE_CONVICTING, EXISTED, STATUS);
     }
     return ofUpdate(returns);
   }
@@ -204,7 +209,7 @@ final class Evidence {
     }
     if (found) {
       return some(id -> isOperand(id, 0) && !isOperand(id, 1))
-          ? PREVIOUS
+          ? ask(BEFORE_CONVICTING, PREVIOUS, IGNORED)
           : ask(OPEN, IGNORED, PREVIOUS);
     }
     return ECHO;
@@ -234,8 +239,8 @@ final class Evidence {
       return ofUpdate(Returns.ANY_COUNT);
     }
     return some(id -> isNumber(id, 0))
-        ? ask(BEST_FIT, PREVIOUS, VALUE)
-        : ask(BEST_FIT, VALUE, PREVIOUS);
+        ? ask(BEST_FIT, PREVIOUS, VALUE, IGNORED)
+        : ask(BEST_FIT, VALUE, PREVIOUS, IGNORED);
   }
 
   private Meaning ofSet(Returns returns) {
@@ -284,6 +289,9 @@ final class Evidence {
     if (!some(id -> isNumber(id, 0) && !isEcho(id))) {
       return bits ? STATUS : ECHO;
     }
+    if (bits && returns == Returns.GRANT && zeros.mayBeGrants(answered)) {
+      return ask(OPEN, STATUS, IGNORED);
+    }
     if (!some(this::isStated)) {
       return bits ? STATUS : ask(OPEN, STATUS, IGNORED);
     }
@@ -291,8 +299,8 @@ final class Evidence {
     return bits ? ask(BEFORE_CONVICTING, STATUS, IGNORED) : ask(BEFORE_CONVICTING, IGNORED, STATUS);
   }
 
-  private Meaning ask(Question.Kind kind, Meaning first, Meaning second) {
-    return questions.ask(function, kind, List.of(first, second));
+  private Meaning ask(Question.Kind kind, Meaning... meanings) {
+    return questions.ask(function, kind, List.of(meanings));
   }
 
   private boolean some(IntPredicate test) {

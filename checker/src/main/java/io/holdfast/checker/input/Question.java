@@ -20,7 +20,10 @@ public record Question(Kind kind, List<Reading> readings) {
     OPEN,
     /** The first reading is the documented one, but convicts only if the others do too. */
     BEFORE_CONVICTING,
-    /** Results fit one of the readings only by design, so the one that fits is the right one. */
+    /**
+     * Results fit a reading only by design, so the one that fits is the right one. If none does,
+     * they convict only together with the last reading, which leaves the results unchecked.
+     */
     BEST_FIT
   }
 

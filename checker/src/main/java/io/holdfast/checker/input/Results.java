@@ -30,6 +30,7 @@ final class Results {
   private final Recording recording;
   private final Vocabulary vocabulary;
   private final WrittenValues written;
+  private final ZeroGrants zeros;
   private final Questions questions;
   private final Notes notes;
 
@@ -38,12 +39,14 @@ final class Results {
       Recording recording,
       Vocabulary vocabulary,
       WrittenValues written,
+      ZeroGrants zeros,
       Questions questions,
       Notes notes) {
     this.draft = draft;
     this.recording = recording;
     this.vocabulary = vocabulary;
     this.written = written;
+    this.zeros = zeros;
     this.questions = questions;
     this.notes = notes;
   }
@@ -70,7 +73,7 @@ final class Results {
       Meaning meaning =
           stated != null
               ? stated
-              : new Evidence(draft, recording, vocabulary, written, questions, ids)
+              : new Evidence(draft, recording, vocabulary, written, zeros, questions, ids)
                   .meaning(returns);
       changes.add(() -> Arrays.stream(ids).forEach(id -> apply(id, returns, meaning)));
       boolean count = returns == Returns.ANY_COUNT && meaning == Meaning.VALUE;

@@ -216,7 +216,8 @@ public final class Review {
         new StoredTexts(draft, arranged, recording.format == Format.CSV).apply(notes);
       }
       WrittenValues written = new WrittenValues(draft, arranged, recording, model);
-      new Results(draft, recording, vocabulary, written, questions, notes).interpret();
+      ZeroGrants zeros = new ZeroGrants(draft, arranged, vocabulary.needs("permits"), permits);
+      new Results(draft, recording, vocabulary, written, zeros, questions, notes).interpret();
       if (vocabulary.returns("txn") != null) {
         Transactions.complete(draft, arranged.checksNilInTransactions());
       }

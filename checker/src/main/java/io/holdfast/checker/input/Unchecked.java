@@ -1,13 +1,11 @@
 package io.holdfast.checker.input;
 
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
-import io.holdfast.checker.vocabulary.BuiltIn;
 import java.util.List;
 
 /** Asks a model which answers of a history it does not check. */
@@ -24,14 +22,9 @@ final class Unchecked {
 
   static void note(Model<?> model, History history, Notes notes) {
     Unchecked unchecked = new Unchecked(model, history, notes);
-    boolean tokens = model instanceof BuiltIn builtIn && builtIn.vocabulary().needs("token");
     for (int id = 0; id < history.size(); id++) {
       Outcome outcome = history.outcome(id);
       if (outcome == Outcome.OK) {
-        String function = history.functions().get(history.functionId(id));
-        if (tokens && history.outputToken(id) != LockValue.NONE && LockValues.isGrant(function)) {
-          continue;
-        }
         unchecked.success(history.operation(id));
       } else if (outcome == Outcome.FAIL
           || history.isDismissedFailure(id)

@@ -223,7 +223,9 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   /** A token tells whether an answer repeats a grant, so it is not ignored. */
   @Override
   public boolean ignoresOutput(Operation operation) {
-    return !LockHindsight.isGrant(operation) && VOCABULARY.ignores(operation);
+    return LockHindsight.isGrant(operation)
+        ? Vocabulary.namesOtherHold(operation)
+        : VOCABULARY.ignores(operation);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -93,9 +94,11 @@ public final class Vocabulary {
       case ANY_COUNT -> result instanceof Long || saysMore(operation);
       case REMOVED -> result != null && !"ok".equals(result) && !result.equals(operation.input());
       // Other values of grants, and the fields of maps, have notes of their own.
-      case GRANT -> LockValue.tokenOf(result) > 0 && !needs("token");
+      case GRANT -> (LockValue.tokenOf(result) > 0 && !needs("token")) || namesOtherHold(operation);
       case NOTHING, REPLACED, COMPARED, HOLD ->
-          isOfLock(result) ? namesOtherToken(operation) : saysMore(operation);
+          isOfLock(result)
+              ? namesOtherToken(operation) || namesOtherHold(operation)
+              : saysMore(operation);
     };
   }
 
@@ -107,6 +110,29 @@ public final class Vocabulary {
   private static boolean namesOtherToken(Operation operation) {
     long token = LockValue.tokenOf(operation.output());
     return token > 0 && token != LockValue.tokenOf(operation.input());
+  }
+
+  /**
+   * Whether the result of a lock operation has an owner, permits, a limit or a mode other than
+   * those of the request. Models take these from the request alone.
+   */
+  public static boolean namesOtherHold(Operation operation) {
+    if (!(operation.output() instanceof LockValue told)) {
+      return false;
+    }
+    LockValue asked =
+        operation.input() instanceof LockValue lock
+            ? lock
+            : LockValue.permits(operation.input() instanceof Long bare ? bare : LockValue.NONE);
+    return differs(told.owner(), asked.owner(), operation.process())
+        || differs(told.permits(), asked.permits(), 1)
+        || differs(told.limit(), asked.limit(), LockValue.NONE)
+        || (told.mode() != null
+            && !Objects.requireNonNullElse(asked.mode(), "exclusive").equals(told.mode()));
+  }
+
+  private static boolean differs(long told, long asked, long byDefault) {
+    return told != LockValue.NONE && told != (asked == LockValue.NONE ? byDefault : asked);
   }
 
   /** Whether the result is more than nothing, the input, or a word for success. */

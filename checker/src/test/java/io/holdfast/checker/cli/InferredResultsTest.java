@@ -1,0 +1,101 @@
+package io.holdfast.checker.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each history is sequential, with operations written as "client function input output". */
+class InferredResultsTest {
+  private record Said(int code, String text) {}
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          counter | 0 add 5 1; 0 add 5 2; 0 add 5 3; 1 read null 15 | 2 | ambiguous
+          counter | 0 add 5 1; 0 increment null 2; 0 add 5 3; 0 increment null 4 | 2 | ambiguous
+          counter | 0 add 5 1; 0 add 5 2; 1 read null 5 | 1 | invalid
+          counter | 0 add 5 5; 0 add 5 10; 1 read null 10 | 0 | valid
+          counter | 0 add 5 0; 0 add 5 5; 1 read null 10 | 0 | valid
+          counter --result add=value | 0 add 5 5; 0 add 5 5 | 1 | invalid
+          register:0 | 0 write 2 0; 0 write 1 1; 0 write 3 2; 1 read null 3 | 2 | ambiguous
+          register:0 | 0 write 2 0; 0 write 1 1; 0 write 3 2; 1 read null 1 | 1 | invalid
+          register:0 | 0 write 2 0; 0 write 1 2; 0 write 3 1; 1 read null 3 | 0 | valid
+          cas-register:1 | 0 cas [1,3] 1; 0 cas [3,2] 2; 1 read null 2 | 2 | ambiguous
+          """)
+  void anInferredCountOrPreviousValueDoesNotConvictAlone(
+      String model, String operations, int code, String verdict) {
+    assertVerdict(check(model, operations), code, verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          semaphore:2 | 0 acquire null 1; 1 acquire null 0; 2 acquire null 0 | 1 | ambiguous
+          semaphore:2 | 0 tryAcquire null 1; 0 tryAcquire null 0; 0 tryAcquire null 0 | 1 | ambiguous
+          semaphore | 0 acquire {"limit":2} 1; 1 acquire {"limit":2} 0; 2 acquire {"limit":2} 0 | 1 | ambiguous
+          semaphore:4 | 0 acquire 3 1; 1 acquire 1 0; 2 acquire 1 0 | 1 | ambiguous
+          semaphore:2 | 0 acquire null 1; 1 acquire null 0 | 0 | valid
+          semaphore:2 | 0 tryAcquire null 1; 1 tryAcquire null 1; 2 tryAcquire null 0 | 0 | valid
+          semaphore:3 | 0 acquire null 1; 1 acquire null 0; 2 acquire null 1; 3 acquire null 1 | 0 | valid
+          mutex | 0 acquire null 0; 1 acquire null 1 | 1 | ambiguous
+          mutex | 0 acquire null 0; 0 acquire null 1 | 0 | valid
+          mutex | 0 tryAcquire null 1; 1 tryAcquire null 0; 0 release null 1 | 0 | valid
+          """)
+  void zeroIsARefusalOnlyIfTheHistoryShowsIt(
+      String model, String operations, int code, String verdict) {
+    assertVerdict(check(model, operations), code, verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          owner-mutex | 0 acquire null {"owner":7} | true
+          owner-mutex | 7 acquire null {"owner":7} | false
+          fenced-lock | 0 acquire null {"token":1,"owner":7} | true
+          fenced-lock | 0 acquire null {"token":1} | false
+          rw-lock | 0 acquire {"mode":"shared"} {"token":1,"mode":"exclusive"} | true
+          semaphore:2 | 0 acquire null {"permits":3} | true
+          semaphore:2 | 0 acquire 2 {"permits":2} | false
+          semaphore:2 | 0 acquire null null; 0 release null {"permits":2} | true
+          """)
+  void aResultThatDescribesAnotherHoldIsNamed(String model, String operations, boolean named) {
+    Said said = check(model, operations);
+    assertVerdict(said, 0, "valid");
+    assertThat(said.text().contains("result was not checked")).as(said.text()).isEqualTo(named);
+  }
+
+  private static void assertVerdict(Said said, int code, String verdict) {
+    assertThat(said.text()).startsWith(verdict);
+    assertThat(said.code()).as(said.text()).isEqualTo(code);
+    if (verdict.equals("ambiguous")) {
+      assertThat(said.text().lines().findFirst().orElseThrow()).contains("--result");
+    }
+  }
+
+  private static Said check(String model, String operations) {
+    StringBuilder events = new StringBuilder();
+    String event = "{\"process\":%s,\"type\":\"%s\",\"f\":\"%s\",\"value\":%s}\n";
+    for (String operation : operations.split("; ", -1)) {
+      String[] words = operation.split(" ", -1);
+      events.append(event.formatted(words[0], "invoke", words[1], words[2]));
+      events.append(event.formatted(words[0], "ok", words[1], words[3]));
+    }
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(output, true, UTF_8);
+    int code =
+        new CheckCommand(new ByteArrayInputStream(events.toString().getBytes(UTF_8)), out, out)
+            .run(("--threads 1 --format jsonl --model " + model + " -").split(" ", -1));
+    return new Said(code, output.toString(UTF_8));
+  }
+}
