@@ -6,12 +6,14 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.spring.HoldfastGuards;
 import io.holdfast.testing.InMemoryHoldfast;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -34,6 +36,7 @@ import org.springframework.core.env.Environment;
 @Import({HoldfastGuards.class, EmbeddedPeerConfiguration.class})
 public class HoldfastAutoConfiguration {
   static final String IN_MEMORY = "in-memory";
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   @Bean
   static StartupWaits holdfastStartupWaits() {
@@ -148,17 +151,35 @@ public class HoldfastAutoConfiguration {
   }
 
   private static void useTlsFiles(ClientBuilder options, HoldfastProperties properties) {
-    String ca = properties.tlsCa();
-    String certificate = properties.tlsCertificate();
-    String key = properties.tlsKey();
-    if (ca != null && certificate != null && key != null) {
+    String ca = Objects.requireNonNullElse(properties.tlsCa(), "");
+    String certificate = Objects.requireNonNullElse(properties.tlsCertificate(), "");
+    String key = Objects.requireNonNullElse(properties.tlsKey(), "");
+    if (!ca.isEmpty() && !certificate.isEmpty() && !key.isEmpty()) {
       options.tlsFiles(Path.of(ca), Path.of(certificate), Path.of(key));
-    } else if (certificate != null || key != null) {
+    } else if (!certificate.isEmpty() || !key.isEmpty()) {
       throw new IllegalArgumentException(
           "a client certificate needs all of holdfast.tls-ca, holdfast.tls-certificate and"
               + " holdfast.tls-key");
-    } else if (ca != null) {
+    } else if (!ca.isEmpty()) {
       options.tlsFiles(Path.of(ca));
+    } else {
+      warnIfBlank("holdfast.tls-ca (HOLDFAST_TLS_CA)", properties.tlsCa());
+      warnIfBlank(
+          "holdfast.tls-certificate (HOLDFAST_TLS_CERTIFICATE)", properties.tlsCertificate());
+      warnIfBlank("holdfast.tls-key (HOLDFAST_TLS_KEY)", properties.tlsKey());
+    }
+  }
+
+  /**
+   * Not an error as in other clients, because applications have always started with such a value.
+   */
+  private static void warnIfBlank(String property, @Nullable String value) {
+    if (value != null) {
+      LOG.log(
+          Level.WARNING,
+          property
+              + " is set but blank, and no CA is named, so the client connects WITHOUT TLS"
+              + " unless a HoldfastClientCustomizer turns it on. Name the file, or unset it");
     }
   }
 

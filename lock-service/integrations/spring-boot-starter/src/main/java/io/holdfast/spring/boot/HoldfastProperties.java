@@ -41,15 +41,15 @@ public record HoldfastProperties(
     @Nullable String tlsCa,
     @Nullable String tlsCertificate,
     @Nullable String tlsKey) {
-  /** An empty value counts as not set, as for the {@code HOLDFAST_*} variables of all clients. */
+  /** An empty value counts as not set. Empty TLS files stay empty, so that they are reported. */
   @ConstructorBinding
   public HoldfastProperties {
     endpoints = endpoints.stream().map(String::strip).filter(it -> !it.isEmpty()).toList();
     bearerToken = stripped(bearerToken);
     bearerTokenFile = stripped(bearerTokenFile);
-    tlsCa = stripped(tlsCa);
-    tlsCertificate = stripped(tlsCertificate);
-    tlsKey = stripped(tlsKey);
+    tlsCa = tlsCa == null ? null : tlsCa.strip();
+    tlsCertificate = tlsCertificate == null ? null : tlsCertificate.strip();
+    tlsKey = tlsKey == null ? null : tlsKey.strip();
   }
 
   /** Without files. */

@@ -13,6 +13,7 @@ import io.holdfast.fixtures.Identity;
 import io.holdfast.fixtures.Waits;
 import io.holdfast.server.embedded.EmbeddedPeer;
 import io.holdfast.spring.HoldfastLock;
+import io.holdfast.spring.LogLines;
 import io.holdfast.spring.WhenBusy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,6 +175,19 @@ class CredentialsTest {
               bundles.updateBundle("client", bundle(trusted));
               awaitAccess(context);
             });
+  }
+
+  @Test
+  void aBlankTlsFileIsReportedByName() {
+    for (String name :
+        new String[] {"holdfast.tls-ca", "holdfast.tls-certificate", "holdfast.tls-key"}) {
+      try (LogLines log = new LogLines()) {
+        application
+            .withPropertyValues("holdfast.endpoints=" + endpoint, name + "= ")
+            .run(context -> assertThat(context).hasNotFailed());
+        assertThat(log.lines()).anyMatch(it -> it.matches("WARNING " + name + " .*WITHOUT TLS.*"));
+      }
+    }
   }
 
   @Test

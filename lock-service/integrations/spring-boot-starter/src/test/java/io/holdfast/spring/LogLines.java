@@ -1,0 +1,34 @@
+package io.holdfast.spring;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/** Collects what the starter logs, as level and message, until it is closed. */
+public final class LogLines extends Handler implements AutoCloseable {
+  private final Logger logger = Logger.getLogger("io.holdfast.spring");
+  private final List<String> lines = new CopyOnWriteArrayList<>();
+
+  public LogLines() {
+    logger.addHandler(this);
+  }
+
+  public List<String> lines() {
+    return lines;
+  }
+
+  @Override
+  public void publish(LogRecord record) {
+    lines.add(record.getLevel() + " " + record.getMessage());
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {
+    logger.removeHandler(this);
+  }
+}
