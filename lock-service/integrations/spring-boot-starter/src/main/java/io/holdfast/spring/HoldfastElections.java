@@ -90,6 +90,10 @@ public final class HoldfastElections implements SmartLifecycle {
     }
   }
 
+  LeaderLookup lookup(String election) {
+    return new LeaderLookup(() -> client.get().reads().lockAsync(election));
+  }
+
   @Override
   public void start() {
     running = true;

@@ -44,6 +44,10 @@ public final class HoldfastSkips {
 
   void add(Method method, Reason reason, Level level, String why) {
     counter(reason).increment();
+    log(method, level, why);
+  }
+
+  static void log(Method method, Level level, String why) {
     LOG.log(
         level,
         () ->

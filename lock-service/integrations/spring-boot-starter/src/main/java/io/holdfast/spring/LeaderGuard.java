@@ -73,9 +73,14 @@ final class LeaderGuard implements Guard<LeaderOnly> {
     this.skips = skips;
   }
 
-  /** A follower skips every call, so only the first of a series is logged above DEBUG. */
+  /**
+   * A follower skips every call, so only the first of a series is logged above DEBUG. Any skip for
+   * which no leader is known is also logged as a warning, without delaying the call.
+   */
   private Consumer<Optional<Hold>> reportSkips(Method method, String election) {
     AtomicBoolean skipping = new AtomicBoolean();
+    HoldfastElections own = elections.get();
+    LeaderLookup lookup = own.lookup(election);
     return hold -> {
       boolean again = skipping.getAndSet(hold.isEmpty());
       if (hold.isEmpty()) {
@@ -84,6 +89,22 @@ final class LeaderGuard implements Guard<LeaderOnly> {
             HoldfastSkips.Reason.NOT_LEADER,
             again ? Level.DEBUG : Level.INFO,
             "this instance is not the leader of election '" + election + "'");
+        if (own.isRunning()) {
+          CompletableFuture<Void> unused =
+              lookup
+                  .doubt()
+                  .thenAccept(
+                      doubt ->
+                          doubt.ifPresent(
+                              why ->
+                                  HoldfastSkips.log(
+                                      method,
+                                      Level.WARNING,
+                                      "no instance is known to lead election '"
+                                          + election
+                                          + "': "
+                                          + why)));
+        }
       }
     };
   }
