@@ -82,7 +82,7 @@ final class FailedHolds {
                   new IllegalStateException(
                       ("the call cannot run: an earlier call failed, and its unfinished work or"
                               + " keepFor keeps lock '%s'. With keepAfterFailure = false, a retry"
-                              + " can run as soon as that work has ended")
+                              + " can run as soon as that work has failed")
                           .formatted(failed.lock),
                       failed.failure);
               if (unknown != null) {

@@ -38,6 +38,13 @@ final class Hold {
   private volatile boolean entered;
   private volatile boolean cancelled;
   private volatile boolean keeps = true;
+
+  /** The method's last run succeeded after the call had failed, and nothing has failed since. */
+  private volatile boolean succeededLate;
+
+  /** The method's last run was rolled back, or a future in its result has failed. */
+  private volatile boolean undone;
+
   private boolean watched;
   private int users = 1;
 
@@ -60,7 +67,7 @@ final class Hold {
 
   /** How long the lock of a part stays taken after the release. */
   Duration keepFor(Part part) {
-    return keeps ? part.keepFor : Duration.ZERO;
+    return keeps || (succeededLate && !undone) ? part.keepFor : Duration.ZERO;
   }
 
   Activity activity() {
@@ -78,6 +85,18 @@ final class Hold {
   /** The call has passed all other advice. */
   void enter() {
     entered = true;
+    succeededLate = false;
+    undone = false;
+  }
+
+  /** If advice had given up on this run, the work is done although the call has failed. */
+  void methodSucceeded() {
+    succeededLate = failed.isDone();
+  }
+
+  /** The work of the last run is void, whatever the method itself reports. */
+  void undone() {
+    undone = true;
   }
 
   Turns turns() {
@@ -99,6 +118,7 @@ final class Hold {
   /** Nothing is kept for a call that other advice rejected. */
   void failed(Throwable thrown) {
     endWithoutSuccess();
+    succeededLate = false;
     failed.complete(thrown);
   }
 
@@ -150,6 +170,11 @@ final class Hold {
 
   boolean isFinished() {
     return finished.isDone();
+  }
+
+  /** Whether the outcome for the caller is settled. */
+  boolean isAnswered() {
+    return finished.isDone() || failed.isDone();
   }
 
   void onReleased(Runnable listener) {

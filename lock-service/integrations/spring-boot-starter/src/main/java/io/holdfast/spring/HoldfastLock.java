@@ -79,7 +79,9 @@ public @interface HoldfastLock {
   /**
    * Whether {@link #keepFor} also applies if the call throws, is cancelled, or is rolled back by
    * its caller's transaction. With false, the lock is kept only after a success, so a retry on any
-   * instance runs. A method with Spring's {@code @Retryable} always behaves as if this were false.
+   * instance runs. A method that succeeds after advice such as a time limit has given up on it
+   * counts as a success. A method with Spring's {@code @Retryable} always behaves as if this were
+   * false.
    */
   boolean keepAfterFailure() default true;
 

@@ -126,7 +126,15 @@ final class LeasedCall {
   /** Runs the action when the futures in a result are complete, as far as they have callbacks. */
   static void afterFuturesIn(@Nullable Object result, Hold hold, Runnable action) {
     CompletableFuture<?> unused =
-        returned(hold).<@Nullable Object>after(result).whenComplete((done, late) -> action.run());
+        returned(hold)
+            .<@Nullable Object>after(result)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    hold.undone();
+                  }
+                  action.run();
+                });
   }
 
   /** A result contains work whose end cannot be observed. */

@@ -123,6 +123,8 @@ final class Step {
   private void end(@Nullable Object result, @Nullable Throwable failure) {
     if (failure != null) {
       failed(Hold.cause(failure));
+    } else if (ofMethod && !method.isReactive()) {
+      hold.methodSucceeded();
     }
     if (ofMethod && method.followsResult() && method.hasOpenResult()) {
       // The call waits for the futures in the result, unless advice has replaced the result.
@@ -137,13 +139,13 @@ final class Step {
   }
 
   private void failed(Throwable failure) {
-    if (!ofMethod) {
+    if (ofMethod) {
+      hold.turns().methodFailed(failure);
+    } else {
       hold.turns().adviceFailed(failure);
-      return;
     }
-    hold.turns().methodFailed(failure);
-    if (hold.isFinished()) {
-      hold.failed(failure); // The caller was answered before.
+    if (hold.isAnswered()) {
+      hold.failed(failure);
     }
   }
 }
