@@ -30,8 +30,11 @@ class Acquirable(Generic[H]):
 
     _holding: Callable[[list[Hold]], H]
 
-    def __init__(self, engine: Callable[[], Engine], terms: Terms, names: Names) -> None:
-        """`terms` lack the names."""
+    def __init__(
+        self, engine: Callable[[], Engine], terms: Terms, names: Names | None = None
+    ) -> None:
+        """Without `names`, those in `terms` apply."""
+        names = names or Names(terms.locks, is_group="locks" in terms.fields)
         self._engine = engine
         self._unnamed = terms
         self._names = names
