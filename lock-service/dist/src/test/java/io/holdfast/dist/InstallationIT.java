@@ -32,12 +32,17 @@ class InstallationIT {
 
   @BeforeAll
   static void install() throws Exception {
-    home = parent.resolve("an installation");
-    ProcessBuilder assemble = new ProcessBuilder("sh", "assemble", home.toString());
-    assemble.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    run(assemble, 0);
+    home = assemble("an installation");
     // As for a user who may not write here; it saves the time that a class archive takes.
     Files.createDirectory(home.resolve("classes.jsa.lock"));
+  }
+
+  private static Path assemble(String name) throws Exception {
+    Path folder = parent.resolve(name);
+    ProcessBuilder assemble = new ProcessBuilder("sh", "assemble", folder.toString());
+    assemble.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    run(assemble, 0);
+    return folder;
   }
 
   @Test
@@ -52,6 +57,8 @@ class InstallationIT {
   @Test
   void theCheckerMapsItsClassesFromAnArchive() throws Exception {
     ProcessBuilder check = holdfast("check", home + "/docs/histories/double-grant.csv");
+    // Java 17 archives no class of a jar that has a space in its path.
+    check.command().set(0, assemble("plain").resolve("bin/holdfast").toString());
     check.environment().put("HOLDFAST_JAVA_OPTS", "-Xlog:class+load");
 
     assertThat(run(check, 1)).contains("LinearizabilityChecker source: shared objects file");
