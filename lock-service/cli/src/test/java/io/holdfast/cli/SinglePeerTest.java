@@ -121,6 +121,31 @@ class SinglePeerTest {
     assertThat(acceptsAnHour(DEPLOYED, "session.ttl-max-inherit=false")).isTrue();
   }
 
+  @Test
+  void aTtlBeyondTheProtocolsRangeIsRefusedWithTheInheritedMaximum() throws Exception {
+    tokenFrom("data", "session.ttl-max-millis=600000");
+
+    try (HoldfastServer peer = HoldfastServer.start(config(DEPLOYED, "data"))) {
+      admin.openSession(Duration.ofMinutes(1), "after the replay");
+      assertThatThrownBy(() -> admin.openSession(Duration.ofHours(25), "test"))
+          .hasMessageContaining("from 1000 to 600000");
+    }
+  }
+
+  @Test
+  void aMinimumTtlAboveTheInheritedMaximumIsCappedAndOtherLimitsStillChange() throws Exception {
+    tokenFrom("data", "session.ttl-max-millis=600000");
+
+    Config changed = config(DEPLOYED, "data", "session.ttl-min-millis=900000", "limit.sessions=1");
+    try (HoldfastServer peer = HoldfastServer.start(changed)) {
+      admin.openSession(Duration.ofMinutes(10), "the only one");
+      assertThatThrownBy(() -> admin.openSession(Duration.ofMinutes(10), "one too many"))
+          .hasMessageContaining("sessions");
+      assertThatThrownBy(() -> admin.openSession(Duration.ofMinutes(1), "too short"))
+          .hasMessageContaining("from 600000 to 600000");
+    }
+  }
+
   private boolean acceptsAnHour(Map<String, String> environment, String... settings)
       throws Exception {
     try (HoldfastServer peer = HoldfastServer.start(config(environment, "data", settings))) {

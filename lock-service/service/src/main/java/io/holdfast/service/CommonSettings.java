@@ -6,6 +6,8 @@ import io.holdfast.locks.CommandCodec;
 import io.holdfast.locks.Limit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What must be the same on all members: the feature level, and the limits of the leader's
@@ -63,9 +65,7 @@ final class CommonSettings {
   /** If this proposal is lost, the next leader repeats it. */
   private void putLimitsInForce() {
     List<Command.Setting> changed = new ArrayList<>();
-    context
-        .settings()
-        .limits()
+    wantedLimits()
         .forEach(
             (limit, value) -> {
               Command.Setting setting = new Command.Setting(limit, value);
@@ -79,5 +79,17 @@ final class CommonSettings {
     if (!changed.isEmpty()) {
       proposer.propose(new Command.Configure(changed), failure -> {});
     }
+  }
+
+  /**
+   * The configured limits, with the minimum TTL capped at the maximum, which may be the cluster's
+   * own. The state machine would otherwise reject the other changes along with it.
+   */
+  private Map<Limit, Long> wantedLimits() {
+    Map<Limit, Long> wanted = new TreeMap<>(context.settings().limits());
+    long inherited = context.machine().limits().get(Limit.TTL_CEILING_MILLIS);
+    long ceiling = wanted.getOrDefault(Limit.TTL_CEILING_MILLIS, inherited);
+    wanted.computeIfPresent(Limit.TTL_FLOOR_MILLIS, (limit, floor) -> Math.min(floor, ceiling));
+    return wanted;
   }
 }

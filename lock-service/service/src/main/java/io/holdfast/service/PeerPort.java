@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.RequestMessage;
+import io.holdfast.locks.LimitsInForce;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -54,6 +55,11 @@ public interface PeerPort {
   /** The number of locks in this peer's state, including free ones. */
   default long lockCount() {
     return 0;
+  }
+
+  /** The cluster's limits as far as this peer has applied them, whatever it is configured with. */
+  default LimitsInForce limits() {
+    return LimitsInForce.DEFAULTS;
   }
 
   /** What happened in each minute of the last hour, the newest last. */

@@ -10,6 +10,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.LimitsInForce;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.SessionView;
@@ -67,6 +68,7 @@ public final class PeerService implements EventLoop {
   private long measuredNanos;
   private volatile PeerState state = PeerState.STARTING;
   private volatile List<String> clientAddresses = List.of();
+  private volatile LimitsInForce limits = LimitsInForce.DEFAULTS;
   private final RecentMinutes recent = new RecentMinutes();
 
   /**
@@ -117,6 +119,11 @@ public final class PeerService implements EventLoop {
   /** The identity of the cluster; empty while this peer does not know it. Any thread. */
   public Optional<String> clusterIdentity() {
     return Optional.ofNullable(ClusterView.identity(toldFounding));
+  }
+
+  /** The cluster's limits, as far as this peer has applied them. Any thread. */
+  public LimitsInForce limits() {
+    return limits;
   }
 
   /** What happened in each minute of the last hour, the newest last. Any thread. */
@@ -337,6 +344,7 @@ public final class PeerService implements EventLoop {
 
   private void endTurn() {
     context.clearNodeAsked();
+    limits = context.machine().limits();
     tellLeader();
     calls.endTurn();
     turns.endTurn(context.node().isTurnLong(), context.nowNanos());

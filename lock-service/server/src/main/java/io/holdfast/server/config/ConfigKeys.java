@@ -232,7 +232,7 @@ public final class ConfigKeys {
           false,
           "If `session.ttl-max-millis` is not set, keep the maximum that the cluster last had,"
               + " instead of returning to the default. For files that serve both new and existing"
-              + " clusters.");
+              + " clusters. That maximum also caps `session.ttl-min-millis`.");
   public static final ConfigKey<Boolean> SESSION_OWNER_AS_WAITER =
       defaulted(
           "session.owner-as-waiter",

@@ -3,6 +3,8 @@ package io.holdfast.server.gateway;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.locks.Limit;
+import io.holdfast.locks.LimitsInForce;
 import io.holdfast.service.PeerPort;
 
 /** What all event loops of one gateway share. Everything in it may be used by any thread. */
@@ -34,16 +36,19 @@ record GatewayParts(
    * TTL, so its error is given the range of this cluster, which a corrected request has to meet.
    */
   Reply.Failed undecodable(Reply.Failed failure) {
-    GatewaySettings.Cluster cluster = settings.cluster();
     if (!"ttlMillis".equals(failure.field())) {
       return failure;
     }
+    LimitsInForce limits = peer.limits();
     String message =
         failure
             .message()
             .replace(
                 "from " + Limits.TTL_MILLIS_MIN + " to " + Limits.TTL_MILLIS_MAX,
-                "from " + cluster.ttlMillisMin() + " to " + cluster.ttlMillisMax());
+                "from "
+                    + limits.get(Limit.TTL_FLOOR_MILLIS)
+                    + " to "
+                    + limits.get(Limit.TTL_CEILING_MILLIS));
     return Reply.Failed.of(failure.error(), "ttlMillis", failure.value(), message);
   }
 

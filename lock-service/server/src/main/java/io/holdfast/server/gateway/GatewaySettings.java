@@ -23,10 +23,7 @@ public record GatewaySettings(
     Bounds bounds,
     Optional<Tls> tls,
     Gatekeeper gatekeeper,
-    Cluster cluster) {
-
-  /** What clients are told about the cluster: its name, and the range of a session's TTL. */
-  public record Cluster(String name, long ttlMillisMin, long ttlMillisMax) {}
+    String clusterName) {
 
   /** What clients may make the peer keep besides the state, if nothing else is configured. */
   private static final int PART_OF_HEAP = 16;
@@ -82,10 +79,7 @@ public record GatewaySettings(
         bounds(config),
         tls(config),
         gatekeeper,
-        new Cluster(
-            config.get(ConfigKeys.CLUSTER_ID),
-            config.get(ConfigKeys.SESSION_TTL_MIN_MILLIS),
-            config.get(ConfigKeys.SESSION_TTL_MAX_MILLIS)));
+        config.get(ConfigKeys.CLUSTER_ID));
   }
 
   private static Timeouts timeouts(Config config) {

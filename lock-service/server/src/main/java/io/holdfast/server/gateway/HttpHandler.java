@@ -254,7 +254,7 @@ final class HttpHandler {
       call.end(
           200,
           StatusPages.JSON,
-          JsonBody.cluster(state, parts.settings().cluster().name(), parts.peer().lockCount()));
+          JsonBody.cluster(state, parts.settings().clusterName(), parts.peer().lockCount()));
     } else {
       call.end(reply);
     }

@@ -2,6 +2,8 @@ package io.holdfast.server.peer;
 
 import io.holdfast.api.RequestMessage;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.Limit;
+import io.holdfast.locks.LimitsInForce;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.core.RaftCore;
@@ -28,6 +30,7 @@ import io.holdfast.service.TimeHistogram;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -240,6 +243,11 @@ public final class Peer implements PeerPort, AutoCloseable {
   }
 
   @Override
+  public LimitsInForce limits() {
+    return service.limits();
+  }
+
+  @Override
   public List<Minute> recentMinutes() {
     return service.recentMinutes();
   }
@@ -332,8 +340,15 @@ public final class Peer implements PeerPort, AutoCloseable {
   private final class GuardedLoop implements EventLoop {
     private final Consumer<Throwable> onFailure;
 
+    /** The configured minimum TTL, if the maximum is inherited and no warning was logged; or 0. */
+    private long uncheckedTtlMillisMin;
+
     private GuardedLoop(Consumer<Throwable> onFailure) {
       this.onFailure = onFailure;
+      Map<Limit, Long> configured = settings.service().limits();
+      if (!configured.containsKey(Limit.TTL_CEILING_MILLIS)) {
+        uncheckedTtlMillisMin = configured.getOrDefault(Limit.TTL_FLOOR_MILLIS, 0L);
+      }
     }
 
     @Override
@@ -347,12 +362,25 @@ public final class Peer implements PeerPort, AutoCloseable {
         if (rollout.isDue(nowNanos)) {
           rollout.look(nowNanos, viewIfReady());
         }
+        noteCappedTtl();
         noteLongTurn(System.nanoTime() - nowNanos);
         if (service.isReadyToExit()) {
           settled.countDown();
         }
       } catch (RuntimeException | Error broken) {
         fail(broken);
+      }
+    }
+
+    private void noteCappedTtl() {
+      long maximum = limits().get(Limit.TTL_CEILING_MILLIS);
+      if (uncheckedTtlMillisMin > maximum && state().ready()) {
+        LOG.warn(
+            "session.ttl-min-millis is {}, but the cluster's maximum TTL is {} ms, which is used as"
+                + " the minimum too. Next step: lower that key, or set session.ttl-max-millis",
+            uncheckedTtlMillisMin,
+            maximum);
+        uncheckedTtlMillisMin = 0;
       }
     }
 

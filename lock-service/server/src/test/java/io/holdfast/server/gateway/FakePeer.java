@@ -21,6 +21,8 @@ import io.holdfast.api.RequestMessage;
 import io.holdfast.api.ServerLimits;
 import io.holdfast.api.SessionRow;
 import io.holdfast.api.Waiter;
+import io.holdfast.locks.Limit;
+import io.holdfast.locks.LimitsInForce;
 import io.holdfast.service.BackupSink;
 import io.holdfast.service.ClientChannel;
 import io.holdfast.service.Minute;
@@ -215,6 +217,11 @@ final class FakePeer implements PeerPort, AutoCloseable {
   @Override
   public List<String> clientAddresses() {
     return List.of("127.0.0.1:7071", "unknown\r\nx: y:1");
+  }
+
+  @Override
+  public LimitsInForce limits() {
+    return LimitsInForce.DEFAULTS.with(Limit.TTL_CEILING_MILLIS, 60_000);
   }
 
   @Override

@@ -78,7 +78,7 @@ final class GatewayHarness implements AutoCloseable {
               sharePercent),
           tls,
           new Gatekeeper(principals),
-          new GatewaySettings.Cluster("orders", 1_000, 60_000));
+          "orders");
     }
   }
 
