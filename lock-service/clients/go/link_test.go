@@ -13,6 +13,13 @@ import (
 	"time"
 )
 
+// awaitMembers waits until the client has learned another address, which it does in the background.
+func (s script) awaitMembers() {
+	for timeout := time.Now().Add(testTimeout); len(s.client.link.addressesExcept(s.address)) == 0; runtime.Gosched() {
+		equal(s.t, time.Now().Before(timeout), true)
+	}
+}
+
 // named makes the client reach its peer by a name, which lookUp resolves.
 func (s script) named(host string, lookUp func(context.Context, string) ([]string, error)) (port string) {
 	_, port, _ = net.SplitHostPort(s.address)
@@ -99,15 +106,54 @@ func TestStaleMemberAddressesDoNotOutlastALeaseWithTheDefaultTTL(t *testing.T) {
 		s.set(func() { s.members = append(s.members, fields{"peer": stale, "clientAddress": stale}) })
 	}
 	lease := s.lease("a", 1)
-	for timeout := time.Now().Add(testTimeout); len(s.client.link.addressesExcept(s.address)) == 0; runtime.Gosched() {
-		equal(t, time.Now().Before(timeout), true) // The members are learned in the background.
-	}
+	s.awaitMembers()
 	s.takeOver("hello", "attach")
 	s.disconnect()
 	s.expect("hello").refuse("unavailable")
 	s.takeOver("attach")
 	s.expect("attach")
 	must(t, lease.Context().Err())
+}
+
+func TestAnotherPeerAtTheAddressOfTheLeaderIsNotUsed(t *testing.T) {
+	for name, it := range map[string]struct{ cluster, leader string }{
+		"a follower":                    {"one", "p2"},
+		"the leader of another cluster": {"two", "p3"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, other := newScript(t), newScriptedPeer(t)
+			other.set(func() { other.name, other.cluster, other.leader = "p3", it.cluster, fields{"peer": it.leader} })
+			lease := s.lease("a", 1)
+			s.client.link.follow(other.address)
+			s.lease("b", 2)
+			other.set(func() { equal(t, len(other.seen), 1) }) // the hello
+			must(t, lease.Context().Err())
+		})
+	}
+}
+
+func TestAnotherPeerAtTheAddressOfAMemberGetsTheSessionOnlyInTheSameCluster(t *testing.T) {
+	for _, cluster := range []string{"one", "two"} {
+		t.Run(cluster, func(t *testing.T) {
+			s, other := newScript(t), newScriptedPeer(t)
+			s.set(func() { s.members = []fields{{"peer": "p2", "clientAddress": other.address}} })
+			other.takeOver("hello", "attach")
+			lease := s.lease("a", 1)
+			s.awaitMembers()
+			s.takeOver("hello")
+			s.disconnect()
+			hello := s.expect("hello")
+			s.takeOver("attach")
+			hello.refuse("unavailable")
+			other.expect("hello").answer(fields{"peer": "p3", "cluster": cluster, "limits": fields{"requestsInFlightMax": 99}})
+			if cluster == "one" {
+				other.expect("attach")
+			} else {
+				s.expect("attach")
+			}
+			must(t, lease.Context().Err())
+		})
+	}
 }
 
 func TestANameIsLookedUpAgainWhenItsAddressStopsResponding(t *testing.T) {
@@ -147,9 +193,7 @@ func TestASilentLeaderIsLeftWhenAnotherPeerNamesTheNext(t *testing.T) {
 	next.set(func() { next.name, next.leader, next.manual = "p2", newLeader, []string{"hello"} })
 	s.set(func() { s.members = []fields{oldLeader, newLeader} })
 	lease := s.lease("a", 1)
-	for timeout := time.Now().Add(testTimeout); len(s.client.link.addressesExcept(s.address)) == 0; runtime.Gosched() {
-		equal(t, time.Now().Before(timeout), true) // The members are learned in the background.
-	}
+	s.awaitMembers()
 	s.takeOver("cluster")
 	acquiring := s.start(background, "b")
 	unanswered := await(t, s.requests)

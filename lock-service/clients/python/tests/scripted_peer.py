@@ -54,6 +54,9 @@ class ScriptedPeer:
     def event(self, kind, **fields):
         self._send(self._socket, [{"event": kind, "session": SESSION, **fields}])
 
+    def is_connected(self):
+        return self._socket.fileno() >= 0
+
     def disconnect(self):
         self._socket.shutdown(socket.SHUT_RDWR)
 

@@ -75,6 +75,56 @@ class StaleMembersTest(ScriptedTest):
         self.assertTrue(lease.is_valid())
 
 
+class ReassignedAddressTest(ScriptedTest):
+    """The leader's or a member's address now belongs to another peer."""
+
+    def setUp(self):
+        super().setUp()
+        self.other = ScriptedPeer()
+        self.addCleanup(self.other.close)
+        self.other.name = "p3"
+        self.old_owner = {"peer": "p2", "clientAddress": self.other.address}
+
+    def assert_stays_after_a_hint(self):
+        lease = self.lease()
+        self.peer.event("leader", leader=self.old_owner)
+        eventually(lambda: self.other.seen and not self.other.is_connected())
+        self.lease("b")
+        self.assertEqual([it["op"] for it in self.other.seen], ["hello"])
+        self.assertTrue(lease.is_valid())
+
+    def test_a_follower_at_the_address_of_the_leader_gets_only_a_hello(self):
+        self.other.leader = self.old_owner
+        self.assert_stays_after_a_hint()
+
+    def test_the_leader_of_another_cluster_at_that_address_gets_only_a_hello(self):
+        self.other.cluster, self.other.leader = "two", {**self.old_owner, "peer": "p3"}
+        self.assert_stays_after_a_hint()
+
+    def fail_over(self):
+        """The configured peer refuses one connection, so the client tries the member's address."""
+        self.peer.members = [self.old_owner]
+        lease = self.lease()
+        self.peer.manual = {"hello"}
+        self.peer.disconnect()
+        hello = self.peer.expect("hello")
+        self.peer.manual = set()
+        self.peer.refuse(hello, "unavailable", retry=True)
+        return lease
+
+    def test_the_session_moves_to_another_member_at_the_address_of_a_member(self):
+        lease = self.fail_over()
+        eventually(lambda: any(it["op"] == "attach" for it in self.other.seen))
+        self.assertTrue(lease.is_valid())
+
+    def test_another_cluster_at_the_address_of_a_member_costs_no_lease(self):
+        self.other.cluster = "two"
+        lease = self.fail_over()
+        eventually(lambda: len(self.seen("attach")) == 2)
+        self.assertEqual({it["op"] for it in self.other.seen}, {"hello"})
+        self.assertTrue(lease.is_valid())
+
+
 class SilentLeaderTest(ScriptedTest):
     def test_the_client_moves_when_another_peer_names_the_next_leader(self):
         other = ScriptedPeer()
