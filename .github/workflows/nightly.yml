@@ -260,6 +260,25 @@ jobs:
           sudo apt-get install -y -qq --no-install-recommends lintian
           lintian --fail-on error,warning lock-service/dist/target/holdfast_*.deb
       - run: lock-service/dist/try-install
+  compose:
+    name: the Compose file under faults, and its recovery procedures
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - run: docker/try-compose
+      - name: Keep the report
+        if: always()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: compose
+          path: chaos-runs
+          retention-days: 30
   mutate:
     name: mutants of the day's changes, against the simulator
     runs-on: ubuntu-24.04
