@@ -28,7 +28,8 @@ class CommandsTest {
   private static List<String> commandsOf(Page page) {
     List<String> commands = new ArrayList<>();
     for (String block : page.codeBlocks()) {
-      IN_A_BLOCK.matcher(block).results().forEach(found -> commands.add(found.group(1)));
+      String joined = block.replace("\\\n", " ");
+      IN_A_BLOCK.matcher(joined).results().forEach(found -> commands.add(found.group(1)));
     }
     IN_A_SENTENCE.matcher(page.prose()).results().forEach(found -> commands.add(found.group(1)));
     return commands;

@@ -33,7 +33,8 @@ record Page(Path file, String text) {
             "docs/generated",
             "docs/integrations",
             "docs/proofs",
-            "docs/spec")) {
+            "docs/spec",
+            "docs/tutorials")) {
       try (Stream<Path> files = Files.list(ROOT.resolve(folder))) {
         files
             .filter(file -> file.toString().endsWith(".md"))
