@@ -33,7 +33,8 @@ import picocli.CommandLine.Spec;
       "Every system runs three members and one client process on this machine, with the same"
           + " JVM, heap limit and collector. Each round loads one system at a time while the others idle. A client is"
           + " a thread that acquires and releases a lock in a loop. Overlapping grants fail the"
-          + " run.",
+          + " run. The parts 'cold-arrivals', 'arrivals' and 'restart' instead make acquires due at"
+          + " a fixed rate, and measure each from its due time.",
       "",
       "Exit codes: 0 done, 1 a system failed or granted a lock twice, 2 usage,"
           + " 3 slower than the baseline.",
@@ -41,11 +42,15 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  holdfast compare --systems holdfast,zookeeper --rounds 3",
       "  holdfast compare --columns 64x64 --seconds 5 --failovers 5",
+      "  holdfast compare --systems holdfast,etcd --parts arrivals,failover,restart",
       "  holdfast compare --systems holdfast --baseline ../last-release --rounds 9",
       "  holdfast compare --full --out results"
     })
 public final class CompareCommand implements Callable<Integer> {
   private static final int EXIT_SLOWER = 3;
+  private static final int KILLS = 30;
+  private static final int STOPS = Statistics.SAMPLES_MIN;
+  private static final int RESTARTS = Statistics.SAMPLES_MIN;
 
   /** Folder of the other systems' modules; the launcher knows it. */
   private final Path rivals =
@@ -126,17 +131,44 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--starts",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Starts for each load in the part 'cold' (default: ${DEFAULT-VALUE}).")
+      description =
+          "New clusters for each load of 'cold' and 'cold-arrivals' (default: ${DEFAULT-VALUE}).")
   private int starts;
 
-  @Option(
-      names = "--failovers",
-      paramLabel = "N",
-      description = {
-        "Trials with a killed leader, and as many with a stopped one, for each system",
-        "(default: 3 if --full or --parts asks for them, otherwise 0)."
-      })
+  @Option(names = "--failovers", paramLabel = "N", description = "Sets both --kills and --stops.")
   private @Nullable Integer failOvers;
+
+  @Option(
+      names = "--kills",
+      paramLabel = "N",
+      description = "Failovers after SIGKILL of the leader (default: " + KILLS + ").")
+  private @Nullable Integer kills;
+
+  @Option(
+      names = "--stops",
+      paramLabel = "N",
+      description = "Failovers after SIGSTOP of the leader (default: " + STOPS + ").")
+  private @Nullable Integer stops;
+
+  @Option(
+      names = "--restarts",
+      paramLabel = "N",
+      description = "Graceful rolling restarts (default: " + RESTARTS + ").")
+  private @Nullable Integer restarts;
+
+  @Option(
+      names = "--arrivals",
+      paramLabel = "N",
+      split = ",",
+      description = "Acquires per second on a warm cluster (default: 100,1000).")
+  private @Nullable List<String> arrivals;
+
+  @Option(
+      names = "--cold-arrivals",
+      paramLabel = "N",
+      split = ",",
+      description = "Acquires per second on a new cluster (default: 20).")
+  private @Nullable List<String> coldArrivals;
 
   @Option(
       names = "--extra-seconds",
@@ -152,7 +184,8 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "PART",
       split = ",",
       description = {
-        "What to measure (default: throughput, cold with --baseline, failover with --failovers).",
+        "What to measure (default: throughput, and the arrivals, failovers and restarts whose"
+            + " options are given; with --baseline, all of these and cold).",
         "Known: ${sys:holdfast.parts}."
       })
   private @Nullable List<String> parts;
@@ -256,36 +289,65 @@ public final class CompareCommand implements Callable<Integer> {
     return report.losses().isEmpty() ? 0 : EXIT_SLOWER;
   }
 
-  private Plan plan() {
+  Plan plan() {
     if (full && parts != null) {
       throw new ParameterException(spec.commandLine(), "--full and --parts are mutually exclusive");
     }
-    Set<Part> chosen =
-        full ? EnumSet.allOf(Part.class) : EnumSet.of(Part.THROUGHPUT, Part.FAILOVER);
-    if (baseline != null) {
-      chosen.add(Part.COLD);
-    }
-    if (parts != null) {
-      chosen.clear();
-      chosen.addAll(parsed(parts, Part::parse, "--parts"));
-    }
-    int trials = Objects.requireNonNullElse(failOvers, full || parts != null ? 3 : 0);
     int extra = Objects.requireNonNullElse(extraSeconds, 2 * seconds);
     requireAtLeast(1, "--rounds", rounds);
     requireAtLeast(0, "--starts", starts);
+    requireAtLeast(0, "--failovers", Objects.requireNonNullElse(failOvers, 0));
     requireAtLeast(1, "--seconds", seconds);
     requireAtLeast(0, "--extra-seconds", extra);
     clients.forEach(count -> requireAtLeast(1, "--clients", count));
     heldLocks.forEach(count -> requireAtLeast(1, "--held-locks", count));
     return new Plan(
-        chosen,
+        chosenParts(),
         parsed(columns, Load.Pairs::parse, "--columns"),
         parsed(inFlight, Load.Commands::parse, "--in-flight"),
         clients,
         heldLocks.stream().distinct().sorted().toList(),
-        starts,
-        trials,
+        parsed(
+            orDefault(arrivals, List.of("100", "1000"), List.of()), Load::arrivals, "--arrivals"),
+        parsed(
+            orDefault(coldArrivals, List.of("20"), List.of()),
+            Load::coldArrivals,
+            "--cold-arrivals"),
+        new Plan.Trials(
+            starts,
+            trials("--kills", kills != null ? kills : failOvers, KILLS),
+            trials("--stops", stops != null ? stops : failOvers, STOPS),
+            trials("--restarts", restarts, RESTARTS)),
         new Plan.Timing(rounds, seconds, extra, warmUp, firstWarmUp, firstWarmUpMax));
+  }
+
+  private Set<Part> chosenParts() {
+    if (full) {
+      return EnumSet.allOf(Part.class);
+    }
+    Set<Part> chosen = EnumSet.noneOf(Part.class);
+    if (parts != null) {
+      chosen.addAll(parsed(parts, Part::parse, "--parts"));
+      return chosen;
+    }
+    chosen.addAll(
+        List.of(Part.COLD_ARRIVALS, Part.THROUGHPUT, Part.ARRIVALS, Part.FAILOVER, Part.RESTART));
+    if (baseline != null) {
+      chosen.add(Part.COLD);
+    }
+    return chosen;
+  }
+
+  /** Without --full, --parts or --baseline, an optional part runs only if its option is given. */
+  private <T> T orDefault(@Nullable T given, T standard, T nothing) {
+    return Objects.requireNonNullElse(
+        given, full || parts != null || baseline != null ? standard : nothing);
+  }
+
+  private int trials(String option, @Nullable Integer given, int standard) {
+    int trials = orDefault(given, standard, 0);
+    requireAtLeast(0, option, trials);
+    return trials;
   }
 
   /** One system after the other, so that none disturbs another. */

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * @param work what it is loaded with
  * @param durability where an acknowledged lock is stored
  * @param factory class name of its {@code LockSystem.Factory} or {@code RaftMember.Factory}
- * @param failsOver whether its leader is killed to measure the time without a grant
+ * @param failsOver whether its members are killed and restarted to measure the outage
  */
 record Contender(
     String id,
@@ -117,13 +117,16 @@ record Contender(
   static final Contender FIVE_PEERS = HOLDFAST.variant("5-peers", "5 peers", "FivePeers");
   static final Contender LARGE = HOLDFAST.variant("large", "large heap", "Large");
 
+  static final Contender DELAYED_BASELINE =
+      BASELINE.variant("delay", "default gather-micros", "Delayed");
+
   /** With a delay between peers; the default settings come first. */
   static final List<Contender> DELAYED =
       List.of(
           HOLDFAST.variant("delay", "default gather-micros", "Delayed"),
           HOLDFAST.variant("delay-gather-0", "gather-micros 0", "DelayedWithoutGathering"),
           HOLDFAST.variant("delay-gather-3000", "gather-micros 3000", "DelayedWithLongGathering"),
-          BASELINE.variant("delay", "default gather-micros", "Delayed"));
+          DELAYED_BASELINE);
 
   static final List<Contender> SHORT_TIMEOUTS =
       Stream.of("zookeeper", "etcd")
@@ -135,6 +138,11 @@ record Contender(
     return Stream.of(ALL, SHORT_TIMEOUTS, List.of(BASELINE, FIVE_PEERS, LARGE), DELAYED)
         .flatMap(List::stream)
         .toList();
+  }
+
+  /** Leaves out the baseline and its variants, which only their own section of a report shows. */
+  static List<Contender> withoutBaseline(List<Contender> contenders) {
+    return contenders.stream().filter(it -> !it.isOf(BASELINE)).toList();
   }
 
   /** The same system, started by another factory of the same class. */

@@ -25,6 +25,24 @@ sealed interface Load permits Load.Pairs, Load.Commands, Load.Named {
     return new Named(load + "-cold", load.title() + ", first " + COLD_SECONDS + " s", load.order());
   }
 
+  /** Acquires that are due at a fixed rate, on a warm cluster. */
+  static Load arrivals(String perSecond) {
+    return arrivals(perSecond, "", "warm");
+  }
+
+  /** Acquires that are due at a fixed rate, as the first load of a cluster. */
+  static Load coldArrivals(String perSecond) {
+    return arrivals(perSecond, "-cold", "new cluster");
+  }
+
+  private static Load arrivals(String text, String suffix, String state) {
+    int perSecond = count(text, text);
+    String id = "arrivals-" + perSecond + suffix;
+    Line order =
+        Line.of("arrivals").with("perSecond", perSecond).with("lock", "compare/" + id + "/");
+    return new Named(id, Table.whole(perSecond) + " acquires/s, " + state, order);
+  }
+
   private static Load handOver(String id, String title, boolean recall) {
     Line order = Line.of("handover").with("recall", recall).with("lock", "compare/" + id + "/");
     return new Named(id, title, order);

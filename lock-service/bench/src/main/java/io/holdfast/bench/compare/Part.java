@@ -7,11 +7,14 @@ import java.util.stream.Collectors;
 /** The parts of a comparison, in the order in which they run. */
 enum Part {
   COLD,
+  COLD_ARRIVALS,
   THROUGHPUT,
+  ARRIVALS,
   CACHED,
   CLIENTS,
   PEERS,
   FAILOVER,
+  RESTART,
   TIMEOUTS,
   DELAY,
   HELD_LOCKS;

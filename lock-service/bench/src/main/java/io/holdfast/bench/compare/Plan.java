@@ -2,14 +2,15 @@ package io.holdfast.bench.compare;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What a comparison measures.
  *
  * @param clients the points of the curves over the number of clients
  * @param heldLocks the points of the curve over the number of held locks, ascending
- * @param starts of each build for each load in the part {@code cold}
- * @param failOvers trials for each system and signal
+ * @param arrivals the arrival rates for a warm cluster
+ * @param coldArrivals the arrival rates for a new cluster
  */
 record Plan(
     Set<Part> parts,
@@ -17,9 +18,27 @@ record Plan(
     List<Load> commands,
     List<Integer> clients,
     List<Integer> heldLocks,
-    int starts,
-    int failOvers,
+    List<Load> arrivals,
+    List<Load> coldArrivals,
+    Trials trials,
     Timing timing) {
+
+  /**
+   * How often each system is started or disturbed.
+   *
+   * @param starts for each load on a new cluster
+   * @param kills of the leader with SIGKILL
+   * @param stops of the leader with SIGSTOP
+   * @param restarts graceful rolling restarts
+   */
+  record Trials(int starts, int kills, int stops, int restarts) {
+    int of(Signal signal) {
+      return switch (signal) {
+        case KILL -> kills;
+        case STOP -> stops;
+      };
+    }
+  }
 
   /**
    * The same for every system.
@@ -39,5 +58,18 @@ record Plan(
       case PAIRS -> pairs;
       case COMMANDS -> commands;
     };
+  }
+
+  /** The loads of the plan, then those that are measured right after a start. */
+  List<Load> loadsWithCold(Contender.Work work) {
+    Stream<Load> cold =
+        Stream.concat(loads(work).stream(), Stream.of(work.warmUpLoads().get(0)))
+            .distinct()
+            .map(Load::cold);
+    return Stream.concat(loads(work).stream(), cold).toList();
+  }
+
+  List<Load> allArrivals() {
+    return Stream.concat(coldArrivals.stream(), arrivals.stream()).toList();
   }
 }

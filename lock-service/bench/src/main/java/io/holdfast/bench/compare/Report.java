@@ -3,6 +3,7 @@ package io.holdfast.bench.compare;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.bench.worker.Measured;
+import io.holdfast.bench.worker.RollingRestart;
 import io.holdfast.cli.http.HttpApi;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Results as text, Markdown and JSON. */
 record Report(
@@ -18,7 +20,12 @@ record Report(
     StringBuilder text = new StringBuilder(machine + "\n" + command + "\n");
     tables().all().forEach(table -> text.append('\n').append(table.text()));
     tables().curves().forEach(curves -> text.append('\n').append(curves.table().text()));
-    notes().forEach(note -> text.append(note).append('\n'));
+    notes(/* ofBaseline= */ false).forEach(note -> text.append(note).append('\n'));
+    if (contenders.contains(Contender.BASELINE)) {
+      text.append('\n').append(Baseline.TITLE).append('\n').append(baseline().introduction());
+      text.append('\n').append(baseline().table().text());
+      baselineNotes().forEach(note -> text.append(note).append('\n'));
+    }
     return text.toString();
   }
 
@@ -54,52 +61,77 @@ record Report(
         text.append("\n![" + curves.title() + "](" + curves.fileName() + ")\n");
       }
     }
-    List<String> notes = notes();
-    text.append(notes.isEmpty() ? "" : "\n");
-    notes.forEach(note -> text.append("- ").append(note).append('\n'));
+    text.append(bullets(notes(/* ofBaseline= */ false)));
+    if (contenders.contains(Contender.BASELINE)) {
+      text.append("\n## ").append(Baseline.TITLE).append("\n\n").append(baseline().introduction());
+      text.append('\n').append(baseline().table().markdown()).append(bullets(baselineNotes()));
+    }
     return text.toString();
+  }
+
+  private static String bullets(List<String> notes) {
+    return notes.isEmpty() ? "" : "\n- " + String.join("\n- ", notes) + "\n";
   }
 
   private Tables tables() {
     return new Tables(results, contenders, plan);
   }
 
-  private List<String> notes() {
+  private Baseline baseline() {
+    return new Baseline(results, plan);
+  }
+
+  /** What went wrong, either with the baseline or with all other systems. */
+  private List<String> notes(boolean ofBaseline) {
     List<String> notes = new ArrayList<>();
-    results.failures().forEach((system, why) -> notes.add(system + ": " + why));
+    List<String> baselines =
+        List.of(Contender.BASELINE.title(), Contender.DELAYED_BASELINE.title());
+    results.failures().entrySet().stream()
+        .filter(failure -> baselines.contains(failure.getKey()) == ofBaseline)
+        .forEach(failure -> notes.add(failure.getKey() + ": " + failure.getValue()));
     for (Contender contender : Contender.withVariants()) {
-      for (String column : results.columns(contender.id())) {
-        results
-            .total(contender.id(), column)
-            .flatMap(Report::complaint)
-            .ifPresent(
-                it -> notes.add(contender.title() + ", " + title(contender, column) + ": " + it));
+      if (contender.isOf(Contender.BASELINE) == ofBaseline) {
+        complaints(contender).forEach(it -> notes.add(contender.title() + ", " + it));
       }
     }
-    if (contenders.contains(Contender.BASELINE)) {
-      String needs = "A loss against the baseline needs at least " + Results.TELLING_ROUNDS_MIN;
-      if (plan.timing().rounds() < Results.TELLING_ROUNDS_MIN) {
-        notes.add(needs + " rounds to show in a warm load");
-      }
-      if (plan.starts() < Results.TELLING_ROUNDS_MIN) {
-        notes.add(needs + " starts to show in a cold load");
-      }
-    }
-    losses().forEach(load -> notes.add("Holdfast is slower than the baseline: " + load.title()));
     return notes;
   }
 
-  /** The loads under which Holdfast is slower than the baseline, beyond the noise. */
-  List<Load> losses() {
-    return tables().loads(Contender.Work.PAIRS).stream()
-        .filter(
-            load ->
-                results.isSlower(Contender.HOLDFAST.id(), Contender.BASELINE.id(), load.toString()))
+  private List<String> complaints(Contender contender) {
+    List<String> complaints = new ArrayList<>();
+    for (String column : results.columns(contender.id())) {
+      results
+          .total(contender.id(), column)
+          .flatMap(Report::complaint)
+          .ifPresent(it -> complaints.add(title(contender, column) + ": " + it));
+    }
+    results.restarts(contender.id()).stream()
+        .map(RollingRestart::firstError)
+        .filter(error -> !error.isEmpty())
+        .findFirst()
+        .ifPresent(error -> complaints.add("rolling restart, the first error: " + error));
+    return complaints;
+  }
+
+  private List<String> baselineNotes() {
+    List<String> notes = notes(/* ofBaseline= */ true);
+    WarmUp warmUp = results.warmUps().get(Contender.BASELINE.id());
+    if (warmUp != null) {
+      notes.add("Baseline, seconds of warm-up: " + warmUp);
+    }
+    losses().forEach(loss -> notes.add("Holdfast is slower than the baseline: " + loss.measure()));
+    return notes;
+  }
+
+  /** The measures in which Holdfast is worse than the baseline, beyond the noise. */
+  List<Baseline.Check> losses() {
+    return baseline().checks().stream()
+        .filter(check -> check.verdict() == Baseline.Verdict.WORSE)
         .toList();
   }
 
   private String title(Contender contender, String column) {
-    return tables().loads(contender.work()).stream()
+    return Stream.concat(plan.loadsWithCold(contender.work()).stream(), plan.allArrivals().stream())
         .filter(load -> load.toString().equals(column))
         .map(Load::title)
         .findFirst()
@@ -137,6 +169,9 @@ record Report(
     for (Signal signal : Signal.values()) {
       about.set(signal.jsonField(), outages(signal));
     }
+    about.set("rollingRestarts", restarts());
+    ObjectNode verdicts = about.putObject("baselineVerdicts");
+    baseline().checks().forEach(check -> verdicts.put(check.measure(), check.verdict().toString()));
     results
         .floor()
         .ifPresent(
@@ -176,6 +211,22 @@ record Report(
       }
     }
     return outages;
+  }
+
+  private ObjectNode restarts() {
+    ObjectNode restarts = HttpApi.object();
+    for (Contender contender : contenders) {
+      for (RollingRestart restart : results.restarts(contender.id())) {
+        restarts
+            .withArrayProperty(contender.id())
+            .addObject()
+            .put("longestMillis", restart.longestMillis())
+            .put("acquires", restart.acquires())
+            .put("failedAcquires", restart.failedAcquires())
+            .put("failedReleases", restart.failedReleases());
+      }
+    }
+    return restarts;
   }
 
   private static ObjectNode cell(Contender contender, String load, int round, Measured measured) {

@@ -1,6 +1,7 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Measured;
+import io.holdfast.bench.worker.RollingRestart;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ final class Results {
 
   private final Map<String, Map<String, List<Measured>>> rounds = new LinkedHashMap<>();
   private final Map<Outage, List<Double>> outages = new LinkedHashMap<>();
+  private final Map<String, List<RollingRestart>> restarts = new LinkedHashMap<>();
   private final Map<String, Delay> peerDelays = new LinkedHashMap<>();
   private final Map<String, WarmUp> warmUps = new LinkedHashMap<>();
   private final List<Floor> floors = new ArrayList<>();
@@ -48,6 +50,14 @@ final class Results {
 
   void addOutage(String system, Signal signal, double millis) {
     outages.computeIfAbsent(new Outage(system, signal), key -> new ArrayList<>()).add(millis);
+  }
+
+  void addRestart(String system, RollingRestart restart) {
+    restarts.computeIfAbsent(system, name -> new ArrayList<>()).add(restart);
+  }
+
+  List<RollingRestart> restarts(String system) {
+    return restarts.getOrDefault(system, List.of());
   }
 
   void peerDelay(String system, Delay delay) {

@@ -1,7 +1,10 @@
 package io.holdfast.bench.compare;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Runs the parts of a plan. A cluster starts when the first part needs it, and keeps running until
@@ -17,12 +20,14 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     Task task =
         switch (part) {
           case COLD -> this::cold;
+          case COLD_ARRIVALS -> this::coldArrivals;
           case THROUGHPUT -> this::throughput;
+          case ARRIVALS -> this::arrivals;
           case CACHED -> this::cached;
           case CLIENTS -> () -> clientCurve(lockServices());
           case PEERS -> this::peers;
-          case FAILOVER ->
-              () -> failOver(contenders.stream().filter(Contender::failsOver).toList());
+          case FAILOVER -> () -> failOver(failingOver());
+          case RESTART -> this::restart;
           case TIMEOUTS -> () -> failOver(variants(Contender.SHORT_TIMEOUTS));
           case DELAY -> this::delay;
           case HELD_LOCKS -> this::heldLocks;
@@ -40,7 +45,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
         contenders.stream()
             .filter(List.of(Contender.HOLDFAST, Contender.BASELINE)::contains)
             .toList();
-    for (int start = 1; start <= plan.starts(); start++) {
+    for (int start = 1; start <= plan.trials().starts(); start++) {
       for (Load load : plan.pairs()) {
         for (Contender build : builds) {
           turns.startUnder(build, load);
@@ -48,6 +53,38 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
         }
       }
     }
+  }
+
+  private void coldArrivals() {
+    for (int start = 1; start <= plan.trials().starts(); start++) {
+      for (Load load : plan.coldArrivals()) {
+        for (Contender system : inOrderOf(start, lockServices())) {
+          turns.startAndMeasure(system, load);
+          turns.stop(List.of(system));
+        }
+      }
+    }
+  }
+
+  private void arrivals() {
+    if (plan.arrivals().isEmpty()) {
+      return;
+    }
+    turns.start(lockServices());
+    for (int round = 1; round <= plan.timing().rounds(); round++) {
+      for (Load load : plan.arrivals()) {
+        inOrderOf(round, lockServices()).forEach(it -> turns.load(it, load));
+      }
+    }
+  }
+
+  /** Reverses every second round, so that no system always inherits the same one's leftovers. */
+  private static List<Contender> inOrderOf(int round, List<Contender> systems) {
+    List<Contender> ordered = new ArrayList<>(systems);
+    if (round % 2 == 0) {
+      Collections.reverse(ordered);
+    }
+    return ordered;
   }
 
   /** Each load runs on every system in turn, so that the compared turns are close in time. */
@@ -102,15 +139,24 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   }
 
   private void failOver(List<Contender> systems) {
-    if (plan.failOvers() == 0) {
+    for (Signal signal : Signal.values()) {
+      repeat(plan.trials().of(signal), systems, (it, trial) -> turns.failOver(it, signal, trial));
+    }
+  }
+
+  private void restart() {
+    repeat(plan.trials().restarts(), failingOver(), turns::rollingRestart);
+  }
+
+  private void repeat(int trials, List<Contender> systems, ObjIntConsumer<Contender> action) {
+    if (trials == 0) {
       return;
     }
-    runOnly(systems);
-    for (int trial = 1; trial <= plan.failOvers(); trial++) {
-      for (Signal signal : Signal.values()) {
-        for (Contender system : systems) {
-          turns.failOver(system, signal, trial);
-        }
+    stopAllBut(systems);
+    turns.startForTrials(systems);
+    for (int trial = 1; trial <= trials; trial++) {
+      for (Contender system : inOrderOf(trial, systems)) {
+        action.accept(system, trial);
       }
     }
   }
@@ -138,8 +184,16 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
   }
 
   private void runOnly(List<Contender> systems) {
-    turns.stop(Contender.withVariants().stream().filter(it -> !systems.contains(it)).toList());
+    stopAllBut(systems);
     turns.start(systems);
+  }
+
+  private void stopAllBut(List<Contender> systems) {
+    turns.stop(Contender.withVariants().stream().filter(it -> !systems.contains(it)).toList());
+  }
+
+  private List<Contender> failingOver() {
+    return contenders.stream().filter(Contender::failsOver).toList();
   }
 
   private List<Contender> lockServices() {

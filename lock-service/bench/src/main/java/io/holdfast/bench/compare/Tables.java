@@ -5,24 +5,35 @@ import static io.holdfast.bench.compare.Table.ratio;
 import static io.holdfast.bench.compare.Table.whole;
 
 import io.holdfast.bench.worker.Measured;
-import java.util.ArrayList;
+import io.holdfast.bench.worker.RollingRestart;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The tables and curves of a report. Those without a measurement are left out. */
+/**
+ * The tables and curves that compare Holdfast with its rivals. They omit the baseline, and those
+ * without a measurement are left out.
+ */
 record Tables(Results results, List<Contender> contenders, Plan plan) {
   private static final String OURS = Contender.HOLDFAST.id();
+  private static final List<Contender> SHOWN = Contender.withoutBaseline(Contender.withVariants());
+  private static final List<Contender> DELAYED = Contender.withoutBaseline(Contender.DELAYED);
+
+  Tables {
+    contenders = Contender.withoutBaseline(contenders);
+  }
 
   List<Table> all() {
     return Stream.of(
             rates(Contender.Work.PAIRS, "Acquire-release pairs", "pair"),
+            arrivals(),
             warmUps(),
             floor(),
             cached(),
             handOver(),
             outages(),
+            restarts(),
             delay(),
             achievedDelay(),
             rates(Contender.Work.COMMANDS, "Commands to a replicated log", "command"))
@@ -64,7 +75,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             "server CPU us/" + unit,
             "client CPU us/" + unit,
             "background cores");
-    for (Load load : loads(work)) {
+    for (Load load : plan.loadsWithCold(work)) {
       for (Contender contender : contenders) {
         results
             .total(contender.id(), load.toString())
@@ -74,18 +85,44 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     return table;
   }
 
-  /** The loads of the plan, then those that were measured right after a start. */
-  List<Load> loads(Contender.Work work) {
-    Stream<Load> cold =
-        Stream.concat(plan.loads(work).stream(), Stream.of(work.warmUpLoads().get(0)))
-            .distinct()
-            .map(Load::cold);
-    return Stream.concat(plan.loads(work).stream(), cold).toList();
+  private Table arrivals() {
+    Table table =
+        new Table(
+            "Acquire latency from the due time",
+            2,
+            "load",
+            "system",
+            "acquires",
+            "achieved/s",
+            "p50 ms",
+            "p99 ms",
+            "p50 / Holdfast's",
+            "background cores");
+    for (Load load : plan.allArrivals()) {
+      List<Measured> ours = results.rounds(OURS, load.toString());
+      for (Contender system : contenders) {
+        List<Measured> rounds = results.rounds(system.id(), load.toString());
+        results
+            .total(system.id(), load.toString())
+            .ifPresent(
+                total ->
+                    table.row(
+                        load.title(),
+                        name(system),
+                        whole((double) total.operations()),
+                        whole(total.perSecond()),
+                        decimal(total.percentileMillis(50)),
+                        decimal(total.percentileMillis(99)),
+                        ratio(Results.medianRatio(rounds, ours, it -> it.percentileMillis(50))),
+                        decimal(total.otherCores())));
+      }
+    }
+    return table;
   }
 
   private Table warmUps() {
     Table table = new Table("Warm-up until the rate stopped rising", 1, "system", "seconds");
-    for (Contender system : Contender.withVariants()) {
+    for (Contender system : SHOWN) {
       WarmUp warmUp = results.warmUps().get(system.id());
       if (warmUp != null) {
         table.row(system.title(), warmUp.toString());
@@ -194,21 +231,55 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             "Failover: leader failure to next grant",
             1,
             "system",
-            "trials",
-            "SIGKILL median ms",
+            "SIGKILL trials",
+            "p50 ms",
+            "p95 ms",
             "worst ms",
-            "SIGSTOP median ms",
+            "SIGSTOP trials",
+            "p50 ms",
             "worst ms");
-    for (Contender contender : Contender.withVariants()) {
-      int trials = results.outages(contender.id(), Signal.KILL).size();
-      List<String> row = new ArrayList<>(List.of(name(contender), String.valueOf(trials)));
-      for (Signal signal : Signal.values()) {
-        List<Double> millis = results.outages(contender.id(), signal);
-        row.add(whole(Results.median(millis)));
-        row.add(whole(millis.stream().mapToDouble(it -> it).max()));
+    for (Contender system : SHOWN) {
+      List<Double> kills = results.outages(system.id(), Signal.KILL);
+      List<Double> stops = results.outages(system.id(), Signal.STOP);
+      if (!kills.isEmpty() || !stops.isEmpty()) {
+        table.row(
+            name(system),
+            String.valueOf(kills.size()),
+            whole(Results.median(kills)),
+            whole(Statistics.percentile(kills, 95)),
+            whole(Statistics.percentile(kills, 100)),
+            String.valueOf(stops.size()),
+            whole(Results.median(stops)),
+            whole(Statistics.percentile(stops, 100)));
       }
-      if (trials > 0) {
-        table.row(row.toArray(String[]::new));
+    }
+    return table;
+  }
+
+  private Table restarts() {
+    Table table =
+        new Table(
+            "Graceful rolling restart at " + RollingRestart.PER_SECOND + " acquires/s",
+            1,
+            "system",
+            "trials",
+            "longest acquire, median ms",
+            "worst ms",
+            "acquires",
+            "failed acquires",
+            "failed releases");
+    for (Contender system : contenders) {
+      List<RollingRestart> trials = results.restarts(system.id());
+      List<Double> longest = trials.stream().map(RollingRestart::longestMillis).toList();
+      if (!trials.isEmpty()) {
+        table.row(
+            name(system),
+            String.valueOf(trials.size()),
+            whole(Results.median(longest)),
+            whole(Statistics.percentile(longest, 100)),
+            whole(trials.stream().mapToDouble(it -> (double) it.acquires()).sum()),
+            whole(trials.stream().mapToDouble(it -> (double) it.failedAcquires()).sum()),
+            whole(trials.stream().mapToDouble(it -> (double) it.failedReleases()).sum()));
       }
     }
     return table;
@@ -218,10 +289,10 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
     Table table =
         new Table(
             "Delay between peers", 2, "load", "system", "pairs/s", "ratio", "p50 ms", "p99 ms");
-    String standard = Contender.DELAYED.get(0).id();
+    String standard = DELAYED.get(0).id();
     for (Load load : plan.pairs()) {
       String column = load.toString();
-      for (Contender system : Contender.DELAYED) {
+      for (Contender system : DELAYED) {
         results
             .total(system.id(), column)
             .ifPresent(
@@ -240,7 +311,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
 
   private Table achievedDelay() {
     Table table = new Table("One-way delay achieved", 1, "system", "p50 ms", "p99 ms");
-    for (Contender system : Contender.DELAYED) {
+    for (Contender system : DELAYED) {
       Results.Delay delay = results.peerDelays().get(system.id());
       if (delay != null) {
         table.row(

@@ -1,6 +1,7 @@
 package io.holdfast.bench.compare;
 
 import io.holdfast.bench.worker.Measured;
+import io.holdfast.bench.worker.RollingRestart;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -75,6 +76,25 @@ final class Turns implements AutoCloseable {
     attempt(
         contender,
         worker -> add(contender, Load.cold(load), worker.load(load, 0, Load.COLD_SECONDS, 0)));
+  }
+
+  /** Starts a system with empty data, and measures one round of a load without a warm-up. */
+  void startAndMeasure(Contender contender, Load load) {
+    launch(contender);
+    attempt(contender, worker -> add(contender, load, worker.load(load, 0, timing.seconds(), 0)));
+  }
+
+  /**
+   * Starts those systems that are not running, for trials that restart their members. A long
+   * warm-up would be lost with the first restarts.
+   */
+  void startForTrials(List<Contender> contenders) {
+    for (Contender contender : contenders) {
+      if (!workers.containsKey(contender)) {
+        launch(contender);
+        warmUp(contender, contender.work().warmUpLoads().subList(0, 1), timing.warmUpSeconds());
+      }
+    }
   }
 
   private void warmUntilLevel(Contender contender, WorkerProcess worker, List<Load> loads)
@@ -156,6 +176,22 @@ final class Turns implements AutoCloseable {
           tell(
               "SIG%s of the leader, trial %d: %s %,.0f ms",
               signal, trial, contender.title(), millis);
+        });
+  }
+
+  void rollingRestart(Contender contender, int trial) {
+    attempt(
+        contender,
+        worker -> {
+          RollingRestart restart = worker.rollingRestart("restart/" + trial + "/");
+          results.addRestart(contender.id(), restart);
+          tell(
+              "rolling restart %d: %s, longest acquire %,.0f ms, %d of %,d failed",
+              trial,
+              contender.title(),
+              restart.longestMillis(),
+              restart.failedAcquires(),
+              restart.acquires());
         });
   }
 

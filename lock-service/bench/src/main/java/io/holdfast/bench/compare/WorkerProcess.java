@@ -3,6 +3,7 @@ package io.holdfast.bench.compare;
 import io.holdfast.bench.worker.Line;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RaftGroup;
+import io.holdfast.bench.worker.RollingRestart;
 import io.holdfast.bench.worker.Worker;
 import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.RunningJava;
@@ -80,6 +81,12 @@ final class WorkerProcess implements AutoCloseable {
   double failOver(Signal signal, String lockPrefix) throws IOException {
     order(Line.of("failover").with("signal", signal).with("lock", lockPrefix));
     return answer("outage").real("millis");
+  }
+
+  /** Restarts all members gracefully, one at a time, under load. */
+  RollingRestart rollingRestart(String lockPrefix) throws IOException {
+    order(Line.of("restart").with("lock", lockPrefix));
+    return RollingRestart.fromLine(answer("restarted"));
   }
 
   /** Acquires locks that no load uses until this many are held. */

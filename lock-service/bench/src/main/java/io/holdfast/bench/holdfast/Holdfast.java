@@ -9,12 +9,14 @@ import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.cli.http.AdminClient;
+import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Holdfast implements LockSystem {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SESSION_TTL = Duration.ofSeconds(15);
 
   private static final Duration PEER_DELAY = Duration.ofMillis(1);
@@ -147,8 +150,20 @@ public final class Holdfast implements LockSystem {
   }
 
   @Override
+  public void stop(int member) throws InterruptedException {
+    Members.stopGracefully(cluster.peer(member + 1).orElseThrow());
+  }
+
+  /** Waits as the manual tells operators to. Builds without that parameter ignore it. */
+  @Override
   public void restart(int member) throws IOException, InterruptedException {
-    cluster.start(member + 1).awaitReady(PATIENCE);
+    PeerProcess peer = cluster.start(member + 1);
+    URI endpoint = URI.create("http://" + peer.plan().clientAddress());
+    HttpApi http = new HttpApi(List.of(endpoint), PROBE_TIMEOUT, null, Optional.empty());
+    peer.await(
+        "the next peer may stop",
+        PATIENCE,
+        () -> http.page(endpoint, "/health/ready?rollout=true").isPresent());
   }
 
   @Override

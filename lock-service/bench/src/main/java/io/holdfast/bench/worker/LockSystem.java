@@ -70,7 +70,12 @@ public interface LockSystem extends AutoCloseable {
     throw new UnsupportedOperationException("no fail-over of its own");
   }
 
-  /** Starts a killed member again and waits until it serves. */
+  /** Stops a member gracefully (SIGTERM), and waits until it has ended. */
+  default void stop(int member) throws Exception {
+    throw new UnsupportedOperationException("no fail-over of its own");
+  }
+
+  /** Starts a member that has ended, and waits until it serves and another one may stop. */
   default void restart(int member) throws Exception {
     throw new UnsupportedOperationException("no fail-over of its own");
   }

@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 /**
  * The measurements of a slice of load. Slices can be added.
  *
- * @param operations pairs of acquire and release, or commands
+ * @param operations pairs of acquire and release, acquires that were due, or commands
  * @param latencyMicros of one operation, in microseconds
  * @param serverCpuSeconds of all members together
  * @param driverCpuSeconds of the process that made the load; 0 where that is a member itself

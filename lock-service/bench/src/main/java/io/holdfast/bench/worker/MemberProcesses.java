@@ -13,6 +13,11 @@ public interface MemberProcesses extends LockSystem {
   }
 
   @Override
+  default void stop(int member) throws InterruptedException {
+    members().stop(member);
+  }
+
+  @Override
   default void close() {
     members().close();
   }

@@ -31,6 +31,7 @@ public final class Members implements AutoCloseable {
       List.of("-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx512m");
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
   private static final int CONNECT_TIMEOUT_MILLIS = 20;
 
   private final Path directory;
@@ -81,6 +82,19 @@ public final class Members implements AutoCloseable {
   /** Ends a member at once (SIGKILL), and waits until it is gone. */
   public void kill(int member) throws InterruptedException {
     process(member).kill();
+  }
+
+  /** Stops a member gracefully (SIGTERM), and waits until it is gone. */
+  public void stop(int member) throws InterruptedException {
+    stopGracefully(process(member));
+  }
+
+  /** Sends SIGTERM and waits. Throws if the process had to be killed. */
+  public static void stopGracefully(ChildProcess member) throws InterruptedException {
+    if (!member.stop(STOP_TIMEOUT)) {
+      throw new IllegalStateException(
+          "a member did not stop within " + STOP_TIMEOUT.toSeconds() + " s" + member.logTail());
+    }
   }
 
   private synchronized ChildProcess process(int member) {

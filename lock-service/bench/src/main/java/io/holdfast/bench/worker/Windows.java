@@ -20,6 +20,11 @@ record Windows(Recorder latencies, Supplier<List<Long>> members, boolean driverI
   /** Cores that others may keep busy in a window that counts as quiet. */
   static final double OTHERS_CORES_MAX = 0.3;
 
+  /** What happens during a measurement. */
+  interface Activity {
+    void run() throws Exception;
+  }
+
   /** Waits for this many quiet windows, but for at most {@code extra} windows more. */
   Measured measure(int wanted, int extra) throws IOException, InterruptedException {
     List<Measured> windows = new ArrayList<>();
@@ -36,6 +41,13 @@ record Windows(Recorder latencies, Supplier<List<Long>> members, boolean driverI
       before = after;
     }
     return quietest(windows, wanted);
+  }
+
+  /** One window for as long as the activity runs, however busy the machine is. */
+  Measured around(Activity activity) throws Exception {
+    Sample before = sample();
+    activity.run();
+    return between(before, sample());
   }
 
   static Measured quietest(List<Measured> windows, int wanted) {

@@ -14,9 +14,16 @@ import org.HdrHistogram.Histogram;
  */
 public final class Worker {
   private static final int FAIL_OVER_CLIENTS = 4;
-  private static final int FAIL_OVER_LEAD_SECONDS = 1;
+  private static final int ARRIVAL_CLIENTS = 64;
+
+  /** How long the clients run before the leader fails. */
+  private static final long FAIL_OVER_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  /** How long a restarted member runs before the next trial. Other systems' turns count. */
+  private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LockSystem system;
+  private long settledNanos = System.nanoTime();
 
   private Worker(LockSystem system) {
     this.system = system;
@@ -45,6 +52,8 @@ public final class Worker {
   private Line answer(Line order) throws Exception {
     return switch (order.word()) {
       case "load" -> load(order);
+      case "arrivals" -> arrivals(order);
+      case "restart" -> rollingRestart(order.text("lock"));
       case "handover" -> HandOvers.measure(system, order).toLine();
       case "failover" -> failOver(order.text("signal"), order.text("lock"));
       case "hold" -> {
@@ -78,6 +87,27 @@ public final class Worker {
     }
   }
 
+  private Line arrivals(Line order) throws Exception {
+    int perSecond = order.integer("perSecond");
+    int warmUp = order.integer("warmUp");
+    int seconds = order.integer("seconds");
+    try (ArrivalLoad load = new ArrivalLoad(system, ARRIVAL_CLIENTS, order.text("lock"))) {
+      if (warmUp > 0) {
+        load.measure(perSecond, () -> TimeUnit.SECONDS.sleep(warmUp));
+      }
+      return load.measure(perSecond, () -> TimeUnit.SECONDS.sleep(seconds)).measured().toLine();
+    }
+  }
+
+  private Line rollingRestart(String prefix) throws Exception {
+    try (ArrivalLoad load = new ArrivalLoad(system, ARRIVAL_CLIENTS, prefix)) {
+      TimeUnit.NANOSECONDS.sleep(settledNanos - System.nanoTime());
+      RollingRestart restart = RollingRestart.measure(system, load);
+      settledNanos = System.nanoTime() + SETTLE_NANOS;
+      return restart.toLine();
+    }
+  }
+
   private Line failOver(String signal, String prefix) throws Exception {
     FailOver outage = new FailOver();
     try (LockSystem.Clients clients = system.open(FAIL_OVER_CLIENTS)) {
@@ -86,7 +116,8 @@ public final class Worker {
       double millis;
       try (load) {
         outage.awaitFirstGrant();
-        TimeUnit.SECONDS.sleep(FAIL_OVER_LEAD_SECONDS);
+        TimeUnit.NANOSECONDS.sleep(
+            Math.max(FAIL_OVER_LEAD_NANOS, settledNanos - System.nanoTime()));
         leader = system.leader();
         List<Long> pids = system.memberPids();
         if (pids.size() != LockSystem.MEMBERS) {
@@ -97,6 +128,7 @@ public final class Worker {
       }
       system.kill(leader);
       system.restart(leader);
+      settledNanos = System.nanoTime() + SETTLE_NANOS;
       return Line.of("outage").with("millis", millis);
     }
   }

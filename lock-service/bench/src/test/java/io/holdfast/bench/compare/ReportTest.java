@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.bench.worker.Measured;
+import io.holdfast.bench.worker.RollingRestart;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -22,15 +23,16 @@ class ReportTest {
           results,
           new Machine("Some CPU", 2, "Linux", "Java 17", "ext4", 130),
           "holdfast compare --rounds 2",
-          List.of(Contender.parse("holdfast"), Contender.parse("etcd")),
+          List.of(Contender.HOLDFAST, Contender.BASELINE, Contender.parse("etcd")),
           new Plan(
               EnumSet.allOf(Part.class),
               List.of(new Load.Pairs(64, 64)),
               List.of(),
               List.of(1, 64),
               List.of(1_000),
-              1,
-              1,
+              List.of(Load.arrivals("1000")),
+              List.of(Load.coldArrivals("20")),
+              new Plan.Trials(1, 1, 1, 1),
               new Plan.Timing(2, 1, 0, 1, 1, 60)));
 
   ReportTest() {
@@ -74,10 +76,68 @@ class ReportTest {
 
   @Test
   void bothKindsOfFailoverAreReported() throws Exception {
-    assertThat(report.markdown()).contains("| etcd 3.4.23 | 1 | 1,234 | 1,234 | 1,500 | 1,500 |");
+    assertThat(report.markdown())
+        .contains("| etcd 3.4.23 | 1 | 1,234 | 1,234 | 1,234 | 1 | 1,500 | 1,500 |");
     assertThat(
             new ObjectMapper().readTree(report.json()).at("/silentFailOverMillis/etcd/0").asInt())
         .isEqualTo(1_500);
+  }
+
+  @Test
+  void thirtyKillsHaveAMedianAndAP95() {
+    for (int kill = 30; kill >= 1; kill--) {
+      results.addOutage("holdfast", Signal.KILL, 10.0 * kill);
+    }
+
+    assertThat(report.markdown()).contains("| Holdfast 0.1.0 | 30 | 155 | 290 | 300 | 0 | - | - |");
+  }
+
+  @Test
+  void arrivalsAreReportedAsLatencies() {
+    results.add("holdfast", "arrivals-20-cold", measured(20, ""));
+
+    assertThat(report.markdown())
+        .contains(
+            "| 20 acquires/s, new cluster | Holdfast 0.1.0 | 20 | 20 | 2.00 | 2.00 | 1.00x |");
+  }
+
+  @Test
+  void rollingRestartsHaveTheirLongestAcquireAndTheirFailures() throws Exception {
+    results.addRestart("etcd", new RollingRestart(100, 700, 0, 0, ""));
+    results.addRestart("etcd", new RollingRestart(7_000, 800, 2, 1, "timed out"));
+
+    assertThat(report.markdown())
+        .contains("| etcd 3.4.23 | 2 | 3,550 | 7,000 | 1,500 | 2 | 1 |")
+        .contains("etcd, rolling restart, the first error: timed out");
+    JsonNode json = new ObjectMapper().readTree(report.json());
+    assertThat(json.at("/rollingRestarts/etcd/1/failedAcquires").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void theBaselineAppearsOnlyInItsOwnSection(@TempDir Path folder) throws Exception {
+    results.version("baseline", "Holdfast of last year");
+    for (String column : List.of("1x1", "64x64", "64x64-cold", "arrivals-1000")) {
+      results.add("baseline", column, measured(7_777, "refused"));
+    }
+    results.add(Contender.DELAYED_BASELINE.id(), "64x64", measured(7_777, ""));
+    results.peerDelay(Contender.DELAYED_BASELINE.id(), new Results.Delay(1, 1));
+    results.warmUp("baseline", new WarmUp());
+    results.addOutage("baseline", Signal.KILL, 7_777);
+    results.addRestart("baseline", new RollingRestart(7_777, 1, 1, 0, "refused"));
+    results.failed(Contender.BASELINE.title(), "ended");
+
+    report.writeTo(folder);
+
+    for (String page : List.of(report.text(), Files.readString(folder.resolve("performance.md")))) {
+      int section = page.indexOf(Baseline.TITLE);
+      assertThat(page.substring(0, section))
+          .doesNotContain("Baseline", "baseline", "last year", "7,777", "refused");
+      assertThat(page.substring(section))
+          .contains("The baseline, Holdfast of last year, is another build of Holdfast")
+          .contains("7,777", "refused", "Baseline: ended");
+    }
+    assertThat(folder.resolve("performance-clients.svg")).content().doesNotContain("Baseline");
+    assertThat(report.json()).contains("\"system\":\"baseline\"");
   }
 
   @Test

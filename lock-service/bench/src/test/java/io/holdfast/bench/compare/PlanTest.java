@@ -1,0 +1,50 @@
+package io.holdfast.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class PlanTest {
+  static Plan plan(String... arguments) {
+    return CommandLine.populateCommand(new CompareCommand(), arguments).plan();
+  }
+
+  @Test
+  void withoutOptionsOnlyThroughputIsMeasured() {
+    assertThat(plan().allArrivals()).isEmpty();
+    assertThat(plan().trials()).isEqualTo(new Plan.Trials(3, 0, 0, 0));
+  }
+
+  @Test
+  void aBaselineIsComparedInArrivalsFailoversAndRestartsToo() {
+    Plan plan = plan("--baseline", "other");
+
+    assertThat(plan.parts())
+        .containsExactly(
+            Part.COLD,
+            Part.COLD_ARRIVALS,
+            Part.THROUGHPUT,
+            Part.ARRIVALS,
+            Part.FAILOVER,
+            Part.RESTART);
+    assertThat(plan.allArrivals())
+        .map(Load::toString)
+        .containsExactly("arrivals-20-cold", "arrivals-100", "arrivals-1000");
+    assertThat(plan.trials()).isEqualTo(new Plan.Trials(3, 30, 5, 5));
+  }
+
+  @Test
+  void failoversSetsBothSignalsUnlessOneHasItsOwnCount() {
+    assertThat(plan("--failovers", "2").trials()).isEqualTo(new Plan.Trials(3, 2, 2, 0));
+    assertThat(plan("--failovers", "2", "--stops", "0").trials())
+        .isEqualTo(new Plan.Trials(3, 2, 0, 0));
+  }
+
+  @Test
+  void aWrongCountOrRateIsRefusedByName() {
+    assertThatThrownBy(() -> plan("--kills", "-1")).hasMessageContaining("--kills must be 0");
+    assertThatThrownBy(() -> plan("--arrivals", "0")).hasMessageContaining("--arrivals: '0'");
+  }
+}
