@@ -28,12 +28,17 @@ record Capabilities(
   static final Capabilities NONE =
       new Capabilities(NOT_PROBED, NOT_PROBED, NOT_PROBED, NOT_PROBED, NOT_PROBED);
 
-  /** Breaks a connection of its own. Without kernel support, ss succeeds and lists nothing. */
+  /**
+   * Breaks a connection to a listener of its own, because a reset is a fault that the service may
+   * not survive. Without kernel support, ss succeeds and lists nothing.
+   */
   private static final String RESET =
       """
-      exec 3<>/dev/tcp/%s/%d || exit
-      own=$(ss -Htnp state established | awk '/"bash"/ { print $3; exit }')
-      ss -HtnK state established src "$own" | grep -q . || { echo 'ss -K broke no connection'; exit 1; }
+      perl -MIO::Socket::INET -e '
+        $listener = IO::Socket::INET->new(Listen => 1, LocalAddr => "127.0.0.1") or die "$!\\n";
+        $client = IO::Socket::INET->new("127.0.0.1:" . $listener->sockport) or die "$!\\n";
+        $own = "127.0.0.1:" . $client->sockport;
+        `ss -HtnK state established src $own` or die "ss -K broke no connection\\n"'
       """;
 
   /** Probes beside a peer that is ready. */
@@ -47,10 +52,7 @@ record Capabilities(
             peer.holder(),
             "iptables -w -A CHAOS-LOSS -m statistic --mode random --probability 0.5 -j RETURN"
                 + " && iptables -w -F CHAOS-LOSS"),
-        whyNot(
-            engine,
-            peer.holder(),
-            RESET.formatted(peer.plan().address(), peer.plan().clientPort())),
+        whyNot(engine, peer.holder(), RESET),
         noDiskWhy.isPresent() ? noDiskWhy : whyNot(engine, peer.disk(), "mount -o remount /data"));
   }
 
