@@ -23,10 +23,12 @@ import java.util.Random;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Changes that must not change the verdict: shifting times, renaming, merging independent keys. */
+@Tag("slow")
 class MetamorphicTest {
   private static final int HISTORIES = 200;
   private static final long RENAMING = 1_000_003;

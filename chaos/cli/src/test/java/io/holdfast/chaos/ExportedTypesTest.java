@@ -15,9 +15,11 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The harness's list of exported types is complete, and is enough to test Holdfast. */
+@Tag("slow")
 class ExportedTypesTest {
   private static final JavaClasses HARNESS = jarOf(SystemUnderTest.class);
   private static List<String> listed = List.of();

@@ -15,12 +15,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A wrong comparison in each model: the random histories must show every one. */
+@Tag("slow")
 class PlantedBugsTest {
   private static final Path SOURCES = Path.of("src/main/java/io/holdfast/checker/model");
   private static final long HISTORIES_MAX = 20_000;

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * the list, or changes, breaks them; one that a new abstract method adds breaks those that
  * implement its interface.
  */
+@Tag("slow")
 class PublicApiTest {
   private static final Path LIST = Path.of("../../docs/generated/client-api.txt");
 
