@@ -52,6 +52,10 @@ class ConsoleTest {
   private static final int OTHER_LOCKS = 10_000;
   private static final int LOCKS_AT_ONCE = 50;
   private static final int QUEUE = 40;
+
+  /** The queue in the manual's picture. */
+  private static final int SHORT_QUEUE = 3;
+
   private static final String STUCK = "orders/eu/settlement";
   private static final List<String> HOSTILE =
       List.of(
@@ -170,9 +174,14 @@ class ConsoleTest {
     Lease stuck = holder.lock(STUCK).owner("settlement-7").acquire();
     client.lock(STUCK).owner("settlement-8").acquireAsync();
     Queues.await(client, STUCK, 1);
-    for (int i = 1; i < QUEUE; i++) {
-      client.lock(STUCK).owner("settlement-" + (i + 8)).acquireAsync();
-    }
+    enqueue(1, SHORT_QUEUE);
+    go("#/locks");
+    browser.await(text("tbody tr") + ".includes('" + STUCK + "')");
+    click("tbody tr a");
+    browser.await(text("main") + ".includes('settlement-" + (SHORT_QUEUE + 7) + "')");
+    browser.await(text(".holder") + ".includes('expires in')");
+    browser.screenshot(PICTURE);
+    enqueue(SHORT_QUEUE, QUEUE);
     // One session may hold 10,000 locks, and the client's own holds some already.
     List<Session> workers = List.of(client.newSession(), client.newSession());
     CompletableFuture.allOf(
@@ -180,7 +189,6 @@ class ConsoleTest {
                 .mapToObj(batch -> workers.get(batch % 2).locks(jobs(batch)).acquireAsync())
                 .toArray(CompletableFuture[]::new))
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    Queues.await(client, STUCK, QUEUE);
 
     go("#/locks");
     browser.await(text("#summary") + ".includes('The cluster has ')");
@@ -197,7 +205,6 @@ class ConsoleTest {
         text(".holder")
             + ".match(/(last keep-alive .* ago|no keep-alive seen for .*), expires in/) !== null");
     browser.await(text(".holder") + ".includes('settlement on app-1 (settlement-7)')");
-    browser.screenshot(PICTURE);
     click(".holder .danger");
     browser.await(text("dialog") + ".includes('(settlement-8) is next in the queue')");
     browser.type("stuck since noon");
@@ -217,6 +224,13 @@ class ConsoleTest {
       trail.append(Files.readString(peer.logFile()));
     }
     assertThat(trail).contains("stuck since noon").doesNotContain("S3cr3t");
+  }
+
+  private static void enqueue(int from, int to) throws InterruptedException {
+    for (int i = from; i < to; i++) {
+      client.lock(STUCK).owner("settlement-" + (i + 8)).acquireAsync();
+    }
+    Queues.await(client, STUCK, to);
   }
 
   private static String[] jobs(int batch) {
