@@ -45,7 +45,9 @@ final class LeaderRole {
   private final RaftState state;
   private final Replicator replicator;
   private final Gathering gathering;
+  private final SpareFollowers spares;
   private final ReadIndexTracker reads;
+  private final FeatureLevelRound levels;
   private final LeadershipTransfer transfer;
   private final Reconfiguration reconfiguration;
   private final SortedMap<PeerId, PeerTracker> trackers = new TreeMap<>();
@@ -58,16 +60,13 @@ final class LeaderRole {
   private boolean commitNotifyPending;
   private long commitNotifyNanos;
 
-  /** The feature level that every member had announced before {@link #announcedRound} began. */
-  private int announcedLevel;
-
-  private long announcedRound;
-
   LeaderRole(RaftState state) {
     this.state = state;
     this.gathering = new Gathering(state.timing.gatherNanosMax(), state.log().lastIndex());
-    this.replicator = new Replicator(state, gathering);
+    this.spares = new SpareFollowers(state, gathering, trackers);
+    this.replicator = new Replicator(state, spares);
     this.reads = new ReadIndexTracker(state.outbox);
+    this.levels = new FeatureLevelRound(state, reads, trackers.values());
     this.transfer = new LeadershipTransfer(state);
     this.reconfiguration = new Reconfiguration(state);
   }
@@ -78,8 +77,7 @@ final class LeaderRole {
   void start() {
     long lastBefore = state.log().lastIndex();
     trackMembers(lastBefore + 1);
-    announcedLevel = Math.max(state.foundersLevel, lowestLevel());
-    announcedRound = reads.round();
+    levels.start();
     firstOwnIndex = lastBefore + 1;
     state.append(Entry.noOp(new EntryId(state.currentTerm(), firstOwnIndex)));
     nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
@@ -164,8 +162,8 @@ final class LeaderRole {
     Configuration former = state.configuration();
     Entry entry = reconfiguration.entry(next);
     state.append(entry);
+    spares.needAll();
     for (PeerTracker tracker : trackers.values()) {
-      tracker.spare(false);
       Member member = former.members().get(tracker.peer());
       if (member != null && !next.members().containsKey(tracker.peer())) {
         reconfiguration.removed(member);
@@ -294,8 +292,7 @@ final class LeaderRole {
       return;
     }
     PeerTracker tracker = known.store() == from.store() ? known : anotherStore(from);
-    tracker.featureLevel(from.featureLevel());
-    announcedLevel = Math.min(announcedLevel, from.featureLevel());
+    levels.announced(tracker, from.featureLevel());
     if (message instanceof AppendEntriesReply reply) {
       heard(tracker, reply.round());
       onAppendEntriesReply(tracker, reply);
@@ -396,8 +393,8 @@ final class LeaderRole {
     if (reached > state.commitIndex()
         && state.log().termAt(reached) == state.currentTerm()
         && state.commitTo(reached)) {
+      spares.committed(mayNeedSuccessor());
       for (PeerTracker tracker : trackers.values()) {
-        tracker.spare(isSpare(tracker));
         noteCommitToTell(tracker);
       }
       Configuration next = reconfiguration.toFollow();
@@ -407,29 +404,19 @@ final class LeaderRole {
     }
   }
 
-  /**
-   * Whether the commit did without this voter. One whose clients asked something lately is needed
-   * for their grants, and all are needed if the leader may have to choose a successor.
-   */
-  private boolean isSpare(PeerTracker tracker) {
-    return tracker.matchIndex() < state.commitIndex()
-        && state.configuration().isVoter(tracker.peer())
-        && state.now() - tracker.askedNanos() > state.timing.electionTimeoutMinNanos()
-        && strainedHeartbeats == 0
-        && transfer.target() == null
-        && (shortages.isEmpty() || shortages.keySet().stream().noneMatch(this::isShort));
+  private boolean mayNeedSuccessor() {
+    return strainedHeartbeats > 0
+        || transfer.target() != null
+        || (!shortages.isEmpty() && shortages.keySet().stream().anyMatch(this::isShort));
   }
 
   void sendToSpares() {
-    trackers.values().forEach(tracker -> tracker.spare(false));
+    spares.needAll();
     replicator.replicate(trackers.values(), reads.round());
   }
 
   void servesClients(PeerId from) {
-    PeerTracker tracker = trackers.get(from);
-    if (tracker != null) {
-      tracker.asked(state.now());
-    }
+    spares.servesClients(from);
   }
 
   /**
@@ -463,45 +450,11 @@ final class LeaderRole {
   /** Entries that are being gathered for the peer will carry the commit index. */
   private boolean knowsLess(PeerTracker tracker) {
     return Math.min(tracker.matchIndex(), state.commitIndex()) > tracker.toldCommit()
-        && !replicator.gathersFor(tracker);
+        && !spares.gathersFor(tracker);
   }
 
-  /**
-   * The highest feature level that every member knows. An earlier answer proves nothing: that
-   * member may have been stopped for a rollback before the last one was upgraded. So all must
-   * answer a round that began when all had announced the level.
-   */
   int commonFeatureLevel() {
-    for (PeerTracker tracker : trackers.values()) {
-      if (hasRun(tracker) && tracker.ackedRound() < announcedRound) {
-        return 0;
-      }
-    }
-    return announcedLevel;
-  }
-
-  private int lowestLevel() {
-    int common = state.featureLevel;
-    for (PeerTracker tracker : trackers.values()) {
-      if (hasRun(tracker)) {
-        common = Math.min(common, tracker.featureLevel());
-      }
-    }
-    return common;
-  }
-
-  /** A founder that the cluster began without holds nothing, and may never run. */
-  private boolean hasRun(PeerTracker tracker) {
-    return tracker.store() != Member.UNKNOWN_STORE
-        || !state.configuration().isVoter(tracker.peer());
-  }
-
-  private void noteHigherLevel() {
-    int level = lowestLevel();
-    if (level > announcedLevel) {
-      announcedLevel = level;
-      announcedRound = reads.beginEmptyRound();
-    }
+    return levels.confirmedLevel();
   }
 
   /** Since when a quorum, this peer included, was last heard. */
@@ -524,7 +477,7 @@ final class LeaderRole {
       if (reads.hasWaiting() && isReady()) {
         reads.beginRound(state.commitIndex());
       }
-      noteHigherLevel();
+      levels.beginIfHigher();
       replicator.heartbeat(trackers.values(), reads.round());
       handOverIfStrained();
       nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
@@ -604,15 +557,10 @@ final class LeaderRole {
 
   long nextDeadlineNanos() {
     long next = nextHeartbeatNanos;
-    if (isGathering() && gathering.deadlineNanos() - next < 0) {
+    if (!isGathering()) {
+      next = spares.deadlineNanos(next);
+    } else if (gathering.deadlineNanos() - next < 0) {
       next = gathering.deadlineNanos();
-    }
-    for (PeerTracker tracker : trackers.values()) {
-      if (!isGathering()
-          && replicator.gathersFor(tracker)
-          && replicator.dueNanos(tracker) - next < 0) {
-        next = replicator.dueNanos(tracker);
-      }
     }
     if (owesCommitNotice() && commitNotifyNanos - next < 0) {
       next = commitNotifyNanos;

@@ -26,38 +26,22 @@ final class Replicator {
   }
 
   private final RaftState state;
-  private final Gathering gathering;
+  private final SpareFollowers spares;
   private final List<Composed> composed = new ArrayList<>();
 
-  Replicator(RaftState state, Gathering gathering) {
+  Replicator(RaftState state, SpareFollowers spares) {
     this.state = state;
-    this.gathering = gathering;
+    this.spares = spares;
   }
 
   /** Sends each peer the entries its state and window allow, unless they wait for more. */
   void replicate(Collection<PeerTracker> trackers, long round) {
     for (PeerTracker tracker : trackers) {
-      if (!gathersFor(tracker) || state.now() - dueNanos(tracker) >= 0) {
+      if (spares.isDue(tracker)) {
         replicateTo(tracker, round);
       }
     }
     composed.clear();
-  }
-
-  /**
-   * Whether new entries wait for more before they go to this peer. A majority answered sooner last
-   * time, so fewer and larger batches save the peer's work and delay no commit. If one of the
-   * majority stalls, the peer answers first and is no longer spare.
-   */
-  boolean gathersFor(PeerTracker tracker) {
-    return tracker.isSpare()
-        && tracker.maySendEntries()
-        && tracker.nextIndex() <= state.log().lastIndex();
-  }
-
-  /** When the entries that {@link #gathersFor wait} must leave. */
-  long dueNanos(PeerTracker tracker) {
-    return gathering.spareDeadlineNanos(tracker.sentAllNanos());
   }
 
   private void replicateTo(PeerTracker tracker, long round) {
