@@ -51,12 +51,21 @@ final class CandidateRole {
   void start(boolean onLeadersRequest) {
     state.clock.campaignBegins(state.now());
     if (preVote) {
-      ask(new PreVoteRequest(state.currentTerm(), campaignTerm, state.log().last()));
+      ask(preVoteRequest());
       record(state.sender(), true);
     } else {
       ask(new VoteRequest(campaignTerm, state.log().last(), onLeadersRequest));
       state.sendWhenDurable(state.self, new VoteReply(campaignTerm, true));
     }
+  }
+
+  /** Repeats the pre-vote for a peer that may have ignored it while it still heard its leader. */
+  void askAgain(PeerId peer) {
+    state.outbox.send(peer, preVoteRequest());
+  }
+
+  private PreVoteRequest preVoteRequest() {
+    return new PreVoteRequest(state.currentTerm(), campaignTerm, state.log().last());
   }
 
   private void ask(Message request) {

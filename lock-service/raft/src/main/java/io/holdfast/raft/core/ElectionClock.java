@@ -44,8 +44,8 @@ final class ElectionClock {
 
   /**
    * A campaign begins; sets when the next one follows if this one fails. After a closed connection
-   * it follows soon: all followers notice at the same time and easily split the votes, and there is
-   * no leader to wait for. After a few tries it waits longer, because the peers may need more time.
+   * it follows soon: there is no leader to wait for. After a few tries it waits longer, because the
+   * peers may need more time.
    */
   void campaignBegins(long nowNanos) {
     rearm(nowNanos);
@@ -68,11 +68,15 @@ final class ElectionClock {
     deadlineNanos += Math.min(2 * writeNanos, timing.electionTimeoutMaxNanos());
   }
 
-  /** The leader's connection was closed: answer campaigns again, and start one soon. */
-  void leaderDisconnected(long nowNanos) {
+  /** The leader's connection was closed. */
+  void leaderDisconnected() {
     leaderHeard = false;
     hastyCampaigns = HASTY_CAMPAIGNS_MAX;
-    campaignSoon(nowNanos);
+  }
+
+  /** Whether this is one of the first campaigns after a closed connection. */
+  boolean isHasty() {
+    return hastyCampaigns > 0;
   }
 
   /** After a short random delay, because other peers may have the same reason. */

@@ -220,6 +220,7 @@ final class LeaderRole {
     return trackers.values().stream()
         .filter(tracker -> configuration.voters().contains(tracker.peer()))
         .filter(tracker -> configuration.names(tracker.peer(), tracker.store()))
+        .filter(PeerTracker::isInContact)
         .filter(tracker -> state.now() - tracker.lastHeardNanos() < silentNanosMax)
         .max(Comparator.comparing(this::isFit).thenComparingLong(PeerTracker::matchIndex))
         .map(PeerTracker::peer);
@@ -415,6 +416,19 @@ final class LeaderRole {
     replicator.replicate(trackers.values(), reads.round());
   }
 
+  /** Neither a commit nor a transfer waits for a peer that closed its connection. */
+  void disconnected(PeerId peer) {
+    PeerTracker tracker = trackers.get(peer);
+    if (tracker == null) {
+      return;
+    }
+    tracker.disconnected();
+    if (peer.equals(transfer.target())) {
+      transfer.abort();
+    }
+    sendToSpares();
+  }
+
   void servesClients(PeerId from) {
     spares.servesClients(from);
   }
@@ -514,9 +528,12 @@ final class LeaderRole {
     confirmReads();
   }
 
-  /** Whether the newest entries wait for more, before they are sent and stored. */
+  /**
+   * Whether the newest entries wait for more, before they are sent and stored. No more come during
+   * a transfer.
+   */
   boolean isGathering() {
-    return gathering.isWaiting();
+    return gathering.isWaiting() && transfer.target() == null;
   }
 
   /** Entries that are being gathered will carry the commit index. */

@@ -35,7 +35,7 @@ final class MessageRules {
     this.roles = roles;
     this.newcomers = newcomers;
     this.follower = new FollowerRole(state);
-    this.voting = new Voting(state);
+    this.voting = new Voting(state, roles);
   }
 
   FollowerRole follower() {
@@ -65,10 +65,10 @@ final class MessageRules {
       return;
     }
     if (message instanceof VoteRequest request) {
-      if (!request.leadershipTransfer() && voting.ignoresCampaigns(roles.role, from)) {
+      if (!request.leadershipTransfer() && voting.ignoresCampaigns(from)) {
         return;
       }
-    } else if (message instanceof PreVoteRequest && voting.ignoresCampaigns(roles.role, from)) {
+    } else if (message instanceof PreVoteRequest && voting.ignoresCampaigns(from)) {
       return;
     }
     if (message.term() > state.currentTerm()) {

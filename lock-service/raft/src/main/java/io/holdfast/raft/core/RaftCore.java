@@ -120,13 +120,19 @@ public final class RaftCore {
   }
 
   /**
-   * The connection to a peer was closed from its side. A hint that the leader is dead: campaigns of
-   * others are no longer ignored, and this peer starts one after a short random delay. Safety does
-   * not depend on it.
+   * The connection to a peer was closed from its side. A hint that the peer is dead; safety does
+   * not depend on it. A follower forgets that leader, answers campaigns, and starts a pre-vote, as
+   * after an election timeout. A leader no longer waits for that follower.
    */
   public void peerDisconnected(PeerId peer) {
-    if (roles.role == Role.FOLLOWER && peer.equals(state.leader())) {
-      state.clock.leaderDisconnected(state.now());
+    if (roles.leading != null) {
+      roles.leading.disconnected(peer);
+    } else if (peer.equals(state.leader())) {
+      state.leader(null);
+      state.clock.leaderDisconnected();
+      if (!newcomers.isFounding() && state.mayCampaign()) {
+        roles.becomePreCandidate();
+      }
     }
   }
 

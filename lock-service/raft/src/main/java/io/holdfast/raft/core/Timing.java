@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
  *     does not hear it has campaigned
  * @param commitNotifyMicros a leader with nothing else to send tells its followers of a new commit
  *     index after this time; 0 tells them at once
- * @param disconnectDelayMaxMillis a follower whose leader's connection was closed campaigns after a
- *     time drawn from [0, this), and a few times more at two to seven times this if the votes are
- *     split; 1 or more
+ * @param disconnectDelayMaxMillis if the campaign after a leader's closed connection fails, a few
+ *     more follow at two to seven times this. A follower of a silent leader campaigns within this
+ *     time after it has refused a shorter log; 1 or more
  * @param gatherMicrosMax a busy leader lets an entry wait for others for so long at most, so that
  *     they share messages and forced writes; 0 for no waiting. It is cut to one heartbeat. A
  *     follower that the majority does without gets its entries up to six times as late

@@ -13,17 +13,19 @@ import io.holdfast.raft.message.Message.VoteRequest;
  */
 final class Voting {
   private final RaftState state;
+  private final Roles roles;
 
-  Voting(RaftState state) {
+  Voting(RaftState state, Roles roles) {
     this.state = state;
+    this.roles = roles;
   }
 
   /**
    * Whether a campaign must be ignored because this peer hears a leader. It does answer when that
    * leader itself asks for its vote, because then it no longer leads.
    */
-  boolean ignoresCampaigns(Role role, PeerId candidate) {
-    if (role == Role.LEADER) {
+  boolean ignoresCampaigns(PeerId candidate) {
+    if (roles.role == Role.LEADER) {
       return true;
     }
     return state.leader() != null
@@ -32,16 +34,33 @@ final class Voting {
   }
 
   /**
-   * Changes neither term nor vote. If the leader has fallen silent and the candidate lacks entries
-   * of this peer, this one campaigns soon in its place: under load, one follower is usually behind.
+   * Changes neither term nor vote. A peer that refuses a candidate campaigns in its place: under
+   * load, one follower is usually behind.
+   *
+   * <p>After a closed connection all followers campaign at once, so they rank each other instead of
+   * drawing delays: the longer log goes first, then the lower id. The other one withdraws. That
+   * ends after a few campaigns, because the first in rank may not reach a majority.
    */
   void onPreVoteRequest(PeerId from, PreVoteRequest request) {
+    CandidateRole own = roles.role == Role.PRE_CANDIDATE ? roles.candidate : null;
+    boolean ranks = own != null && state.clock.isHasty();
     boolean isNext = request.campaignTerm() > state.currentTerm();
-    boolean granted = isNext && mayLead(request.lastEntry());
-    if (isNext && !granted && state.leader() != null) {
-      state.clock.campaignSoon(state.now());
+    boolean granted =
+        isNext && mayLead(request.lastEntry()) && !(ranks && winsTie(from, request.lastEntry()));
+    if (granted && ranks) {
+      roles.becomeFollower(state.currentTerm(), null);
+    } else if (isNext && !granted) {
+      if (own != null) {
+        own.askAgain(from);
+      } else if (state.leader() != null) {
+        state.clock.campaignSoon(state.now());
+      }
     }
     state.outbox.send(from, new PreVoteReply(state.currentTerm(), request.campaignTerm(), granted));
+  }
+
+  private boolean winsTie(PeerId rival, EntryId lastEntry) {
+    return lastEntry.equals(state.log().last()) && state.self.compareTo(rival) < 0;
   }
 
   /**

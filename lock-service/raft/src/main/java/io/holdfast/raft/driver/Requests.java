@@ -136,7 +136,7 @@ final class Requests<R> {
     }
     transfer = null;
     if (core.role() == Role.LEADER) {
-      callback.failed("the target did not take over within an election timeout");
+      callback.failed("the target did not take over within an election timeout, or disconnected");
     } else {
       callback.handedOver();
     }

@@ -33,6 +33,7 @@ public final class PeerTracker {
   private long matchIndex;
   private boolean probePaused;
   private long lastHeardNanos;
+  private boolean disconnected;
   private int featureLevel;
   private long ackedRound;
   private long toldCommit;
@@ -232,6 +233,17 @@ public final class PeerTracker {
 
   public void heard(long nowNanos) {
     lastHeardNanos = nowNanos;
+    disconnected = false;
+  }
+
+  /** The peer closed its connection. */
+  public void disconnected() {
+    disconnected = true;
+  }
+
+  /** Whether the peer has acknowledged entries to this leader, and has not disconnected since. */
+  public boolean isInContact() {
+    return matchIndex > 0 && !disconnected;
   }
 
   /** The highest feature level the peer's program knows, by its last answer; 0 before the first. */

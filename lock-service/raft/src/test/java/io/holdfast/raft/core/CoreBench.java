@@ -98,6 +98,11 @@ final class CoreBench {
     return core;
   }
 
+  /** The peer is gone: messages to it are lost. */
+  void remove(int id) {
+    cores.remove(id(id));
+  }
+
   RaftCore core(int id) {
     RaftCore core = cores.get(id(id));
     if (core == null) {
@@ -233,6 +238,19 @@ final class CoreBench {
       if (cores.containsKey(envelope.to())) {
         step(envelope.from().value(), envelope.to().value(), envelope.message());
       }
+    }
+  }
+
+  /** Delivers the oldest message that has the same sender and receiver. */
+  void deliverOldestLike(Envelope like) {
+    Envelope oldest =
+        underWay.stream()
+            .filter(it -> it.from().equals(like.from()) && it.to().equals(like.to()))
+            .findFirst()
+            .orElseThrow();
+    underWay.remove(oldest);
+    if (cores.containsKey(oldest.to())) {
+      step(oldest.from().value(), oldest.to().value(), oldest.message());
     }
   }
 

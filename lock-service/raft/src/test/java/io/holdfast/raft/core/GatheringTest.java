@@ -60,6 +60,18 @@ class GatheringTest {
   }
 
   @Test
+  void aTransferOfLeadershipEndsTheWait() {
+    commit(4, 1);
+    proposeInOneTurn(1);
+    assertThat(sent()).isEmpty();
+
+    leader.transferLeadership(CoreBench.id(2));
+    bench.collect(1);
+
+    assertThat(sent()).containsExactly(1);
+  }
+
+  @Test
   void clientsThatWereAnsweredTogetherShareTheNextAppendAndTheNextWrite() {
     commit(4, 1);
     bench.batches().clear();

@@ -95,6 +95,17 @@ class SpareFollowerTest {
   }
 
   @Test
+  void itReplacesAFollowerThatDisconnectsAtOnce() {
+    bench.propose(1, 1);
+    assertThat(sentTo(3)).doesNotContain(1);
+
+    leader.peerDisconnected(id(2));
+    bench.collect(1);
+
+    assertThat(sentTo(3)).contains(1);
+  }
+
+  @Test
   void underALightLoadAllGetEachEntryAtOnce() {
     assertThat(commitAfter(5, 2)).contains(1);
     assertThat(commitAfter(5, 2)).contains(1);
