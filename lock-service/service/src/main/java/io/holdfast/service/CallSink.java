@@ -18,4 +18,7 @@ interface CallSink {
    * @param givenUp the error if it cannot wait any longer
    */
   void notTaken(Call call, ErrorCode givenUp);
+
+  /** As {@link #notTaken}, by a peer that is known to lead no more: there is no reason to pause. */
+  void notTakenByFormerLeader(Call call);
 }

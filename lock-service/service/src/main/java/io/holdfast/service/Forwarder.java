@@ -250,7 +250,11 @@ final class Forwarder {
     byte[] reply = answer.reply();
     if (reply == null) {
       call.setMayHaveEffect(false);
-      sink.notTaken(call, ErrorCode.NO_LEADER);
+      if (from.equals(context.leader())) {
+        sink.notTaken(call, ErrorCode.NO_LEADER);
+      } else {
+        sink.notTakenByFormerLeader(call);
+      }
       return;
     }
     try {

@@ -572,6 +572,11 @@ public final class PeerService implements EventLoop {
     }
 
     @Override
+    public void leaderDisconnected(PeerId leader) {
+      calls.leaderDisconnected(leader);
+    }
+
+    @Override
     public void membersChanged(Configuration newest) {
       context.renewLeaderHint();
     }

@@ -3,6 +3,7 @@ package io.holdfast.service;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.locks.LockEvent.RequestRef;
+import io.holdfast.raft.PeerId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ final class PendingCalls implements CallSink {
   private final PendingTries tries;
   private @Nullable Forwarder forwarder;
   private boolean leadershipChanged;
+  private @Nullable PeerId disconnectedLeader;
   private boolean stopping;
 
   /** Takes the reply to a client of this peer. */
@@ -120,6 +122,17 @@ final class PendingCalls implements CallSink {
 
   @Override
   public void notTaken(Call call, ErrorCode givenUp) {
+    offerAgain(call, givenUp, context.settings().times().retryNanos());
+  }
+
+  @Override
+  public void notTakenByFormerLeader(Call call) {
+    // The time that was left for the former leader's answer does not bind the next leader.
+    setDeadline(call, call.begunNanos() + context.settings().times().answerNanos());
+    offerAgain(call, ErrorCode.NO_LEADER, 0);
+  }
+
+  private void offerAgain(Call call, ErrorCode givenUp, long pauseNanos) {
     if (call.isDone()) {
       return;
     }
@@ -128,7 +141,7 @@ final class PendingCalls implements CallSink {
     } else if (stopping) {
       refuse(call, ErrorCode.UNAVAILABLE);
     } else {
-      hold(call, givenUp, context.nowNanos() + context.settings().times().retryNanos());
+      hold(call, givenUp, context.nowNanos() + pauseNanos);
     }
   }
 
@@ -155,7 +168,16 @@ final class PendingCalls implements CallSink {
     leadershipChanged = true;
   }
 
+  /** Answers that arrive in this turn still count. */
+  void leaderDisconnected(PeerId leader) {
+    disconnectedLeader = leader;
+  }
+
   void endTurn() {
+    if (disconnectedLeader != null) {
+      abandonForwardedTo(disconnectedLeader);
+      disconnectedLeader = null;
+    }
     if (leadershipChanged) {
       leadershipChanged = false;
       followLeader();
@@ -255,6 +277,19 @@ final class PendingCalls implements CallSink {
   private void refuse(Call call, ErrorCode error) {
     Reply.Failed reply = Refusals.notTaken(error);
     finish(call, reply.withLeader(context.leaderHint()), context.appliedIndex());
+  }
+
+  /** The client can retry a write during the election. Reads go to the next leader from here. */
+  private void abandonForwardedTo(PeerId leader) {
+    if (leader.equals(context.leader())) {
+      return; // It has connected again.
+    }
+    for (Call call : forwarder().underWay()) {
+      if (call.mayHaveEffect() && leader.equals(call.forwardedTo())) {
+        Reply unknown = Refusals.outcomeUnknown("the leader closed its connection");
+        finish(call, unknown, context.appliedIndex());
+      }
+    }
   }
 
   private void followLeader() {

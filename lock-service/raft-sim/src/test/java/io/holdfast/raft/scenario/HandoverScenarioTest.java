@@ -76,6 +76,20 @@ class HandoverScenarioTest {
   }
 
   @Test
+  void aClosingLeaderStaysUntilItsSuccessorCanServe() {
+    RaftCluster cluster = new RaftCluster(3, 3);
+    RaftPeer leader = cluster.awaitLeader();
+    cluster.agree("all are up to date", 3);
+    List<RaftPeer> others = cluster.others(leader);
+    cluster.network().cut(others.get(0).id(), others.get(1).id());
+
+    leader.node().execute(leader.node()::beginClose);
+    cluster.runUntil("the close", 100, leader.node()::isClosed);
+
+    assertThat(others).anyMatch(peer -> peer.core().isLeaderReady());
+  }
+
+  @Test
   @DisplayName("S170 S073 a slow state machine slows proposers down, with definite refusals")
   void aSlowStateMachineSlowsProposersDown() {
     RaftCluster cluster =

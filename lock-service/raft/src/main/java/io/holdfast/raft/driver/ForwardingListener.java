@@ -69,6 +69,11 @@ public abstract class ForwardingListener<R> implements NodeListener<R> {
   }
 
   @Override
+  public void leaderDisconnected(PeerId leader) {
+    next.leaderDisconnected(leader);
+  }
+
+  @Override
   public void foreignCluster(PeerId from) {
     next.foreignCluster(from);
   }

@@ -57,6 +57,12 @@ public interface NodeListener<R> {
    */
   default void leaderHeardInQuarantine(PeerId leader, long term) {}
 
+  /**
+   * The leader closed its connection, so its answers may never come. {@link #roleChanged} has
+   * reported that there is no leader.
+   */
+  default void leaderDisconnected(PeerId leader) {}
+
   /** A message was refused: the peer belongs to a cluster that was founded at another time. */
   default void foreignCluster(PeerId from) {}
 

@@ -51,6 +51,7 @@ public final class RaftNode<R> implements EventLoop {
   private long stallNanos;
   private boolean closing;
   private long closeDeadlineNanos;
+  private boolean handsOver;
   private boolean quiet;
   private boolean closed;
   private BooleanSupplier turnIsLong = () -> false;
@@ -253,9 +254,18 @@ public final class RaftNode<R> implements EventLoop {
     } else if (letter instanceof Mailbox.Letter.StorageAnswer answer) {
       answer.answer().run();
     } else if (letter instanceof Mailbox.Letter.Disconnected disconnected) {
-      parts.core().peerDisconnected(disconnected.peer());
+      disconnected(parts, disconnected.peer());
     } else if (letter instanceof Mailbox.Letter.Task task) {
       task.task().run();
+    }
+  }
+
+  private void disconnected(NodeParts<R> parts, PeerId peer) {
+    boolean wasLeader = peer.equals(parts.core().leader().orElse(null));
+    parts.core().peerDisconnected(peer);
+    if (wasLeader) {
+      emit(parts); // now, or the remaining tasks of this turn would still send to that leader
+      listener.leaderDisconnected(peer);
     }
   }
 
@@ -466,7 +476,8 @@ public final class RaftNode<R> implements EventLoop {
 
   /**
    * Begins a graceful stop: no more proposals, and a leader hands leadership to the peer that is
-   * most up to date. Keep turning until {@link #isClosed()}, then {@link #close()}.
+   * most up to date and stays until that peer can serve, for one election timeout at most. Keep
+   * turning until {@link #isClosed()}, then {@link #close()}.
    */
   public void beginClose() {
     if (closing || closed) {
@@ -476,14 +487,23 @@ public final class RaftNode<R> implements EventLoop {
     closeDeadlineNanos = nowNanos + settings.timing().electionTimeoutMaxNanos();
     RaftCore core = joined().core();
     core.successor().ifPresent(core::transferLeadership);
+    handsOver = core.transferTarget().isPresent();
   }
 
   private void advanceClose(RaftCore core) {
-    boolean handedOver = core.role() != Role.LEADER || core.transferTarget().isEmpty();
+    boolean handedOver =
+        core.role() == Role.LEADER
+            ? core.transferTarget().isEmpty()
+            : !handsOver || hasServingLeader(core);
     boolean settled = !joined().requests().hasProposals() && handedOver;
     if (settled || nowNanos - closeDeadlineNanos >= 0) {
       quiet = true;
     }
+  }
+
+  /** Until then the successor may need this peer's vote, and its copy of the term's first entry. */
+  private static boolean hasServingLeader(RaftCore core) {
+    return core.leader().isPresent() && core.termAt(core.commitIndex()) == core.currentTerm();
   }
 
   /** Whether the node is closed, or its graceful stop is complete. */
