@@ -23,6 +23,7 @@ type dialer struct {
 	tls    *tls.Config
 	files  credentials
 	lookUp func(ctx context.Context, host string) ([]string, error)
+	tcp    net.Dialer
 
 	mu    sync.Mutex
 	names map[string]*resolvedName
@@ -90,8 +91,10 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	if config != nil && config.ServerName == "" {
 		config.ServerName = host
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	tcp := d.tcp
+	tcp.Deadline = time.Now().Add(timeout)
 	type result struct {
 		conn *conn
 		err  error
@@ -103,7 +106,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 		var next <-chan time.Time
 		if len(ips) > 0 {
 			go func(ip string) {
-				c, err := connectTo(ctx, config, address, net.JoinHostPort(ip, port), token)
+				c, err := connectTo(ctx, &tcp, config, address, net.JoinHostPort(ip, port), token, timeout)
 				select {
 				case results <- result{c, err}:
 				case <-returned:
@@ -128,14 +131,24 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 }
 
 // connectTo connects to target, which is one of the IP addresses of address, and greets.
-func connectTo(ctx context.Context, config *tls.Config, address, target, token string) (*conn, error) {
-	connect := new(net.Dialer).DialContext
-	if config != nil {
-		connect = (&tls.Dialer{Config: config}).DialContext
-	}
-	socket, err := connect(ctx, "tcp", target)
+//
+// The timeout starts again once the connection is established. The handshakes take up to three round
+// trips, so on a slow link they also get twice the time that the connection took.
+func connectTo(ctx context.Context, tcp *net.Dialer, config *tls.Config, address, target, token string, timeout time.Duration) (*conn, error) {
+	began := time.Now()
+	socket, err := tcp.DialContext(ctx, "tcp", target)
 	if err != nil {
 		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout+2*time.Since(began))
+	defer cancel()
+	if config != nil {
+		secure := tls.Client(socket, config)
+		if err := secure.HandshakeContext(ctx); err != nil {
+			socket.Close()
+			return nil, err
+		}
+		socket = secure
 	}
 	return newConn(ctx, socket, address, token)
 }

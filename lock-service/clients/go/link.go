@@ -89,7 +89,7 @@ func withTimeout(ctx context.Context, timeout time.Duration) (context.Context, c
 
 // do sends a request until it has an answer that a retry would not change, which may be a failure.
 func (l *link) do(ctx context.Context, call *call) (*message, error) {
-	for attempt := 0; ; attempt++ {
+	for attempt, refusals := 0, 0; ; attempt++ {
 		c, err := l.connect(ctx, call.ended)
 		if c != nil && call.enter != nil {
 			call.enter(c)
@@ -110,9 +110,18 @@ func (l *link) do(ctx context.Context, call *call) (*message, error) {
 			return reply, nil
 		}
 		if reply != nil {
-			sleep(jitter(retryFirst*backoff), ctx.Done(), c.closed)
+			sleep(retryPause(reply, refusals), ctx.Done(), c.closed)
+			refusals++
 		}
 	}
+}
+
+// retryPause is 0 after a first unknown outcome: the peer keeps the retry until there is a leader.
+func retryPause(reply *message, earlierRefusals int) time.Duration {
+	if earlierRefusals == 0 && reply.Error == "outcome-unknown" {
+		return 0
+	}
+	return jitter(retryFirst << min(earlierRefusals, doublingsMax))
 }
 
 func (l *link) attempt(ctx context.Context, call *call, c *conn, timeout time.Duration) *message {
@@ -301,7 +310,7 @@ func (l *link) nextAddress() (address string, pause, timeout time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.untried) == 0 {
-		if l.rounds > 0 || l.conn != nil {
+		if l.rounds > 0 { // No peer has served since the last round began.
 			pause = jitter(min(reconnectFirst<<min(l.rounds, 10), l.step))
 		}
 		l.rounds++

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"runtime"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -96,6 +97,48 @@ func TestAHungAddressDoesNotHideTheOthersOfItsName(t *testing.T) {
 	c, err := d.dial(background, peer.address, "", testTimeout)
 	must(t, err)
 	c.close(ErrClosed)
+}
+
+func TestTheConnectTimeoutStartsAgainWhenTheConnectionIsEstablished(t *testing.T) {
+	s := newScript(t)
+	s.client.link.dialer.tcp.Control = func(string, string, syscall.RawConn) error {
+		time.Sleep(500 * time.Millisecond)
+		return nil
+	}
+	s.takeOver("hello")
+	opened := make(chan error)
+	go func() {
+		c, err := s.client.link.open(s.address, 1250*time.Millisecond)
+		if err == nil {
+			c.close(ErrClosed)
+		}
+		opened <- err
+	}()
+	hello := s.expect("hello")
+	time.Sleep(time.Second)
+	hello.answer(fields{"peer": "p1", "cluster": "one"})
+	must(t, await(t, opened))
+}
+
+func TestOnlyARoundInWhichNoPeerServedIsFollowedByAPause(t *testing.T) {
+	s := newScript(t)
+	s.lease("a", 1)
+	_, pause, _ := s.client.link.nextAddress()
+	equal(t, pause, 0)
+
+	unserved := newScriptedPeer(t)
+	client, err := New(Config{Endpoints: []string{unserved.address}})
+	must(t, err)
+	defer client.Close()
+	client.link.nextAddress()
+	_, pause, _ = client.link.nextAddress()
+	equal(t, pause > 0, true)
+}
+
+func TestOnlyTheFirstUnknownOutcomeIsRetriedAtOnce(t *testing.T) {
+	equal(t, retryPause(&message{Error: "outcome-unknown"}, 0), 0)
+	equal(t, retryPause(&message{Error: "outcome-unknown"}, 1) > 0, true)
+	equal(t, retryPause(&message{Error: "overloaded"}, 0) > 0, true)
 }
 
 // As after a rollout: the members' names drop packets, and the load balancer fails once.

@@ -12,6 +12,7 @@ from scripted_peer import TIMEOUT, ScriptedPeer, eventually
 from test_protocol import TTL, ScriptedTest
 
 import holdfast
+from holdfast import _dial, _link
 
 
 class LookupTest(ScriptedTest):
@@ -123,6 +124,43 @@ class ReassignedAddressTest(ScriptedTest):
         eventually(lambda: len(self.seen("attach")) == 2)
         self.assertEqual({it["op"] for it in self.other.seen}, {"hello"})
         self.assertTrue(lease.is_valid())
+
+
+class FailoverTest(ScriptedTest):
+    def test_the_first_unknown_outcome_is_retried_at_once(self):
+        with mock.patch.object(_link, "RETRY_SECONDS_FIRST", TTL):  # A pause outlasts the test.
+            acquiring = self.start()
+            request = self.peer.expect("acquire")
+            self.peer.refuse(request, "outcome-unknown", definite=False, retry=True)
+            self.assertEqual(self.grant(1)["requestId"], request["requestId"])
+            self.assertTrue(acquiring.result(TIMEOUT).is_valid())
+
+    def test_a_connection_that_served_is_replaced_without_a_pause(self):
+        lease = self.lease()
+        with mock.patch("asyncio.sleep", side_effect=asyncio.sleep) as sleep:
+            self.peer.disconnect()
+            eventually(lambda: len(self.seen("attach")) == 2)
+        sleep.assert_not_called()
+        self.assertTrue(lease.is_valid())
+
+    def test_the_connect_timeout_starts_again_when_the_connection_is_established(self):
+        open_socket = _dial._open_socket
+
+        async def slowly(target):
+            await asyncio.sleep(0.5)
+            return await open_socket(target)
+
+        self.connect(ttl=10)  # The connect timeout is 1.25 s.
+        self.peer.manual = {"hello"}
+        with mock.patch.object(_dial, "_open_socket", slowly):
+            acquiring = self.start()
+            hello = self.peer.expect("hello")
+        time.sleep(1)
+        self.peer.manual = set()
+        self.peer.answer(hello, peer="p1", cluster="one", limits={"requestsInFlightMax": 99})
+        self.grant(1)
+        self.assertTrue(acquiring.result(TIMEOUT).is_valid())
+        self.assertEqual(len(self.seen("hello")), 1)
 
 
 class SilentLeaderTest(ScriptedTest):

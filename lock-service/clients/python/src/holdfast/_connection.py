@@ -37,6 +37,8 @@ class Connection(asyncio.Protocol):
         self.address = address
         self.token = token
         self.welcome: Message = {}
+        self.established: asyncio.Future[None] = self._loop.create_future()
+        """The socket is connected, and its handshakes begin."""
         self.upgraded: asyncio.Future[None] = self._loop.create_future()
         self.closed: asyncio.Future[str] = self._loop.create_future()
         self.leader: Message | None = None

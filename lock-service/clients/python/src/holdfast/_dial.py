@@ -90,6 +90,7 @@ async def dial(connection: Connection, targets: list[Target], tls: ssl.SSLContex
             break
     else:
         opened = await _open_socket(targets[-1])
+    connection.established.set_result(None)
     name = host_and_port(connection.address)[0] if tls else None
     await asyncio.get_running_loop().create_connection(
         lambda: connection, sock=opened, ssl=tls, server_hostname=name

@@ -100,7 +100,7 @@ class Link:
         The answer may be a failure. Raises UnavailableError or OutcomeUnknownError at the deadline.
         """
         ended = scope.ended if scope else self.never
-        attempt = 0
+        attempt = refusals = 0
         while True:
             try:
                 connection = await self.connect(deadline, ended)
@@ -124,7 +124,8 @@ class Link:
             elif reply and (reply["ok"] or not reply.get("retry")):
                 return reply, connection
             if reply:
-                pause = RETRY_SECONDS_FIRST * backoff * random.uniform(0.5, 1)
+                pause = _retry_pause(reply, refusals)
+                refusals += 1
                 await first(ended, connection.closed, until=min(deadline, time.monotonic() + pause))
 
     def _may_be_renewed(self, reply: Message) -> bool:
@@ -241,7 +242,7 @@ class Link:
         A configured address also follows each learned one but the last: after a rollout, every
         member's name may be stale, while a load balancer still leads to a peer.
         """
-        if self._rounds or self._connection:
+        if self._rounds:  # No peer has served since the last round began.
             pause = min(RECONNECT_SECONDS_FIRST * 2 ** min(self._rounds, 10), self._step)
             await asyncio.sleep(pause * random.uniform(0.5, 1))
         self._rounds += 1
@@ -277,8 +278,14 @@ class Link:
             await first(self._reread_files(), until=time.monotonic() + timeout)
         connection = Connection(address, self.settings.credentials.token, self._event)
         greeting = self.loop.spawn(self._greet(connection, targets))
+        began = time.monotonic()
         try:
-            await first(greeting, until=time.monotonic() + timeout)
+            await first(greeting, connection.established, until=began + timeout)
+            if connection.established.done():
+                # The timeout starts again. The handshakes take up to three round trips, so on a
+                # slow link they also get twice the time that the connection took.
+                now = time.monotonic()
+                await first(greeting, until=now + timeout + 2 * (now - began))
         except asyncio.CancelledError:
             connection.close("the connection is not needed")
             raise
@@ -401,6 +408,15 @@ class Link:
         if not reply["ok"]:
             raise RefusedError(reply["error"], reply["message"])
         return reply
+
+
+def _retry_pause(reply: Message, earlier_refusals: int) -> float:
+    """A first unknown outcome needs none: the peer keeps the retry until there is a leader."""
+    if not earlier_refusals and reply.get("error") == "outcome-unknown":
+        return 0
+    return (
+        RETRY_SECONDS_FIRST * (1 << min(earlier_refusals, DOUBLINGS_MAX)) * random.uniform(0.5, 1)
+    )
 
 
 def failure(reply: Message, uncertain: bool) -> HoldfastError:

@@ -34,6 +34,9 @@ final class Call {
   long firstSentNanos;
   int attempts;
 
+  /** How often a peer has asked for a retry. */
+  int refusals;
+
   /** Whether the service answered that the request stands in a queue. */
   boolean waiting;
 
@@ -115,7 +118,7 @@ final class Call {
   }
 
   void succeed(Reply reply) {
-    settle();
+    cancelRetry();
     callerTold = true;
     completion.succeeded(reply);
   }
@@ -128,7 +131,7 @@ final class Call {
   }
 
   void fail(CallFailure failure) {
-    settle();
+    cancelRetry();
     if (!callerTold || lasting) {
       callerTold = true;
       completion.failed(failure);
@@ -164,7 +167,7 @@ final class Call {
     return CallFailure.of(failed, hasUnknownOutcome());
   }
 
-  private void settle() {
+  void cancelRetry() {
     if (retry != null) {
       retry.cancel();
       retry = null;

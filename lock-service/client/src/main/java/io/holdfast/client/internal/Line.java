@@ -49,6 +49,9 @@ final class Line implements Connector.Listener {
   private final Owner owner;
   private @Nullable Connection connection;
   private @Nullable Cancellable connectTimeout;
+  private long openedNanos;
+  private long timeoutNanos;
+  private boolean established;
   private boolean dead;
   private boolean ready;
   private String peer = "";
@@ -68,6 +71,12 @@ final class Line implements Connector.Listener {
   /** Since when the peer only answers that it cannot serve; 0 if it serves. */
   long refusingSinceNanos;
 
+  /** Whether the peer has served a request on this line. */
+  boolean hasServed;
+
+  /** How many more addresses to try at once because the peer has sent the client away. */
+  int movesLeft;
+
   Line(String address, ClientRuntime runtime, CoreSettings settings, Owner owner) {
     this.address = address;
     this.runtime = runtime;
@@ -76,8 +85,27 @@ final class Line implements Connector.Listener {
   }
 
   void open(Connector connector, long timeoutNanos) {
-    connectTimeout = runtime.schedule(timeoutNanos, () -> die(silence(), null));
+    this.timeoutNanos = timeoutNanos;
+    openedNanos = runtime.nanoTime();
+    startTimer(timeoutNanos);
     connection = connector.connect(address, this);
+  }
+
+  /**
+   * The timeout starts again. The handshakes take up to three round trips, so on a slow link they
+   * also get twice the time that the connection took.
+   */
+  @Override
+  public void established() {
+    if (!dead && !established) {
+      established = true;
+      startTimer(timeoutNanos + 2 * (runtime.nanoTime() - openedNanos));
+    }
+  }
+
+  private void startTimer(long nanos) {
+    stopTimer();
+    connectTimeout = runtime.schedule(nanos, () -> die(silence(), null));
   }
 
   private String silence() {
@@ -89,6 +117,10 @@ final class Line implements Connector.Listener {
 
   boolean isReady() {
     return ready && !dead;
+  }
+
+  boolean wasWelcomed() {
+    return ready;
   }
 
   String peer() {
@@ -150,6 +182,7 @@ final class Line implements Connector.Listener {
 
   @Override
   public void connected() {
+    established();
     if (!dead) {
       greeted = true;
       send(

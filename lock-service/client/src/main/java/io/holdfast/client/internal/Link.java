@@ -23,7 +23,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
   private static final long CONNECT_TIMEOUT_NANOS = 2_000_000_000L;
   private static final int CONNECT_TIMEOUT_DOUBLINGS_MAX = 4;
   private static final long REFUSING_PATIENCE_NANOS = 1_000_000_000L;
-  private static final long RECONNECT_FIRST_ROUND_NANOS = 10_000_000L;
+  private static final long RECONNECT_WELCOMED_NANOS = 10_000_000L;
 
   /** How long to ignore hints to an address that could not be reached. */
   private static final long AVOIDED_HINT_NANOS = 30_000_000_000L;
@@ -324,17 +324,16 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     if (line == candidate) {
       candidate = null;
       endpoints.avoidHint(line.address, now, AVOIDED_HINT_NANOS);
+      if (active != null) {
+        moveAway(active);
+      }
       return;
     }
     if (line != active) {
       return;
     }
     active = null;
-    endpoints.avoid(line.address, now, AVOIDED_BROKEN_NANOS);
-    LeaderHint hint = endpoints.leader();
-    if (hint != null && hint.peer().equals(line.peer())) {
-      endpoints.leader(null);
-    }
+    avoid(line, AVOIDED_BROKEN_NANOS);
     calls.interrupted();
     failures++;
     if (refused != null) {
@@ -342,25 +341,32 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
       owner.refused(refused);
     }
     if (candidate == null) {
-      connectLater();
+      connectLater(pauseNanosAfter(line));
     } else {
       active = candidate;
       candidate = null;
     }
   }
 
-  private void connectLater() {
+  /**
+   * There is no pause after a line that served, nor in the first round over all addresses, because
+   * each may be the only one that is up. A peer that only welcomes starts no round, and so needs a
+   * pause of its own.
+   */
+  private long pauseNanosAfter(Line line) {
+    int rounds = failures / endpoints.size();
+    if (line.hasServed || (rounds == 0 && !line.wasWelcomed())) {
+      return 0;
+    }
+    return rounds == 0
+        ? Backoff.nanos(1, RECONNECT_WELCOMED_NANOS, RECONNECT_WELCOMED_NANOS, runtime.random())
+        : Backoff.nanos(rounds, RECONNECT_FIRST_NANOS, RECONNECT_MAX_NANOS, runtime.random());
+  }
+
+  private void connectLater(long delay) {
     if (closed || reconnect != null) {
       return;
     }
-    // The first round over all peers has almost no pauses, because each may be the only one that is
-    // up.
-    int rounds = failures / endpoints.size();
-    long delay =
-        rounds == 0
-            ? Backoff.nanos(
-                1, RECONNECT_FIRST_ROUND_NANOS, RECONNECT_FIRST_ROUND_NANOS, runtime.random())
-            : Backoff.nanos(rounds, RECONNECT_FIRST_NANOS, RECONNECT_MAX_NANOS, runtime.random());
     reconnect =
         runtime.schedule(
             delay,
@@ -376,6 +382,8 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
       return;
     }
     if (event instanceof Event.GoingAway) {
+      avoid(line, AVOIDED_STOPPING_NANOS);
+      line.movesLeft = endpoints.size();
       moveAway(line);
     } else if (event instanceof Event.LeaderChanged changed) {
       cluster = cluster == null ? changed.cluster() : cluster;
@@ -386,10 +394,23 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     }
   }
 
+  /** A hint may name the same peer by another address. */
+  private void avoid(Line line, long nanos) {
+    endpoints.avoid(line.address, runtime.nanoTime(), nanos);
+    LeaderHint hint = endpoints.leader();
+    if (hint != null && hint.peer().equals(line.peer())) {
+      endpoints.leader(null);
+    }
+  }
+
+  /** Tries the next address if the peer has sent the client away. */
   private void moveAway(Line line) {
-    endpoints.avoid(line.address, runtime.nanoTime(), AVOIDED_STOPPING_NANOS);
+    if (closed || candidate != null || line.movesLeft == 0) {
+      return;
+    }
+    line.movesLeft--;
     String address = endpoints.next(runtime.nanoTime(), runtime.random());
-    if (candidate == null && !address.equals(line.address)) {
+    if (!address.equals(line.address)) {
       openCandidate(address);
     }
   }
@@ -442,6 +463,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     }
     if (!(reply instanceof Reply.Failed failed)) {
       line.refusingSinceNanos = 0;
+      line.hasServed = true;
       troubles.end();
       return;
     }

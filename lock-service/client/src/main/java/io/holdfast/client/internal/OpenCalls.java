@@ -135,13 +135,12 @@ final class OpenCalls {
     return true;
   }
 
-  /** A new line is in use. */
+  /** A new line is in use. A pause that the former peer caused does not apply to it. */
   void sendAll() {
     unsent.clear();
     for (Call call : open) {
-      if (call.retry == null) {
-        unsent.add(call);
-      }
+      call.cancelRetry();
+      unsent.add(call);
     }
     pump();
   }
@@ -213,11 +212,11 @@ final class OpenCalls {
       if (!failed.error().definite()) {
         call.maybeEffective = true;
       }
-      retryLater(call);
+      retryLater(call, failed);
       return;
     }
     if (reply instanceof Reply.Failed failed && call.insistsAfter(failed)) {
-      retryLater(call);
+      retryLater(call, failed);
       call.stalled(failed);
       return;
     }
@@ -234,8 +233,11 @@ final class OpenCalls {
     }
   }
 
-  private void retryLater(Call call) {
-    long delay = Backoff.retryNanos(call.attempts, runtime.random());
+  /** A first unknown outcome needs no pause: the peer keeps the retry until there is a leader. */
+  private void retryLater(Call call, Reply.Failed failed) {
+    call.refusals++;
+    boolean atOnce = call.refusals == 1 && failed.error() == ErrorCode.OUTCOME_UNKNOWN;
+    long delay = atOnce ? 0 : Backoff.retryNanos(call.refusals, runtime.random());
     call.retry =
         runtime.schedule(
             delay,

@@ -28,6 +28,9 @@ public interface Connector {
 
   /** Receives the events of a connection. */
   interface Listener {
+    /** The socket is connected, and its handshakes begin. A connector need not report this. */
+    default void established() {}
+
     /** Requests may be sent from now on. */
     void connected();
 

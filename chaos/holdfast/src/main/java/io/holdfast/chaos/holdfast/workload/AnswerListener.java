@@ -12,6 +12,11 @@ import java.util.List;
 public record AnswerListener(Connector.Listener client, String address, Answers answers)
     implements Connector.Listener {
   @Override
+  public void established() {
+    client.established();
+  }
+
+  @Override
   public void connected() {
     client.connected();
   }

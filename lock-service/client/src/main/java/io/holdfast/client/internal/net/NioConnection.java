@@ -107,6 +107,7 @@ final class NioConnection implements Connector.Connection {
   }
 
   private void established() {
+    listener.established();
     if (key != null) {
       key.interestOps(SelectionKey.OP_READ);
       runtime.interestChanged();

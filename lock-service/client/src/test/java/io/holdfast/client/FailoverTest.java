@@ -1,0 +1,126 @@
+package io.holdfast.client;
+
+import static io.holdfast.client.Script.granted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Event;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which steps of a failover wait, and for how long. */
+class FailoverTest {
+  private static final List<String> PEERS = List.of("a:1", "b:1", "c:1");
+
+  /** An eighth of the TTL. */
+  private static final long CONNECT_TIMEOUT_MILLIS = Script.TTL_MILLIS / 8;
+
+  private final Script script = new Script();
+  private final HoldfastClient client = script.client(PEERS.toArray(String[]::new));
+
+  private CompletableFuture<Lease> acquire() {
+    return client.lock("x").acquireAsync();
+  }
+
+  private void refuse(ErrorCode error) {
+    script.line().answer(Request.Acquire.class, Reply.Failed.of(error, "not now"));
+    script.advanceMillis(0);
+  }
+
+  /** Leaves one other peer than that of the line in use. */
+  private String onlyOnePeerIsLeft(int which) {
+    String used = script.line().address;
+    String left = PEERS.stream().filter(it -> !it.equals(used)).toList().get(which);
+    PEERS.stream().filter(it -> !it.equals(left)).forEach(script.unreachable::add);
+    return left;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void theOnlyPeerThatIsUpIsReachedWithoutAPause(int which) {
+    CompletableFuture<Lease> acquiring = acquire();
+    String left = onlyOnePeerIsLeft(which);
+
+    script.line().breakOff();
+    script.advanceMillis(0);
+
+    assertThat(script.line().address).isEqualTo(left);
+    script.line().answer(Request.Acquire.class, granted("x", 1));
+    assertThat(acquiring).isCompleted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aCallThatAStoppingPeerRefusedGoesToTheNextWithoutAPause(int which) {
+    CompletableFuture<Lease> acquiring = acquire();
+    String left = onlyOnePeerIsLeft(which);
+    refuse(ErrorCode.UNAVAILABLE);
+
+    script.line().tell(new Event.GoingAway());
+
+    assertThat(script.line().address).isEqualTo(left);
+    script.line().answer(Request.Acquire.class, granted("x", 1));
+    assertThat(acquiring).isCompleted();
+  }
+
+  @Test
+  void aStoppingPeerWithoutAnAlternativeCausesOneRoundOfAttempts() {
+    CompletableFuture<Lease> unused = acquire();
+    script.unreachable.addAll(PEERS);
+
+    script.line().tell(new Event.GoingAway());
+
+    assertThat(script.lines).hasSize(1 + PEERS.size());
+  }
+
+  @Test
+  void aPeerThatOnlyWelcomesIsFollowedByAPause() {
+    script.answersSessions = false;
+    CompletableFuture<Lease> unused = acquire();
+
+    script.line().breakOff();
+    script.advanceMillis(4);
+
+    assertThat(script.lines).hasSize(1);
+  }
+
+  @Test
+  void onlyTheFirstUnknownOutcomeIsRetriedAtOnce() {
+    CompletableFuture<Lease> unused = acquire();
+
+    refuse(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(script.line().all(Request.Acquire.class)).hasSize(2);
+    refuse(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(script.line().all(Request.Acquire.class)).hasSize(2);
+  }
+
+  @Test
+  void theConnectTimeoutStartsAgainWhenASlowConnectionIsEstablished() {
+    script.silent.addAll(PEERS);
+    CompletableFuture<Lease> unused = acquire();
+    Script.Line line = script.lines.get(0);
+    script.advanceMillis(1_000);
+
+    script.runtime.execute(line.listener::established);
+
+    script.advanceMillis(CONNECT_TIMEOUT_MILLIS + 2 * 1_000 - 1);
+    assertThat(line.open).isTrue();
+    script.advanceMillis(1);
+    assertThat(line.open).isFalse();
+  }
+
+  @Test
+  void aPeerThatAcceptsAtOnceAndThenHangsCostsOneTimeout() {
+    script.answersGreetings = false;
+    CompletableFuture<Lease> unused = acquire();
+
+    script.advanceMillis(CONNECT_TIMEOUT_MILLIS);
+
+    assertThat(script.lines.get(0).open).isFalse();
+  }
+}
