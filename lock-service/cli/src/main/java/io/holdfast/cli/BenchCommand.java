@@ -5,11 +5,12 @@ import io.holdfast.cli.bench.BenchReport;
 import io.holdfast.cli.bench.ClusterCosts;
 import io.holdfast.cli.bench.Load;
 import io.holdfast.locks.Limit;
+import io.holdfast.server.storage.DurableFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -177,15 +178,17 @@ final class BenchCommand implements Callable<Integer> {
     out.print(json ? report.json() + "\n" : report.text());
     out.flush();
     if (csv != null) {
-      Files.writeString(csv, report.csv(), StandardCharsets.UTF_8);
+      DurableFile.writeOutput(csv, report.csv());
     }
     if (hdr != null) {
-      try (PrintStream file = new PrintStream(hdr.toFile(), StandardCharsets.UTF_8)) {
-        report.outcome().latencyMicros().outputPercentileDistribution(file, 1e3);
+      ByteArrayOutputStream text = new ByteArrayOutputStream();
+      try (PrintStream lines = new PrintStream(text, false, StandardCharsets.UTF_8)) {
+        report.outcome().latencyMicros().outputPercentileDistribution(lines, 1e3);
       }
+      DurableFile.writeOutput(hdr, text.toString(StandardCharsets.UTF_8));
     }
     if (html != null) {
-      Files.writeString(html, new BenchPlot(report, origin()).html(), StandardCharsets.UTF_8);
+      DurableFile.writeOutput(html, new BenchPlot(report, origin()).html());
     }
   }
 

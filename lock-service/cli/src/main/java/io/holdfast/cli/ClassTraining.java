@@ -9,8 +9,8 @@ import io.holdfast.server.config.ConfigSources;
 import io.holdfast.server.config.LogFormat;
 import io.holdfast.server.config.LogLevel;
 import io.holdfast.server.log.Logging;
+import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,9 +55,8 @@ final class ClassTraining {
         ClusterPlan.onFreePorts("classes", directory, PEERS)
             .with(List.of("snapshot.log-entries = " + SNAPSHOT_ENTRIES));
     for (ClusterPlan.PeerPlan peer : plan.peers()) {
-      Files.createDirectories(peer.directory());
       Path file = peer.configurationFile();
-      Files.writeString(file, plan.configurationOf(peer), StandardCharsets.UTF_8);
+      DurableFile.write(file, plan.configurationOf(peer));
       if (peer.id() == PEERS) {
         Thread command = new Thread(() -> run("server", "--config", file.toString()), "server");
         command.setDaemon(true);

@@ -6,6 +6,7 @@ import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.server.config.ConfigKeys;
+import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -111,6 +112,9 @@ final class DevCommand implements Callable<Integer> {
           "these ports are in use, perhaps by another 'holdfast dev': "
               + taken
               + ". Stop it, or choose others with --client-port and --peer-port");
+    }
+    for (PeerPlan peer : plan.peers()) { // the next run compares its ports with these files
+      DurableFile.write(peer.configurationFile(), plan.configurationOf(peer));
     }
     PrintWriter out = spec.commandLine().getOut();
     try (LocalCluster cluster = new LocalCluster(plan, RunningJava.peerOptions())) {

@@ -1,8 +1,8 @@
 package io.holdfast.cli;
 
 import io.holdfast.server.Version;
+import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,11 +37,11 @@ final class ManPages {
     }
     write(Files.createDirectories(Path.of(arguments[0])), "holdfast", all);
     String completion = AutoComplete.bash("holdfast", all).replaceFirst("^#!.*\n", "");
-    Files.writeString(Path.of(arguments[1]), completion, StandardCharsets.UTF_8);
+    DurableFile.write(Path.of(arguments[1]), completion);
   }
 
   private static void write(Path folder, String name, CommandLine command) throws IOException {
-    Files.writeString(folder.resolve(name + ".1"), page(name, command), StandardCharsets.UTF_8);
+    DurableFile.write(folder.resolve(name + ".1"), page(name, command));
     for (Map.Entry<String, CommandLine> sub : command.getSubcommands().entrySet()) {
       write(folder, name + "-" + sub.getKey(), sub.getValue());
     }

@@ -14,18 +14,16 @@ import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.ConfigSources;
+import io.holdfast.server.storage.DurableFile;
 import io.holdfast.service.backup.BackupException;
 import io.holdfast.service.backup.BackupHeader;
 import io.holdfast.service.backup.BackupReader;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,18 +102,12 @@ final class SnapshotCommand {
       if (!Files.isDirectory(absolute.resolveSibling("."))) {
         throw new IOException("directory " + absolute.getParent() + " does not exist");
       }
-      Path partial = absolute.resolveSibling(absolute.getFileName() + ".partial");
       Content content;
       Optional<PeerId> survivor;
-      try {
-        survivor = fetch(partial);
-        try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-          written.force(true);
-        }
-        content = prove(partial);
-        Files.move(partial, absolute, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(partial);
+      try (DurableFile backup = DurableFile.begin(file)) {
+        survivor = fetch(backup.partial());
+        content = prove(backup.partial());
+        backup.commit();
       }
       print(spec, file, content, json);
       survivor.ifPresent(peer -> warnOfGaps(peer, content.header()));

@@ -92,10 +92,14 @@ public record ClusterPlan(
     return taken;
   }
 
-  /** Creates a peer's folder and writes its configuration file. */
+  /** Creates a peer's folder and writes its configuration file, unless that is up to date. */
   public void writeConfiguration(PeerPlan peer) throws IOException {
     Files.createDirectories(peer.directory());
-    Files.writeString(peer.configurationFile(), configurationOf(peer));
+    Path file = peer.configurationFile();
+    String text = configurationOf(peer);
+    if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+      Files.writeString(file, text);
+    }
   }
 
   /** The text of one peer's configuration file. */
