@@ -133,6 +133,7 @@ public final class HoldfastServer implements AutoCloseable {
               .failedByDamage()
               .thenAccept(damage -> failure.complete(damage + "; a restart heals this peer"));
     }
+    var unusedStage = peer.storageHealth().restartDue().thenAccept(failure::complete);
     CompletableFuture<Gateway> opened = new CompletableFuture<>();
     MetricsPage metrics = new MetricsPage(() -> metrics(config, peer, opened.join()));
     try {
@@ -198,8 +199,8 @@ public final class HoldfastServer implements AutoCloseable {
 
   /**
    * Completes, with the reason, when a fault of its own forces the peer to restart. A failed
-   * storage does not complete it: that peer stays up, takes no part and says why. The exception is
-   * damaged data with {@code data.heal}.
+   * storage does not complete it: that peer stays up, takes no part and says why. The exceptions
+   * are a read error, and damaged data with {@code data.heal}.
    */
   public CompletableFuture<String> failure() {
     return failure;

@@ -122,6 +122,7 @@ class SeedsTest {
             "client: waits at a follower whose disk hangs",
             "deadlock: refused by the log",
             "disk: damaged copy refused",
+            "disk: read error at a start",
             "disk: degraded peer",
             "disk: entries read back for a slow peer",
             "disk: large record",

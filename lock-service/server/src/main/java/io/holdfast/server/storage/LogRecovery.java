@@ -4,13 +4,16 @@ import io.holdfast.raft.Configuration;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.HardState;
 import io.holdfast.raft.spi.StorageException;
+import io.holdfast.server.storage.DiskFiles.DiskFile;
 import io.holdfast.server.storage.LogOperation.SegmentStart;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +27,17 @@ import org.jspecify.annotations.Nullable;
  *   <li>In the newest segment, an intact {@link RecordCopies copy} replaces an unreadable record.
  *   <li>The newest segment ends at its first unreadable record, if that is torn (one commit was
  *       under way) and nothing follows it. Anything else is damage to acknowledged data.
+ *   <li>Every sector of the newest segment is readable, because a start writes the file again.
  *   <li>Segments may be missing at the front only, and only if no entry of the log was in them.
  * </ul>
+ *
+ * <p>A {@link Scrub} replays one segment at a time by the same rules.
  */
 final class LogRecovery {
   private final DiskFiles disk;
   private final StorageIdentity identity;
+  private final UnaryOperator<DiskFile> view;
+  private final boolean keepsEntries;
   private final EntryLocations locations = new EntryLocations();
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private final List<StoreFile.Repair> repairs = new ArrayList<>();
@@ -52,8 +60,18 @@ final class LogRecovery {
       List<StoreFile.Repair> repairs) {}
 
   LogRecovery(DiskFiles disk, StorageIdentity identity) {
+    this(disk, identity, UnaryOperator.identity(), true);
+  }
+
+  private LogRecovery(
+      DiskFiles disk,
+      StorageIdentity identity,
+      UnaryOperator<DiskFile> view,
+      boolean keepsEntries) {
     this.disk = disk;
     this.identity = identity;
+    this.view = view;
+    this.keepsEntries = keepsEntries;
   }
 
   /**
@@ -135,7 +153,12 @@ final class LogRecovery {
         }
         record++;
       }
+      if (counted == 0) {
+        file.readRest();
+      }
       return record - 1;
+    } catch (UncheckedIOException e) {
+      throw StoreFile.ioFailure(description, "reading", e);
     }
   }
 
@@ -200,30 +223,42 @@ final class LogRecovery {
   private StoreFile open(long number) {
     String name = FileNames.segment(number);
     try {
-      return StoreFile.open(disk, name, number);
+      return StoreFile.open(disk, name, number, view);
     } catch (IOException e) {
       throw StoreFile.ioFailure(disk.describe(name), "opening", e);
     }
   }
 
   /** Whose data a segment holds. */
-  static StorageIdentity ownerOf(DiskFiles disk, long number) throws IOException {
+  static StorageIdentity ownerOf(DiskFiles disk, long number) {
     String name = FileNames.segment(number);
     try (StoreFile file = StoreFile.open(disk, name, number)) {
       return anyStartOf(file, disk.describe(name)).identity();
+    } catch (IOException e) {
+      throw StoreFile.ioFailure(disk.describe(name), "opening", e);
     }
   }
 
-  /** Reads the first records of a segment, as a start would. */
-  void verify(long number, long records) {
-    try (StoreFile file = open(number)) {
-      String description = disk.describe(FileNames.segment(number));
-      SegmentStart unused = startOf(file, description);
-      for (long record = 2; record <= records; record++) {
-        if (file.get(record) == null) {
-          throw lostRecord(description, record, records);
-        }
-      }
+  /** Replays a segment that has a successor, which begins as given. */
+  static void verifySealed(
+      DiskFiles disk, StorageIdentity identity, long number, SegmentStart successor) {
+    LogRecovery recovery = new LogRecovery(disk, identity, UnaryOperator.identity(), false);
+    long unused = recovery.replay(number, successor.previousRecords());
+    recovery.begin(disk.describe(FileNames.segment(number + 1)), successor);
+  }
+
+  /**
+   * Replays the newest segment as its latest commit left it. A record that only its copy restores
+   * counts as damage here, because one more bad sector would lose it.
+   */
+  static void verifyNewest(DiskFiles disk, StorageIdentity identity, WriteProgress newest) {
+    WriteProgress.View view = newest.view();
+    LogRecovery recovery = new LogRecovery(disk, identity, view::of, false);
+    long found = recovery.replay(newest.number(), 0);
+    long intact = recovery.repairs.isEmpty() ? found : recovery.repairs.get(0).record() - 1;
+    if (intact < view.records()) {
+      throw lostRecord(
+          disk.describe(FileNames.segment(newest.number())), intact + 1, view.records());
     }
   }
 
@@ -332,7 +367,9 @@ final class LogRecovery {
               null);
         }
         locations.append(1, segment, record);
-        entries.addLast(entry);
+        if (keepsEntries) {
+          entries.addLast(entry);
+        }
       }
     } else {
       throw StoreFile.damaged(description, "record " + record + " begins a segment", null);

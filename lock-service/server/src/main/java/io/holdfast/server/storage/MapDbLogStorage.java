@@ -47,13 +47,6 @@ public final class MapDbLogStorage implements LogStorage {
 
   private static final long PAUSE_WITHOUT_ROOM_MILLIS = 100;
 
-  /** With pauses that double, a read error at startup has about 8 seconds to pass. */
-  private static final int READ_RETRIES_MAX = 5;
-
-  private static final long FIRST_READ_PAUSE_MILLIS = 250;
-
-  private static final long FIRST_RECHECK_MILLIS = 10_000;
-
   private final StorageCore core;
   private final PatientDisk diskOfLog;
   private final StorageSettings settings;
@@ -126,9 +119,9 @@ public final class MapDbLogStorage implements LogStorage {
    * @throws StorageException if the stored data is damaged or foreign
    */
   public static StorageInspection inspect(StorageSettings settings) {
-    return new StorageCore(
-            new LocalDiskFiles(settings.directory()), settings.identity(), settings.limits())
-        .report();
+    DiskFiles disk = new LocalDiskFiles(settings.directory());
+    return ReadRetries.SLEEPING.run(
+        new StorageCore(disk, settings.identity(), settings.limits())::report);
   }
 
   /** A process that runs out of memory cannot say why, so this is said before the log is read. */
@@ -162,39 +155,7 @@ public final class MapDbLogStorage implements LogStorage {
 
   @Override
   public Recovered recover() {
-    return recover(FIRST_READ_PAUSE_MILLIS);
-  }
-
-  /**
-   * A read error may pass. A peer that heals therefore retries before it gives up its store, and
-   * any other reports an ordinary failure, after which its service manager restarts it.
-   */
-  Recovered recover(long firstPauseMillis) {
-    for (int retries = 0; ; retries++) {
-      try {
-        return core.recover();
-      } catch (StorageException refused) {
-        boolean mayPass = StoreFile.isReadError(refused);
-        if (!settings.care().heals()) {
-          throw mayPass ? asOrdinaryFailure(refused) : refused;
-        }
-        core.abandonLog();
-        if (!mayPass || retries == READ_RETRIES_MAX) {
-          return core.quarantine(refused);
-        }
-        LOG.warn("{}; retrying", refused.damage().orElseThrow());
-        try {
-          Thread.sleep(firstPauseMillis << retries);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-          throw asOrdinaryFailure(refused);
-        }
-      }
-    }
-  }
-
-  private static StorageException asOrdinaryFailure(StorageException damage) {
-    return new StorageException(String.valueOf(damage.getMessage()), damage);
+    return core.recover(settings.care().heals(), ReadRetries.SLEEPING);
   }
 
   @Override
@@ -285,24 +246,22 @@ public final class MapDbLogStorage implements LogStorage {
   }
 
   /**
-   * Starts to reread the files at the interval of the settings, and to replace those in which that
-   * or any other read finds damage: the log continues in a new segment, and a snapshot retires
-   * everything before it.
+   * Starts to reread the files, soon and then at the interval of the settings, and to replace those
+   * in which that or any other read finds damage: the log continues in a new segment, and a
+   * snapshot retires everything before it.
    *
    * @param compactLog has that snapshot taken; called on the thread that commits, so it must not
    *     wait
    */
   public void startScrubbing(Runnable compactLog) {
-    long intervalMillis = settings.care().scrubIntervalMillis();
-    Scrubber.Timing timing =
-        new Scrubber.Timing(
-            intervalMillis > 0 ? intervalMillis : Long.MAX_VALUE, FIRST_RECHECK_MILLIS);
+    Scrubber.Timing timing = Scrubber.Timing.every(settings.care().scrubIntervalMillis());
     Runnable repair =
         () -> {
           afterNewSegment.set(compactLog);
           syncLogEnd();
         };
-    Scrubber repairs = new Scrubber(settings.directory(), core::scrub, timing, health(), repair);
+    Scrubber.Actions actions = new Scrubber.Actions(repair, core::rereadInQuarantine);
+    Scrubber repairs = new Scrubber(settings.directory(), core::scrub, timing, health(), actions);
     repairs.start();
     scrubber = repairs;
   }
@@ -441,6 +400,9 @@ public final class MapDbLogStorage implements LogStorage {
                     cause));
     if (cause instanceof StorageException known) {
       known.damage().ifPresent(health()::failed);
+      if (StoreFile.isReadError(known)) {
+        health().needsRestart(String.valueOf(known.getMessage()));
+      }
     }
   }
 

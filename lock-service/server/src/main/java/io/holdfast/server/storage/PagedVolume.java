@@ -55,6 +55,7 @@ final class PagedVolume extends Volume {
   private final SliceMemory memory;
   private final List<byte @Nullable []> slices = new ArrayList<>();
   private final BitSet dirtyPages = new BitSet();
+  private final BitSet slicesEverLoaded = new BitSet();
   private int loadedSlices;
   private long capacityBytes;
 
@@ -137,6 +138,11 @@ final class PagedVolume extends Volume {
     slotsWait = wait;
   }
 
+  /** The end of the last page that the next {@link #flush()} writes. */
+  long changedEnd() {
+    return (long) dirtyPages.length() * PAGE_BYTES;
+  }
+
   /** Writes the changed pages. */
   void flush() {
     if (headWritten) {
@@ -151,7 +157,7 @@ final class PagedVolume extends Volume {
       write(offset, slice(offset), (int) (offset % SLICE_BYTES), (end - first) * PAGE_BYTES);
       first = dirtyPages.nextSetBit(end);
     }
-    preallocateAheadOf((long) dirtyPages.length() * PAGE_BYTES);
+    preallocateAheadOf(changedEnd());
     dirtyPages.clear(from, Math.max(from, dirtyPages.length()));
     if (loadedSlices > memory.slicesKept()) {
       dropSlices();
@@ -232,8 +238,18 @@ final class PagedVolume extends Volume {
       }
     }
     slices.set(number, slice);
+    slicesEverLoaded.set(number);
     loadedSlices++;
     return slice;
+  }
+
+  /** Reads the slices that nothing has needed so far. */
+  void readRest() {
+    for (int number = 0; (long) number * SLICE_BYTES < fileBytes; number++) {
+      if (!slicesEverLoaded.get(number)) {
+        byte[] unused = slice((long) number * SLICE_BYTES);
+      }
+    }
   }
 
   private byte[] sliceToChange(long offset, int length) {

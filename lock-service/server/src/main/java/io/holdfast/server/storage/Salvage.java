@@ -52,7 +52,7 @@ final class Salvage {
   private void readSegment(long number) {
     String name = FileNames.segment(number);
     try (StoreFile file = StoreFile.open(disk, name, number)) {
-      long lastSlot = Math.max(1, file.lastTrace());
+      long lastSlot = Math.max(1, lastSlotOf(file));
       ByteBuffer body = null;
       for (long record = 1; record <= lastSlot || body != null; record++) {
         body = file.get(record);
@@ -62,6 +62,18 @@ final class Salvage {
       }
     } catch (IOException e) {
       throw StoreFile.ioFailure(disk.describe(name), "opening", e);
+    }
+  }
+
+  /** An unreadable sector among the unused slots must not hide the records. */
+  private static long lastSlotOf(StoreFile file) {
+    try {
+      return file.lastTrace();
+    } catch (StorageException e) {
+      if (e.damage().isEmpty()) {
+        throw e;
+      }
+      return 0;
     }
   }
 

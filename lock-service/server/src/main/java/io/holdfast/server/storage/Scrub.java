@@ -2,18 +2,21 @@ package io.holdfast.server.storage;
 
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StorageException;
+import io.holdfast.server.storage.LogOperation.SegmentStart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * Rereads the files that a restart would need, while other threads write and retire them. It has
- * its own file handles, and writes nothing. Owned by one thread.
+ * Rereads the files with the code of a start, while other threads write and retire them, and so
+ * finds whatever a start would reject. It has its own file handles, and writes nothing. Owned by
+ * one thread.
  */
 public final class Scrub {
   /** A file that changed during the first read is intact, or out of use, at the second. */
@@ -23,20 +26,23 @@ public final class Scrub {
   private final StorageIdentity identity;
   private final SegmentedLog log;
   private final SnapshotStore snapshots;
-  private long newestBefore;
+  private final ReadRetries retries;
 
-  Scrub(DiskFiles disk, StorageIdentity identity, SegmentedLog log, SnapshotStore snapshots) {
+  Scrub(
+      DiskFiles disk,
+      StorageIdentity identity,
+      SegmentedLog log,
+      SnapshotStore snapshots,
+      ReadRetries retries) {
     this.disk = disk;
     this.identity = identity;
     this.log = log;
     this.snapshots = snapshots;
-    this.newestBefore = log.syncedEnd().segment();
+    this.retries = retries;
   }
 
   /**
-   * Reads each file once. Of the newest segment it reads only the first record, unless that was the
-   * newest in the previous pass too. A busy log soon seals it, so its commits hardly meet this
-   * reader.
+   * Reads each file once.
    *
    * @return each damaged file with what is wrong with it
    * @throws StorageException if a file cannot be opened, and no damage was found before it
@@ -54,14 +60,11 @@ public final class Scrub {
   }
 
   private void checkAll(Set<String> found) {
-    LogEnd.Position end = log.syncedEnd();
-    boolean readsNewest = end.segment() == newestBefore;
-    newestBefore = end.segment();
-    long last = readsNewest ? end.segment() : end.segment() - 1;
+    long last = log.newest().number();
     for (long number = Math.max(1, oldestSegment()); number <= last; number++) {
-      checkSegment(number, end).ifPresent(found::add);
+      checkSegment(number).ifPresent(found::add);
     }
-    if (readsNewest && list().contains(FileNames.LOG_END)) {
+    if (list().contains(FileNames.LOG_END)) {
       check(FileNames.LOG_END, () -> new LogEnd(disk).requireIntact(), () -> true)
           .ifPresent(found::add);
     }
@@ -78,23 +81,23 @@ public final class Scrub {
     }
   }
 
-  private Optional<String> checkSegment(long number, LogEnd.Position end) {
-    LogRecovery reader = new LogRecovery(disk, identity);
+  private Optional<String> checkSegment(long number) {
+    String name = FileNames.segment(number);
     BooleanSupplier inUse = () -> number >= oldestSegment();
-    if (number == end.segment()) {
-      return check(FileNames.segment(number), () -> reader.verify(number, end.record()), inUse);
+    WriteProgress newest = log.newest();
+    if (number == newest.number()) {
+      return check(name, () -> LogRecovery.verifyNewest(disk, identity, newest), inUse);
     }
-    String next = FileNames.segment(number + 1);
-    AtomicLong records = new AtomicLong();
-    return check(next, () -> records.set(reader.readStart(number + 1).previousRecords()), inUse)
-        .or(
-            () ->
-                check(
-                    FileNames.segment(number), () -> reader.verify(number, records.get()), inUse));
+    AtomicReference<SegmentStart> next = new AtomicReference<>();
+    Runnable readNext = () -> next.set(new LogRecovery(disk, identity).readStart(number + 1));
+    Runnable replay =
+        () -> LogRecovery.verifySealed(disk, identity, number, Objects.requireNonNull(next.get()));
+    return check(FileNames.segment(number + 1), readNext, inUse)
+        .or(() -> check(name, replay, inUse));
   }
 
   private long oldestSegment() {
-    return log.locations().oldestSegment(log.syncedEnd().segment());
+    return log.locations().oldestSegment(log.newest().number());
   }
 
   private SortedSet<EntryId> snapshotsInUse() {
@@ -108,8 +111,11 @@ public final class Scrub {
     Optional<String> damage = Optional.empty();
     for (int attempt = 0; attempt < READS && inUse.getAsBoolean(); attempt++) {
       try {
-        read.run();
-        return Optional.empty();
+        return retries.run(
+            () -> {
+              read.run();
+              return Optional.empty();
+            });
       } catch (StorageException e) {
         damage =
             list().contains(name)
@@ -117,6 +123,9 @@ public final class Scrub {
                 : Optional.of(disk.describe(name) + ": the file is missing");
         if (damage.isEmpty() && inUse.getAsBoolean()) {
           throw e;
+        }
+        if (StoreFile.isReadError(e)) {
+          break; // It has had its retries.
         }
       }
     }

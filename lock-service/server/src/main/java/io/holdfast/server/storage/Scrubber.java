@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that runs a slow {@link Scrub} at an interval, and has damaged files replaced. */
+/**
+ * The thread that runs a slow {@link Scrub} at an interval, and has damaged files replaced. In
+ * quarantine it has the rejected store read again instead.
+ */
 final class Scrubber implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
@@ -31,27 +34,50 @@ final class Scrubber implements AutoCloseable {
   private final Scrub scrub;
   private final Timing timing;
   private final StorageHealth health;
-  private final Runnable repair;
+  private final Actions actions;
 
   /**
+   * @param firstMillis between the start and the first pass
    * @param firstRecheckMillis how soon a repair is checked, or a failed pass retried. The time
    *     doubles until a pass is clean
    */
-  record Timing(long intervalMillis, long firstRecheckMillis) {}
+  record Timing(long firstMillis, long intervalMillis, long firstRecheckMillis) {
+    private static final long FIRST_MILLIS_MAX = 60_000;
+    private static final long FIRST_RECHECK_MILLIS = 10_000;
+
+    /**
+     * No time of the last pass is stored, and a process may never live for a whole interval. So the
+     * first pass comes early.
+     *
+     * @param intervalMillis 0 for passes only after a repair
+     */
+    static Timing every(long intervalMillis) {
+      return intervalMillis == 0
+          ? new Timing(Long.MAX_VALUE, Long.MAX_VALUE, FIRST_RECHECK_MILLIS)
+          : new Timing(
+              Math.min(intervalMillis / 10, FIRST_MILLIS_MAX),
+              intervalMillis,
+              Math.min(intervalMillis, FIRST_RECHECK_MILLIS));
+    }
+  }
 
   /**
    * @param repair begins to replace all files from memory; does not wait
+   * @param reread see {@link StorageCore#rereadInQuarantine}
    */
+  record Actions(Runnable repair, Runnable reread) {}
+
   Scrubber(
       Path directory,
-      Function<DiskFiles, Scrub> scrubOf,
+      BiFunction<DiskFiles, ReadRetries, Scrub> scrubOf,
       Timing timing,
       StorageHealth health,
-      Runnable repair) {
-    this.scrub = scrubOf.apply(new UncachedDisk(directory, this::pause));
+      Actions actions) {
+    ReadRetries retries = new ReadRetries(millis -> !closesWithin(millis));
+    this.scrub = scrubOf.apply(new UncachedDisk(directory, this::pause), retries);
     this.timing = timing;
     this.health = health;
-    this.repair = repair;
+    this.actions = actions;
   }
 
   void start() {
@@ -68,10 +94,13 @@ final class Scrubber implements AutoCloseable {
   }
 
   private void run() {
-    long waitMillis = timing.intervalMillis();
+    while (health.awaitsHealing() && !closesWithin(timing.firstRecheckMillis())) {
+      actions.reread().run();
+    }
+    long waitMillis = timing.firstMillis();
     long recheckMillis = timing.firstRecheckMillis();
     while (!closesWithin(0)) {
-      if (!hasNewsWithin(waitMillis) && (health.awaitsHealing() || passesCleanly())) {
+      if (!hasNewsWithin(waitMillis) && passesCleanly()) {
         waitMillis = timing.intervalMillis();
         recheckMillis = timing.firstRecheckMillis();
       } else {
@@ -110,7 +139,7 @@ final class Scrubber implements AutoCloseable {
               + " step: check the disk, and do not restart the peer until that has succeeded",
           damage);
     }
-    repair.run();
+    actions.repair().run();
   }
 
   private boolean hasNewsWithin(long millis) {

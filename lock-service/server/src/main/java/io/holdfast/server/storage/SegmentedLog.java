@@ -53,7 +53,7 @@ final class SegmentedLog {
   /** Set before anything in the segment can be found; 0 before the first write. */
   private volatile long activeSegment;
 
-  private volatile LogEnd.Position syncedEnd = LogEnd.Position.NONE;
+  private volatile WriteProgress newest = new WriteProgress(0, 0);
 
   private @Nullable StoreFile active;
   private long activeBytes;
@@ -85,6 +85,7 @@ final class SegmentedLog {
     locations = found.locations();
     newestSegment = found.newestSegment();
     newestRecords = found.newestRecords();
+    newest = new WriteProgress(newestSegment, newestRecords);
     repairs = found.repairs();
     return found;
   }
@@ -120,6 +121,8 @@ final class SegmentedLog {
         }
       }
       file.force();
+    } catch (DiskFiles.UnreadableException e) {
+      throw StoreFile.ioFailure(disk.describe(name), "reading", e);
     }
     disk.forceDirectory();
   }
@@ -136,19 +139,17 @@ final class SegmentedLog {
 
   /** From here on a start refuses a log without the newest record. That must be durable. */
   void markEnd() {
-    syncedEnd = new LogEnd.Position(newestSegment, newestRecords);
-    end.moveTo(syncedEnd);
+    end.moveTo(new LogEnd.Position(newestSegment, newestRecords));
   }
 
   /** See {@link LogEnd#sync}. */
   void syncEnd() {
     end.sync();
-    syncedEnd = new LogEnd.Position(newestSegment, newestRecords);
   }
 
-  /** A recent durable record. Any thread. */
-  LogEnd.Position syncedEnd() {
-    return syncedEnd;
+  /** How far the newest segment is written. Any thread. */
+  WriteProgress newest() {
+    return newest;
   }
 
   /**
@@ -308,6 +309,7 @@ final class SegmentedLog {
     activeBytes = 0;
     activeLetsSlotsWait = LogCodec.letsSlotsWait(format);
     activeSegment = number;
+    newest = file.progress();
     newestSegment = number;
     newestRecords = file.records();
     segments.add(number);

@@ -37,7 +37,8 @@ public final class StoppedStore implements Closeable {
     Closeable lock = disk.lockShared();
     try {
       SortedSet<Long> segments = FileNames.segments(disk.list());
-      return new StoppedStore(lock, disk, LogRecovery.ownerOf(disk, segments.last()));
+      return new StoppedStore(
+          lock, disk, ReadRetries.SLEEPING.run(() -> LogRecovery.ownerOf(disk, segments.last())));
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
@@ -54,20 +55,26 @@ public final class StoppedStore implements Closeable {
    * @throws StorageException if the data is damaged
    */
   public Recovered read() {
-    return core.inspect();
+    return ReadRetries.SLEEPING.run(core::inspect);
   }
 
   /** Passes on the bytes of the snapshot that {@link #read} found. */
   public void readSnapshot(SnapshotDescriptor snapshot, Consumer<byte[]> chunks) {
     long offset = 0;
     while (offset < snapshot.id().sizeBytes()) {
-      byte[] chunk = core.readSnapshot(snapshot.id(), offset, CHUNK_BYTES);
-      if (chunk == null) {
-        throw new StorageException("the snapshot up to " + snapshot.last() + " is unreadable");
-      }
+      long from = offset;
+      byte[] chunk = ReadRetries.SLEEPING.run(() -> readChunk(snapshot, from));
       chunks.accept(chunk);
       offset += chunk.length;
     }
+  }
+
+  private byte[] readChunk(SnapshotDescriptor snapshot, long offset) {
+    byte[] chunk = core.readSnapshot(snapshot.id(), offset, CHUNK_BYTES);
+    if (chunk == null) {
+      throw new StorageException("the snapshot up to " + snapshot.last() + " is unreadable");
+    }
+    return chunk;
   }
 
   @Override

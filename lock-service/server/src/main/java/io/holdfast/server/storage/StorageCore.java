@@ -37,6 +37,9 @@ public final class StorageCore {
   private final EntryReader entryReader;
   private @Nullable Closeable directoryLock;
 
+  /** Set while a store that was rejected for a read error is in place. */
+  private volatile boolean unreadable;
+
   /** A storage over a directory; nothing is read or written before {@link #recover}. */
   public StorageCore(DiskFiles disk, StorageIdentity identity, StorageLimits limits) {
     this(disk, disk, identity, limits);
@@ -74,8 +77,39 @@ public final class StorageCore {
     }
   }
 
-  /** See {@link io.holdfast.raft.spi.LogStorage#recover()}. */
+  /** Recovers without healing, and without pauses. */
   public Recovered recover() {
+    return recover(false, ReadRetries.WITHOUT_PAUSES);
+  }
+
+  /**
+   * See {@link io.holdfast.raft.spi.LogStorage#recover()}.
+   *
+   * @param heals whether a damaged store becomes the {@link Predecessor.InPlace predecessor} of an
+   *     empty one, unless this directory was healed too often
+   * @throws StorageException that names {@linkplain StorageException#damage damage} only if no
+   *     restart can help, so never for a read error
+   */
+  public Recovered recover(boolean heals, ReadRetries retries) {
+    try {
+      return heals ? recoverOrQuarantine(retries) : retries.run(this::recoverOnce);
+    } catch (StorageException refused) {
+      throw StoreFile.isReadError(refused)
+          ? new StorageException(String.valueOf(refused.getMessage()), refused)
+          : refused;
+    }
+  }
+
+  private Recovered recoverOnce() {
+    try {
+      return inspectAndMakeDurable();
+    } catch (StorageException e) {
+      log.abandon();
+      throw e;
+    }
+  }
+
+  private Recovered inspectAndMakeDurable() {
     try {
       SetAsideFiles.finish(diskOfLog);
     } catch (IOException e) {
@@ -95,22 +129,15 @@ public final class StorageCore {
     return found;
   }
 
-  /**
-   * Like {@link #recover}, but a damaged store becomes the {@link Predecessor.InPlace predecessor}
-   * of an empty one.
-   *
-   * @throws StorageException also for damage, if this directory was healed too often
-   */
-  public Recovered recoverOrQuarantine() {
+  private Recovered recoverOrQuarantine(ReadRetries retries) {
     try {
-      return recover();
+      return retries.run(this::recoverOnce);
     } catch (StorageException refused) {
       return quarantine(refused);
     }
   }
 
-  /** The part of {@link #recoverOrQuarantine} that follows a failed {@link #recover}. */
-  Recovered quarantine(StorageException refused) {
+  private Recovered quarantine(StorageException refused) {
     String damage = refused.damage().orElseThrow(() -> refused);
     SortedSet<String> names = list();
     int healings = SetAsideFiles.healings(names);
@@ -126,13 +153,14 @@ public final class StorageCore {
           damage);
     }
     SortedSet<Long> clusters = Salvage.clusters(disk, identity, names);
+    unreadable = StoreFile.isReadError(refused);
     LOG.error(
         "{}. Stored data is damaged. This peer will set it aside and rejoin as soon as a leader"
             + " of its cluster has a quorum without it. Next step: check the disk.{} If there"
             + " are no other peers, or they cannot form a majority, restore a backup",
         damage,
-        StoreFile.isReadError(refused)
-            ? " If this peer keeps waiting, restart it first: the read error may have passed."
+        unreadable
+            ? " If the read error passes first, the peer stops so that a restart uses the data."
             : "");
     if (clusters.isEmpty()) {
       LOG.warn(
@@ -145,13 +173,35 @@ public final class StorageCore {
         HardState.INITIAL, EntryId.NONE, List.of(), Optional.empty(), Optional.of(damaged));
   }
 
+  /**
+   * Reads a store again that was rejected for a read error, and {@linkplain
+   * StorageHealth#restartDue asks for a restart} once that error is gone. Any thread.
+   */
+  void rereadInQuarantine() {
+    // Files that are set aside meanwhile have no read error either, so the flag is read again.
+    if (unreadable && !meetsReadError() && unreadable) {
+      health.needsRestart(
+          disk.describe("") + ": the read error has passed; a restart reads the data again");
+    }
+  }
+
+  private boolean meetsReadError() {
+    try {
+      Recovered unused = new StorageCore(disk, identity, StorageLimits.DEFAULT).inspect();
+      return false;
+    } catch (StorageException e) {
+      return StoreFile.isReadError(e);
+    }
+  }
+
   private void heal() {
+    unreadable = false;
     try {
       SetAsideFiles.begin(diskOfLog);
     } catch (IOException e) {
       throw StoreFile.ioFailure(disk.describe(""), "setting the damaged files aside", e);
     }
-    Recovered unused = recover();
+    Recovered unused = recoverOnce();
     health.healed();
     LOG.warn(
         "the damaged data was set aside as {}; this peer rejoins with an empty store",
@@ -266,8 +316,8 @@ public final class StorageCore {
    *
    * @param view of the same directory
    */
-  public Scrub scrub(DiskFiles view) {
-    return new Scrub(view, identity, log, snapshots);
+  public Scrub scrub(DiskFiles view, ReadRetries retries) {
+    return new Scrub(view, identity, log, snapshots, retries);
   }
 
   StorageHealth health() {

@@ -13,6 +13,7 @@ public final class StorageHealth {
   private final AtomicLong repairs = new AtomicLong();
   private final AtomicLong scrubs = new AtomicLong();
   private final CompletableFuture<String> failedByDamage = new CompletableFuture<>();
+  private final CompletableFuture<String> restartDue = new CompletableFuture<>();
   private final AtomicReference<@Nullable String> unrepaired = new AtomicReference<>();
   private volatile boolean awaitsHealing;
 
@@ -44,6 +45,18 @@ public final class StorageHealth {
   /** Completes, with the finding, when the peer has stopped participating and has damaged data. */
   public CompletionStage<String> failedByDamage() {
     return failedByDamage;
+  }
+
+  /**
+   * Completes, with the reason, when a read error keeps the peer from participating and a restart
+   * may find its data intact.
+   */
+  public CompletionStage<String> restartDue() {
+    return restartDue;
+  }
+
+  void needsRestart(String reason) {
+    restartDue.complete(reason);
   }
 
   void quarantined() {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DataIO;
 import org.mapdb.Serializer;
@@ -59,6 +60,7 @@ final class StoreFile implements Closeable {
   private final PagedVolume volume;
   private final StoreDirect store;
   private final RecordCopies copies;
+  private final WriteProgress progress;
   private long records;
 
   /** Space between records that holds only copies and zeros. */
@@ -89,6 +91,7 @@ final class StoreFile implements Closeable {
     this.number = number;
     this.volume = volume;
     this.copies = new RecordCopies(volume);
+    this.progress = new WriteProgress(number, records);
     this.records = records;
     this.store =
         new StoreDirect(
@@ -137,7 +140,15 @@ final class StoreFile implements Closeable {
 
   /** Opens a file for {@link #get}. Nothing is ever written to it. */
   static StoreFile open(DiskFiles disk, String name, long number) throws IOException {
-    StoreFile file = openIfReadable(disk, name, number);
+    return open(disk, name, number, UnaryOperator.identity());
+  }
+
+  /**
+   * @param view through which the file is read
+   */
+  static StoreFile open(DiskFiles disk, String name, long number, UnaryOperator<DiskFile> view)
+      throws IOException {
+    StoreFile file = readHeader(view.apply(disk.open(name)), disk.describe(name), number);
     if (file == null) {
       throw damaged(disk.describe(name), "its MapDB header is unreadable", null);
     }
@@ -147,13 +158,17 @@ final class StoreFile implements Closeable {
   /** Like {@link #open}, but returns null if this is no MapDB file. */
   static @Nullable StoreFile openIfReadable(DiskFiles disk, String name, long number)
       throws IOException {
-    DiskFile file = disk.open(name);
+    return readHeader(disk.open(name), disk.describe(name), number);
+  }
+
+  private static @Nullable StoreFile readHeader(DiskFile file, String description, long number)
+      throws IOException {
     try {
       PagedVolume volume = new PagedVolume(file, 0, new SliceMemory(KEPT_SLICES_OF_READER));
-      return new StoreFile(disk.describe(name), number, volume, true, 0);
+      return new StoreFile(description, number, volume, true, 0);
     } catch (UncheckedIOException e) {
       file.close();
-      throw ioFailure(disk.describe(name), "opening", e);
+      throw ioFailure(description, "opening", e);
     } catch (RuntimeException | AssertionError e) {
       file.close();
       return null;
@@ -258,7 +273,9 @@ final class StoreFile implements Closeable {
         description,
         "commit of record " + records,
         () -> {
+          progress.begin(records, volume.changedEnd());
           store.commit();
+          progress.commit(dataTail());
           return records;
         });
     allFollow = true;
@@ -277,6 +294,11 @@ final class StoreFile implements Closeable {
 
   long records() {
     return records;
+  }
+
+  /** Follows the commits; a {@link #flush} is not announced. */
+  WriteProgress progress() {
+    return progress;
   }
 
   long skippedBytes() {
@@ -322,6 +344,8 @@ final class StoreFile implements Closeable {
       stored = place.get();
     } catch (UncheckedIOException e) {
       throw ioFailure(description, "reading record " + record, e);
+    } catch (StorageException unreadableSlot) {
+      throw unreadableSlot;
     } catch (RuntimeException | AssertionError e) {
       // MapDB reports a bad pointer with many kinds of exceptions, and also with assertion errors.
       return null;
@@ -376,6 +400,11 @@ final class StoreFile implements Closeable {
     byte[] bytes = new byte[size];
     volume.getData(offset, bytes, 0, size);
     return bytes;
+  }
+
+  /** Reads the parts of the file that nothing has needed so far. */
+  void readRest() {
+    volume.readRest();
   }
 
   /** The highest record id with any trace in the file; 0 if there is none. */
@@ -490,7 +519,7 @@ final class StoreFile implements Closeable {
     return false;
   }
 
-  private static long slotOf(long record) {
+  static long slotOf(long record) {
     return FIRST_SLOT + (record - 1) * Long.BYTES;
   }
 

@@ -24,13 +24,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Setting a damaged store aside, and finding and replacing damaged files of a running one. */
 @Timeout(120)
@@ -82,7 +85,7 @@ class DamageCareTest {
 
   private static void heal(SimulatedDisk disk) {
     StorageCore core = storage(disk);
-    assertThat(core.recoverOrQuarantine().predecessor())
+    assertThat(recoverOrQuarantine(core).predecessor())
         .contains(new Predecessor.InPlace(new TreeSet<>(List.of(CLUSTER))));
     core.commit(NEW_STORE);
     core.closeLog();
@@ -97,7 +100,7 @@ class DamageCareTest {
   }
 
   /** So many reads that include a byte of a file fail. */
-  private static void failReads(SimulatedDisk disk, String file, long at, int times) {
+  static void failReads(SimulatedDisk disk, String file, long at, int times) {
     AtomicInteger left = new AtomicInteger(times);
     disk.observeReads(
         (name, offset, length) -> {
@@ -110,29 +113,160 @@ class DamageCareTest {
         });
   }
 
+  private static Recovered recoverOrQuarantine(StorageCore core) {
+    return core.recover(true, ReadRetries.WITHOUT_PAUSES);
+  }
+
+  private static Scrub scrub(StorageCore core, DiskFiles disk) {
+    return core.scrub(disk, ReadRetries.WITHOUT_PAUSES);
+  }
+
   private static boolean isDamage(Throwable refused) {
     return ((StorageException) refused).damage().isPresent();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void aStartOutlastsAReadErrorAtAnyOfItsReads(boolean heals) throws IOException {
+    SimulatedDisk stopped = new SimulatedDisk();
+    fill(stopped).closeLog();
+    AtomicInteger left = new AtomicInteger();
+    for (int read = heals ? 1 : 0; left.get() <= 0; read += 2) {
+      SimulatedDisk disk = stopped.afterKill();
+      left.set(read + 1);
+      disk.observeReads(
+          (name, offset, length) -> {
+            if (left.decrementAndGet() == 0) {
+              throw new DiskFiles.UnreadableException(new IOException("Input/output error"));
+            }
+          });
+
+      assertThat(storage(disk).recover(heals, ReadRetries.WITHOUT_PAUSES).entries()).hasSize(30);
+    }
+  }
+
   @Test
-  void aReadErrorAtStartupIsDamageOnlyIfItLastsAndThePeerMayHeal() throws IOException {
+  void aLastingReadErrorIsReportedAfterEightSecondsAsAFailureThatARestartMayFix()
+      throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
     fill(disk).closeLog();
-
-    failReads(disk, FIRST, 0, 1);
-    try (MapDbLogStorage storage = threaded(disk, false)) {
-      assertThatThrownBy(storage::recover)
-          .hasMessageContaining("restart this peer")
-          .matches(refused -> !isDamage(refused));
-    }
-    failReads(disk, FIRST, 0, 3);
-    try (MapDbLogStorage storage = threaded(disk, true)) {
-      assertThat(storage.recover(0).entries()).hasSize(30);
-    }
     failReads(disk, FIRST, 0, Integer.MAX_VALUE);
-    try (MapDbLogStorage storage = threaded(disk, true)) {
-      assertThat(storage.recover(0).predecessor()).containsInstanceOf(Predecessor.InPlace.class);
+    List<Long> pauses = new ArrayList<>();
+
+    assertThatThrownBy(() -> storage(disk).recover(false, new ReadRetries(pauses::add)))
+        .hasMessageContainingAll(FIRST, "restart this peer")
+        .matches(refused -> !isDamage(refused));
+    assertThat(pauses).containsExactly(250L, 500L, 1_000L, 2_000L, 4_000L);
+  }
+
+  @Test
+  void aQuarantineEndsWithARestartOnceItsReadErrorHasPassed() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+    failReads(disk, "seg-00000003.db", 800 << 10, Integer.MAX_VALUE);
+    StorageCore core = storage(disk);
+    assertThat(recoverOrQuarantine(core).predecessor())
+        .contains(new Predecessor.InPlace(new TreeSet<>(List.of(CLUSTER))));
+
+    core.rereadInQuarantine();
+    assertThat(core.health().restartDue()).isNotDone();
+    failReads(disk, FIRST, 0, 0);
+    core.rereadInQuarantine();
+    assertThat(core.health().restartDue()).isDone();
+  }
+
+  @Test
+  void neitherWrongBytesNorAHealingAskForARestart() throws IOException {
+    StorageCore corrupt = storage(damage(new SimulatedDisk()));
+    recoverOrQuarantine(corrupt);
+    corrupt.rereadInQuarantine();
+    assertThat(corrupt.health().restartDue()).isNotDone();
+
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+    failReads(disk, FIRST, 0, Integer.MAX_VALUE);
+    StorageCore healed = storage(disk);
+    recoverOrQuarantine(healed);
+    failReads(disk, FIRST, 0, 0);
+    healed.commit(NEW_STORE);
+    healed.rereadInQuarantine();
+    assertThat(healed.health().restartDue()).isNotDone();
+  }
+
+  @Test
+  void theScrubberRereadsInQuarantineAlsoIfScrubbingIsOff() throws Exception {
+    StorageHealth health = new StorageHealth();
+    health.quarantined();
+    Semaphore rereads = new Semaphore(0);
+    try (Scrubber scrubber =
+        new Scrubber(
+            unusedDirectory,
+            storage(new SimulatedDisk())::scrub,
+            new Scrubber.Timing(Long.MAX_VALUE, Long.MAX_VALUE, 1),
+            health,
+            new Scrubber.Actions(() -> {}, rereads::release))) {
+      scrubber.start();
+      assertThat(rereads.tryAcquire(2, 60, TimeUnit.SECONDS)).isTrue();
     }
+  }
+
+  @Test
+  void aReadErrorThatStopsTheLogAsksForARestartAlsoWithoutHealing() throws Exception {
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+    try (MapDbLogStorage storage = threaded(disk, false)) {
+      storage.recover();
+      storage.start(new RecordingListener());
+      failReads(disk, "seg-00000004.tmp", 1 << 20, 1);
+      storage.persist(NEW_STORE.get(0));
+
+      assertThat(storage.health().restartDue().toCompletableFuture().get())
+          .contains("seg-00000004.db");
+    }
+  }
+
+  @Test
+  void aScrubOutlastsAPassingReadError() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = fill(disk);
+    failReads(disk, FIRST, 0, 5);
+
+    assertThat(scrub(core, disk).pass()).isEmpty();
+  }
+
+  @Test
+  void theFirstPassDoesNotWaitForTheInterval() throws Exception {
+    long day = TimeUnit.DAYS.toMillis(1);
+    assertThat(Scrubber.Timing.every(day).firstMillis()).isEqualTo(60_000);
+    assertThat(Scrubber.Timing.every(20_000).firstMillis()).isEqualTo(2_000);
+    assertThat(Scrubber.Timing.every(0).firstMillis()).isEqualTo(Long.MAX_VALUE);
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = fill(disk);
+    disk.flipBit("seg-00000003.db", 8L * (800 << 10));
+    Semaphore repairs = new Semaphore(0);
+    try (Scrubber scrubber =
+        new Scrubber(
+            unusedDirectory,
+            (view, retries) -> scrub(core, disk),
+            new Scrubber.Timing(1, day, day),
+            core.health(),
+            new Scrubber.Actions(repairs::release, () -> {}))) {
+      scrubber.start();
+      assertThat(repairs.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
+  /** A link to itself stands in for an inode that the disk cannot read. */
+  @Test
+  void aFileWhoseAttributesCannotBeReadIsNotTakenForMissing(@TempDir Path directory)
+      throws IOException {
+    Files.createSymbolicLink(directory.resolve("other"), Path.of("other"));
+    assertThat(new LocalDiskFiles(directory).list()).isEmpty();
+    Files.createSymbolicLink(directory.resolve(FIRST), Path.of(FIRST));
+
+    assertThatThrownBy(storage(new LocalDiskFiles(directory))::recover)
+        .hasMessageContainingAll(FIRST, "restart this peer");
   }
 
   @ParameterizedTest
@@ -144,7 +278,7 @@ class DamageCareTest {
 
     StorageCore core = storage(disk);
     assertThat(core.recover().entries()).hasSize(30);
-    assertThat(core.scrub(disk).pass()).singleElement().asString().contains(file);
+    assertThat(scrub(core, disk).pass()).singleElement().asString().contains(file);
   }
 
   @Test
@@ -154,7 +288,7 @@ class DamageCareTest {
     snapshot(core, LAST);
     core.commit(List.of(new Batch(99, null, new EntryId(1, 3), 0, List.of())));
     disk.truncate(FileNames.snapshot(LAST), 0);
-    failReads(disk, "snap-3-1.db", 0, 1);
+    failReads(disk, "snap-3-1.db", 0, Integer.MAX_VALUE);
 
     assertThatThrownBy(storage(disk)::recover).matches(StoreFile::isReadError);
   }
@@ -209,9 +343,14 @@ class DamageCareTest {
             throw new IOException("no damage");
           }
         });
-    Scrubber.Timing timing = new Scrubber.Timing(Long.MAX_VALUE, 1);
+    Scrubber.Timing timing = new Scrubber.Timing(Long.MAX_VALUE, Long.MAX_VALUE, 1);
     try (Scrubber scrubber =
-        new Scrubber(unusedDirectory, view -> core.scrub(disk), timing, core.health(), () -> {})) {
+        new Scrubber(
+            unusedDirectory,
+            (view, retries) -> scrub(core, disk),
+            timing,
+            core.health(),
+            new Scrubber.Actions(() -> {}, () -> {}))) {
       scrubber.start();
       scrubber.report("damage");
       while (core.health().repairs() == 0) {
@@ -234,7 +373,7 @@ class DamageCareTest {
           }
         });
 
-    assertThat(core.scrub(disk).pass()).singleElement().asString().contains(FIRST);
+    assertThat(scrub(core, disk).pass()).singleElement().asString().contains(FIRST);
   }
 
   @Test
@@ -254,7 +393,7 @@ class DamageCareTest {
 
     for (int markerBytes : new int[] {8_192, 0}) { // also beside real damage
       disk.truncate(FileNames.LOG_END, markerBytes);
-      assertThatThrownBy(storage(disk)::recoverOrQuarantine)
+      assertThatThrownBy(() -> recoverOrQuarantine(storage(disk)))
           .hasMessageContainingAll(name, "version 200 is newer")
           .matches(refused -> !isDamage(refused));
     }
@@ -280,7 +419,7 @@ class DamageCareTest {
 
     int inPlace = 0;
     for (SimulatedDisk left : crashes) {
-      Recovered found = storage(left).recoverOrQuarantine();
+      Recovered found = recoverOrQuarantine(storage(left));
       assertThat(found.entries()).isEmpty();
       boolean isSetAside = found.predecessor().orElseThrow() instanceof Predecessor.SetAside;
       inPlace += isSetAside ? 0 : 1;
@@ -302,7 +441,7 @@ class DamageCareTest {
     heal(damage(disk));
     damage(disk);
 
-    assertThatThrownBy(() -> storage(disk).recoverOrQuarantine())
+    assertThatThrownBy(() -> recoverOrQuarantine(storage(disk)))
         .hasMessageContainingAll(FIRST, "disk is probably failing")
         .matches(DamageCareTest::isDamage);
     for (String name : disk.list().subSet("damaged-", "damaged.")) {
@@ -312,12 +451,26 @@ class DamageCareTest {
   }
 
   @Test
+  void aReadErrorAfterTwoHealingsStillAllowsARestart() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    heal(damage(disk));
+    heal(damage(disk));
+    fill(disk).closeLog();
+    failReads(
+        disk, FileNames.segment(FileNames.segments(disk.list()).last()), 0, Integer.MAX_VALUE);
+
+    assertThatThrownBy(() -> recoverOrQuarantine(storage(disk)))
+        .hasMessageContaining("disk is probably failing")
+        .matches(refused -> !isDamage(refused));
+  }
+
+  @Test
   void theDirectoryOfAnotherPeerIsNotHealed() throws IOException {
     SimulatedDisk disk = damage(new SimulatedDisk());
     disk.truncate(FileNames.LOG_END, 0);
     StorageIdentity other = new StorageIdentity("test-cluster", new PeerId(1));
 
-    assertThatThrownBy(() -> new StorageCore(disk, other, Workload.SMALL).recoverOrQuarantine())
+    assertThatThrownBy(() -> recoverOrQuarantine(new StorageCore(disk, other, Workload.SMALL)))
         .hasMessageContaining("belongs to");
   }
 
@@ -344,7 +497,7 @@ class DamageCareTest {
   void aScrubFindsDamageAndASnapshotReplacesIt(String file, int sector) throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
     StorageCore core = fill(disk);
-    Scrub scrub = core.scrub(disk);
+    Scrub scrub = scrub(core, disk);
     assertThat(scrub.pass()).isEmpty();
     if (sector < 0) {
       disk.delete(file);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each sector zeroed, stale and flipped, each file cut at each sector and deleted: the store is
- * refused, or all that was acknowledged is there.
+ * Each sector zeroed, stale, flipped and unreadable, each file cut at each sector and deleted: the
+ * store is refused, or all that was acknowledged is there.
  */
 @Tag("slow")
 class DamagedSectorsTest {
@@ -308,6 +308,9 @@ class DamagedSectorsTest {
       check(image, name + ", sector " + sector);
     }
     image.replaceSector(name, sector, sound);
+    if (sector % (PagedVolume.PAGE_BYTES / SECTOR_BYTES) == 0) { // no read is finer than a page
+      checkUnreadable(image.afterKill(), name, sector);
+    }
     SimulatedDisk cut = image.afterKill();
     for (int within : List.of(1 + random.nextInt(SECTOR_BYTES - 1), 0)) {
       cut.truncate(name, (long) sector * SECTOR_BYTES + within);
@@ -337,6 +340,20 @@ class DamagedSectorsTest {
       return;
     }
     harmless++;
+    requireWhole(found, what);
+  }
+
+  private void checkUnreadable(SimulatedDisk image, String name, int sector) {
+    String what = name + ", unreadable sector " + sector;
+    DamageCareTest.failReads(image, name, (long) sector * SECTOR_BYTES, Integer.MAX_VALUE);
+    try {
+      requireWhole(storage(image).inspect(), what);
+    } catch (StorageException e) {
+      assertThat(e.damage().orElse("")).as(what).contains(name, "Input/output error");
+    }
+  }
+
+  private void requireWhole(Recovered found, String what) {
     State state = PowerCutTest.stateOf(found);
     assertThat(state.equals(acknowledged) || state.equals(inFlight))
         .as("%s: found %s up to %s", what, state.hardState(), state.last())

@@ -12,6 +12,7 @@ import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.spi.LogStorage;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.DiskFiles;
+import io.holdfast.server.storage.ReadRetries;
 import io.holdfast.server.storage.SnapshotFileWriter;
 import io.holdfast.server.storage.StorageCore;
 import io.holdfast.server.storage.StorageIdentity;
@@ -79,6 +80,7 @@ public final class VolumeDisk implements DiskBackend {
   private final StorageLimits limits;
   private final boolean fillsSegment;
   private final FillerRecords fillers;
+  private final PassingReadErrors readErrors;
   private DiskImage image = new DiskImage();
   private SimulatedDisk volume = new SimulatedDisk();
   private @Nullable StorageCore core;
@@ -98,6 +100,7 @@ public final class VolumeDisk implements DiskBackend {
     this.fillsSegment = fillsSegment;
     this.fillers =
         new FillerRecords(world, world.random().of("fillers", peer.value()), fillsSegment);
+    this.readErrors = new PassingReadErrors(world, world.random().of("reads", peer.value()));
     RandomGenerator sizes = world.random().of("segments", peer.value());
     this.limits = sizes.nextInt(3) == 0 || fillsSegment ? StorageLimits.DEFAULT : SMALL_SEGMENTS;
   }
@@ -114,7 +117,7 @@ public final class VolumeDisk implements DiskBackend {
   public LogStorage.Recovered recover() {
     StorageCore opened = storage();
     Healing check = healing;
-    LogStorage.Recovered found = check == null ? opened.recover() : opened.recoverOrQuarantine();
+    LogStorage.Recovered found = readErrors.recover(opened, volume, check != null);
     core = opened;
     if (check != null && check.started(volume, found)) {
       healing = null;
@@ -277,7 +280,7 @@ public final class VolumeDisk implements DiskBackend {
 
   /** What a running peer finds if it rereads its files. */
   public List<String> scrub() {
-    return core().scrub(volume).pass();
+    return core().scrub(volume, ReadRetries.WITHOUT_PAUSES).pass();
   }
 
   public void beginSegment() {
