@@ -8,6 +8,9 @@ import io.holdfast.client.UnavailableException;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.Version;
 import io.holdfast.server.config.ConfigException;
+import io.holdfast.server.config.LogFormat;
+import io.holdfast.server.config.LogLevel;
+import io.holdfast.server.log.Logging;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -63,6 +67,9 @@ public final class Main {
   private static final String OUR_PACKAGE = "io.holdfast.";
   private static final List<String> PEER_COMMANDS = List.of("server", "pod");
 
+  /** They use storage code, whose warnings Logback would by default print among their output. */
+  private static final Set<String> STORAGE_COMMANDS = Set.of("snapshot", "bench");
+
   private static final String UNREADABLE = Character.toString(0xFFFD);
 
   private Main() {}
@@ -71,6 +78,9 @@ public final class Main {
     Locale.setDefault(Locale.ROOT); // else some languages' digits, which scripts cannot read
     if (arguments.length > 0 && PEER_COMMANDS.contains(arguments[0])) {
       PeerJvm.configure();
+    }
+    if (arguments.length > 0 && STORAGE_COMMANDS.contains(arguments[0])) {
+      Logging.configure(LogFormat.TEXT, LogLevel.INFO, arguments[0]);
     }
     boolean withParent = arguments.length == 4 && arguments[3].equals("--stop-with-parent");
     boolean asService =

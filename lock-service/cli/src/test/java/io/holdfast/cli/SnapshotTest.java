@@ -71,6 +71,7 @@ class SnapshotTest {
       // A client that is closed waits for its peers, so that comes first.
       cluster.killAll();
     }
+    requireWarningsApartFromTheJson(old.peer(1).dataDirectory());
 
     ClusterPlan restored = ClusterPlan.onFreePorts("new", folder.resolve("new"), 3);
     ClusterPlan.PeerPlan one = restored.peer(2);
@@ -128,11 +129,7 @@ class SnapshotTest {
   void variablesConfigureTheRestoredPeerAsTheyDoAServer() throws Exception {
     Path file = Files.writeString(folder.resolve("broken"), "no backup");
     ProcessBuilder restore =
-        new ProcessBuilder(
-            RunningJava.program(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            "io.holdfast.cli.Main",
+        process(
             "snapshot",
             "restore",
             file.toString(),
@@ -144,6 +141,29 @@ class SnapshotTest {
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isEqualTo(ExitCodes.REFUSED);
     assertThat(said).contains(file.toString()).doesNotContain("data.dir");
+  }
+
+  private void requireWarningsApartFromTheJson(Path data) throws Exception {
+    Files.writeString(data.resolve("snap-1-1.db"), "no snapshot");
+    Path warnings = folder.resolve("warnings");
+    String rescued = folder.resolve("rescued").toString();
+    Process save =
+        process("snapshot", "save", rescued, "--json", "--data-dir=" + data)
+            .redirectError(warnings.toFile())
+            .start();
+    String printed = new String(save.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assertThat(save.waitFor()).as(Files.readString(warnings)).isZero();
+    assertThat(printed.strip()).startsWith("{").endsWith("}");
+    assertThat(warnings).content().contains("snap-1-1.db", "the snapshot is not used");
+  }
+
+  private static ProcessBuilder process(String... arguments) {
+    List<String> command = new ArrayList<>(List.of(RunningJava.program()));
+    command.addAll(QUICK_START);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command);
   }
 
   private int restore(Path backup, ClusterPlan plan, ClusterPlan.PeerPlan peer) throws Exception {
