@@ -171,7 +171,8 @@ final class LocalDiskFiles implements DiskFiles {
     } catch (NoSuchFileException deleted) {
       return false;
     } catch (IOException e) {
-      if (FileNames.isOfStore(file.getFileName().toString())) {
+      String name = file.getFileName().toString();
+      if (FileNames.isOfStore(name) || SetAsideFiles.isMarker(name)) {
         throw e;
       }
       return false;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that runs a slow {@link Scrub} at an interval, and has damaged files replaced. In
- * quarantine it has the rejected store read again instead.
+ * quarantine it rereads the rejected store instead.
  */
 final class Scrubber implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);

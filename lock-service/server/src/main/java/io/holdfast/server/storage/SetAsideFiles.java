@@ -35,6 +35,10 @@ final class SetAsideFiles {
     return "damaged-" + healing + ".moving";
   }
 
+  static boolean isMarker(String name) {
+    return name.equals(marker(healingOf(name)));
+  }
+
   static boolean isUnfinished(Set<String> names) {
     return names.contains(marker(healings(names)));
   }

@@ -1,5 +1,6 @@
 package io.holdfast.server.storage;
 
+import com.google.common.base.Throwables;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
@@ -174,23 +175,24 @@ public final class StorageCore {
   }
 
   /**
-   * Reads a store again that was rejected for a read error, and {@linkplain
-   * StorageHealth#restartDue asks for a restart} once that error is gone. Any thread.
+   * Rereads a store that was rejected for a read error, and {@linkplain StorageHealth#restartDue
+   * asks for a restart} once that error is gone. Any thread.
    */
   void rereadInQuarantine() {
-    // Files that are set aside meanwhile have no read error either, so the flag is read again.
-    if (unreadable && !meetsReadError() && unreadable) {
+    // A healing may remove the files meanwhile. It clears the flag first, so that is read again.
+    if (unreadable && !meetsIoError() && unreadable) {
       health.needsRestart(
           disk.describe("") + ": the read error has passed; a restart reads the data again");
     }
   }
 
-  private boolean meetsReadError() {
+  /** A volume that is still away may also refuse to list or open its files. */
+  private boolean meetsIoError() {
     try {
       Recovered unused = new StorageCore(disk, identity, StorageLimits.DEFAULT).inspect();
       return false;
     } catch (StorageException e) {
-      return StoreFile.isReadError(e);
+      return Throwables.getCausalChain(e).stream().anyMatch(IOException.class::isInstance);
     }
   }
 

@@ -171,6 +171,12 @@ class DamageCareTest {
 
     core.rereadInQuarantine();
     assertThat(core.health().restartDue()).isNotDone();
+    disk.observeReads(
+        (name, offset, length) -> {
+          throw new IOException("the volume is still away");
+        });
+    core.rereadInQuarantine();
+    assertThat(core.health().restartDue()).isNotDone();
     failReads(disk, FIRST, 0, 0);
     core.rereadInQuarantine();
     assertThat(core.health().restartDue()).isDone();
@@ -192,6 +198,27 @@ class DamageCareTest {
     healed.commit(NEW_STORE);
     healed.rereadInQuarantine();
     assertThat(healed.health().restartDue()).isNotDone();
+  }
+
+  @Test
+  void aHealingDuringARereadAsksForNoRestart() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    fill(disk).closeLog();
+    failReads(disk, FIRST, 0, Integer.MAX_VALUE);
+    StorageCore core = storage(disk);
+    recoverOrQuarantine(core);
+    AtomicBoolean begun = new AtomicBoolean();
+    disk.observeReads(
+        (name, offset, length) -> {
+          if (name.startsWith("snap-") && begun.compareAndSet(false, true)) { // the last file read
+            core.commit(NEW_STORE);
+          }
+        });
+
+    core.rereadInQuarantine();
+
+    assertThat(core.health().healings()).isOne();
+    assertThat(core.health().restartDue()).isNotDone();
   }
 
   @Test
@@ -258,15 +285,16 @@ class DamageCareTest {
   }
 
   /** A link to itself stands in for an inode that the disk cannot read. */
-  @Test
-  void aFileWhoseAttributesCannotBeReadIsNotTakenForMissing(@TempDir Path directory)
+  @ParameterizedTest
+  @ValueSource(strings = {"seg-00000001.db", "log-end.db", "damaged-1.moving"})
+  void aFileWhoseAttributesCannotBeReadIsNotTakenForMissing(String name, @TempDir Path directory)
       throws IOException {
     Files.createSymbolicLink(directory.resolve("other"), Path.of("other"));
     assertThat(new LocalDiskFiles(directory).list()).isEmpty();
-    Files.createSymbolicLink(directory.resolve(FIRST), Path.of(FIRST));
+    Files.createSymbolicLink(directory.resolve(name), Path.of(name));
 
     assertThatThrownBy(storage(new LocalDiskFiles(directory))::recover)
-        .hasMessageContainingAll(FIRST, "restart this peer");
+        .hasMessageContainingAll(name, "restart this peer");
   }
 
   @ParameterizedTest
