@@ -295,6 +295,7 @@ class DamageCareTest {
 
     assertThatThrownBy(storage(new LocalDiskFiles(directory))::recover)
         .hasMessageContainingAll(name, "restart this peer");
+    assertThat(Stores.holdsData(directory)).isTrue();
   }
 
   @ParameterizedTest
