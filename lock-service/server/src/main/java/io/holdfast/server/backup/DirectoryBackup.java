@@ -62,7 +62,7 @@ public final class DirectoryBackup {
   }
 
   private static BackupHeader replay(StoppedStore store, LockStateMachine machine) {
-    Recovered stored = store.read();
+    Recovered stored = store.rescue();
     // The first release stored no members until they changed.
     Configuration members =
         Configuration.ofVoters(List.of(new Member(store.identity().peerId(), "", "")));

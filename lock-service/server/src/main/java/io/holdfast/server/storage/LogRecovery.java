@@ -43,6 +43,7 @@ final class LogRecovery {
   private final List<StoreFile.Repair> repairs = new ArrayList<>();
   private HardState hardState = HardState.INITIAL;
   private @Nullable SegmentStart start;
+  private boolean readsUnusedSpace = true;
 
   /**
    * The log as it was found.
@@ -72,6 +73,15 @@ final class LogRecovery {
     this.identity = identity;
     this.view = view;
     this.keepsEntries = keepsEntries;
+  }
+
+  /**
+   * Whether to read what only a start needs. The rules that find the end of the log apply anyway,
+   * and read every place where a further record could have left its trace.
+   */
+  LogRecovery readingUnusedSpace(boolean reads) {
+    readsUnusedSpace = reads;
+    return this;
   }
 
   /**
@@ -153,7 +163,7 @@ final class LogRecovery {
         }
         record++;
       }
-      if (counted == 0) {
+      if (counted == 0 && readsUnusedSpace) {
         file.readRest();
       }
       return record - 1;

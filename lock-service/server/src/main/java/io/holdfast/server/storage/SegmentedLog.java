@@ -77,8 +77,11 @@ final class SegmentedLog {
   }
 
   /** Reads what is stored. Changes nothing. */
-  LogRecovery.RecoveredLog recover(SortedSet<String> names) {
-    LogRecovery.RecoveredLog found = new LogRecovery(disk, identity).run(names, end.read(names));
+  LogRecovery.RecoveredLog recover(SortedSet<String> names, boolean readsUnusedSpace) {
+    LogRecovery.RecoveredLog found =
+        new LogRecovery(disk, identity)
+            .readingUnusedSpace(readsUnusedSpace)
+            .run(names, end.read(names));
     segments.clear();
     segments.addAll(FileNames.segments(names));
     hardState = found.hardState();

@@ -9,9 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The data directory of a stopped peer, whichever peer that is. Needs only read access. */
 public final class StoppedStore implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoppedStore.class);
+
   private static final int CHUNK_BYTES = 256 << 10;
 
   private final Closeable lock;
@@ -56,6 +60,11 @@ public final class StoppedStore implements Closeable {
    */
   public Recovered read() {
     return ReadRetries.SLEEPING.run(core::inspect);
+  }
+
+  /** Like {@link #read}, but only warns of unreadable space that can hide no record. */
+  public Recovered rescue() {
+    return core.rescue(ReadRetries.SLEEPING, LOG::warn);
   }
 
   /** Passes on the bytes of the snapshot that {@link #read} found. */

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -214,13 +215,34 @@ public final class StorageCore {
     return StoreFile.guarded(disk.describe(""), "listing", disk::list);
   }
 
+  /** Like {@link #inspect}, but only warns of a lasting read error that can hide no record. */
+  Recovered rescue(ReadRetries retries, Consumer<String> warnings) {
+    try {
+      return retries.run(this::inspect);
+    } catch (StorageException refused) {
+      if (!StoreFile.isReadError(refused)) {
+        throw refused;
+      }
+      Recovered found = read(false);
+      warnings.accept(
+          refused.damage().orElse(refused.getMessage())
+              + ". All records were read, but a start would reject this directory while the error"
+              + " lasts. Next step: check the disk");
+      return found;
+    }
+  }
+
   /** Reads everything and checks it, and changes nothing. */
   Recovered inspect() {
+    return read(true);
+  }
+
+  private Recovered read(boolean readsUnusedSpace) {
     SortedSet<String> names = list();
     if (SetAsideFiles.isUnfinished(names)) {
       throw StoreFile.damaged(disk.describe(""), "its files are being set aside", null);
     }
-    LogRecovery.RecoveredLog found = log.recover(names);
+    LogRecovery.RecoveredLog found = log.recover(names, readsUnusedSpace);
     List<EntryId> snapshotNames = FileNames.snapshots(names);
     if (found.newestSegment() == 0 && !snapshotNames.isEmpty()) {
       throw StoreFile.damaged(

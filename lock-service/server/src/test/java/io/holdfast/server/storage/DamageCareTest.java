@@ -284,6 +284,47 @@ class DamageCareTest {
     }
   }
 
+  /** A store without an identity is written in the format of the first release. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 7})
+  @Tag("slow")
+  void aRescueWarnsOfAnUnreadableSectorOnlyIfItCanHideNoRecord(long store) throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    StorageCore core = new StorageCore(disk, Workload.IDENTITY, Workload.LARGE);
+    core.recover();
+    core.commit(List.of(new Batch(1, new HardState(1, null, store), null, 0, List.of())));
+    core.beginSegment();
+    for (long index = 1; index <= 10; index++) {
+      byte[] payload = new byte[20_000];
+      Arrays.fill(payload, (byte) 1);
+      Entry entry = Entry.command(new EntryId(1, index), payload);
+      core.commit(List.of(new Batch(index + 1, null, null, 0, List.of(entry))));
+    }
+    core.abandonLog();
+    disk.delete(FileNames.LOG_END); // so that only the segment shows where the log ends
+    String newest = FileNames.segment(FileNames.segments(disk.list()).last());
+    long size;
+    try (DiskFiles.DiskFile file = disk.open(newest)) {
+      size = file.size();
+    }
+    ReadRetries once = new ReadRetries(millis -> false);
+
+    int rescued = 0;
+    for (long at = 0; at < size; at += PagedVolume.SLICE_BYTES) {
+      failReads(disk, newest, at, Integer.MAX_VALUE);
+      List<String> warnings = new ArrayList<>();
+      try {
+        assertThat(storage(disk).rescue(once, warnings::add).entries()).hasSize(10);
+        assertThat(warnings).singleElement().asString().contains(newest, "a start would reject");
+        rescued++;
+      } catch (StorageException refused) {
+        assertThat(refused).matches(StoreFile::isReadError);
+        assertThat(warnings).isEmpty();
+      }
+    }
+    assertThat(rescued > 0).as("records without slots may lie anywhere").isEqualTo(store == 0);
+  }
+
   /** A link to itself stands in for an inode that the disk cannot read. */
   @ParameterizedTest
   @ValueSource(strings = {"seg-00000001.db", "log-end.db", "damaged-1.moving"})
