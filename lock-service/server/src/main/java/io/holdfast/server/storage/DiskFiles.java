@@ -46,7 +46,7 @@ public interface DiskFiles {
   /** The file's name for messages to operators. */
   String describe(String name);
 
-  /** The disk could not deliver bytes of an open file: a bad sector, or a volume that is away. */
+  /** The disk could not deliver a file's bytes or inode: a bad sector, or a volume that is away. */
   final class UnreadableException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.Pipe;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -27,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class LocalDiskFiles implements DiskFiles {
   static final String LOCK_FILE = "LOCK";
   private static final long ROOM_BYTES = 1 << 20;
+
+  /**
+   * A file whose inode is unreadable may be impossible to delete. An empty file with this prefix
+   * then keeps it out of {@link #list}, also if it becomes readable again.
+   */
+  private static final String ABANDONED = "abandoned-";
 
   private final Path directory;
 
@@ -154,33 +161,62 @@ final class LocalDiskFiles implements DiskFiles {
     SortedSet<String> names = new TreeSet<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
-        if (isRegularFile(file)) {
+        if (isListed(file)) {
           names.add(file.getFileName().toString());
         }
       }
     } catch (DirectoryIteratorException e) {
       throw new IOException(directory + " cannot be listed", e);
     }
+    names.removeIf(name -> names.contains(ABANDONED + name));
     return names;
   }
 
   /** {@link Files#isRegularFile} would take a file whose inode cannot be read for a missing one. */
-  private static boolean isRegularFile(Path file) throws IOException {
+  private static boolean isListed(Path file) throws IOException {
     try {
       return Files.readAttributes(file, BasicFileAttributes.class).isRegularFile();
     } catch (NoSuchFileException deleted) {
       return false;
     } catch (IOException e) {
       String name = file.getFileName().toString();
-      if (FileNames.isOfStore(name) || SetAsideFiles.isMarker(name)) {
+      boolean matters =
+          FileNames.isOfStore(name)
+              || SetAsideFiles.isOfHealing(name)
+              || name.startsWith(ABANDONED);
+      if (matters && e instanceof AccessDeniedException) {
         throw e;
       }
-      return false;
+      return matters;
+    }
+  }
+
+  /** The failure of an operation on a file, as a read error if the file's inode is unreadable. */
+  static IOException classify(Path file, IOException failure) {
+    try {
+      BasicFileAttributes unused = Files.readAttributes(file, BasicFileAttributes.class);
+      return failure;
+    } catch (NoSuchFileException | AccessDeniedException noDamage) {
+      return failure;
+    } catch (IOException unreadable) {
+      return new UnreadableException(failure);
+    }
+  }
+
+  /** Removes an abandoned file and then its marker, which would hide a new file of that name. */
+  private void reclaim(String name) throws IOException {
+    Path marker = directory.resolve(ABANDONED + name);
+    if (!Files.notExists(marker)) {
+      Files.deleteIfExists(directory.resolve(name));
+      forceDirectory();
+      Files.deleteIfExists(marker);
+      forceDirectory();
     }
   }
 
   @Override
   public DiskFile create(String name) throws IOException {
+    reclaim(name);
     return new LocalFile(
         FileChannel.open(
             directory.resolve(name),
@@ -192,21 +228,37 @@ final class LocalDiskFiles implements DiskFiles {
 
   @Override
   public DiskFile open(String name) throws IOException {
-    return new LocalFile(FileChannel.open(directory.resolve(name), access));
+    try {
+      return new LocalFile(FileChannel.open(directory.resolve(name), access));
+    } catch (IOException e) {
+      throw classify(directory.resolve(name), e);
+    }
   }
 
   @Override
   public void rename(String from, String to) throws IOException {
-    Files.move(
-        directory.resolve(from),
-        directory.resolve(to),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    reclaim(to);
+    try {
+      Files.move(
+          directory.resolve(from),
+          directory.resolve(to),
+          StandardCopyOption.ATOMIC_MOVE,
+          StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw classify(directory.resolve(from), e);
+    }
   }
 
   @Override
   public void delete(String name) throws IOException {
-    Files.deleteIfExists(directory.resolve(name));
+    try {
+      Files.deleteIfExists(directory.resolve(name));
+    } catch (IOException e) {
+      if (!(classify(directory.resolve(name), e) instanceof UnreadableException)) {
+        throw e;
+      }
+      create(ABANDONED + name).close();
+    }
   }
 
   @Override

@@ -130,6 +130,8 @@ public final class MapDbLogStorage implements LogStorage {
     for (long segment : FileNames.segments(disk.list())) {
       try (DiskFiles.DiskFile file = disk.open(FileNames.segment(segment))) {
         logBytes += file.size();
+      } catch (DiskFiles.UnreadableException leftToRecovery) {
+        return Optional.empty();
       }
     }
     if (HEAP_BYTES_PER_LOG_BYTE * logBytes <= heapBytes) {

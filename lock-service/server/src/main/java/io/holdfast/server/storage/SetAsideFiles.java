@@ -35,8 +35,8 @@ final class SetAsideFiles {
     return "damaged-" + healing + ".moving";
   }
 
-  static boolean isMarker(String name) {
-    return name.equals(marker(healingOf(name)));
+  static boolean isOfHealing(String name) {
+    return healingOf(name) != 0;
   }
 
   static boolean isUnfinished(Set<String> names) {
@@ -61,7 +61,13 @@ final class SetAsideFiles {
     }
     for (String name : names) {
       if (FileNames.isOfStore(name)) {
-        disk.rename(name, "damaged-" + healing + "-" + name);
+        String aside = "damaged-" + healing + "-" + name;
+        try {
+          disk.rename(name, aside);
+        } catch (DiskFiles.UnreadableException immovable) {
+          disk.create(aside).close(); // The healing counts even if this was the only file.
+          disk.delete(name);
+        }
       } else if (healingOf(name) != 0 && healingOf(name) < healing) {
         disk.delete(name);
       }

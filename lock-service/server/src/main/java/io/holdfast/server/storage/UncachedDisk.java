@@ -35,9 +35,13 @@ final class UncachedDisk implements DiskFiles {
 
   @Override
   public DiskFile open(String name) throws IOException {
-    return hasDirectIo(name)
-        ? openDirect(name)
-        : new BlockReader(FileChannel.open(directory.resolve(name), StandardOpenOption.READ), 1);
+    try {
+      return hasDirectIo(name)
+          ? openDirect(name)
+          : new BlockReader(FileChannel.open(directory.resolve(name), StandardOpenOption.READ), 1);
+    } catch (IOException e) {
+      throw LocalDiskFiles.classify(directory.resolve(name), e);
+    }
   }
 
   /**

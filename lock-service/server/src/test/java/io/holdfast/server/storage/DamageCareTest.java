@@ -3,6 +3,7 @@ package io.holdfast.server.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
 import io.holdfast.raft.Entry;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
@@ -15,6 +16,7 @@ import io.holdfast.raft.spi.LogStorage.Recovered;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.storage.testing.SimulatedDisk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -327,8 +329,8 @@ class DamageCareTest {
 
   /** A link to itself stands in for an inode that the disk cannot read. */
   @ParameterizedTest
-  @ValueSource(strings = {"seg-00000001.db", "log-end.db", "damaged-1.moving"})
-  void aFileWhoseAttributesCannotBeReadIsNotTakenForMissing(String name, @TempDir Path directory)
+  @ValueSource(strings = {"seg-00000001.db", "log-end.db"})
+  void aFileWhoseAttributesCannotBeReadIsHealedAfterTheRetries(String name, @TempDir Path directory)
       throws IOException {
     Files.createSymbolicLink(directory.resolve("other"), Path.of("other"));
     assertThat(new LocalDiskFiles(directory).list()).isEmpty();
@@ -336,7 +338,67 @@ class DamageCareTest {
 
     assertThatThrownBy(storage(new LocalDiskFiles(directory))::recover)
         .hasMessageContainingAll(name, "restart this peer");
-    assertThat(Stores.holdsData(directory)).isTrue();
+    assertThat(new LocalDiskFiles(directory).list()).containsExactly(name);
+    assertThat(MapDbLogStorage.heapWarning(new LocalDiskFiles(directory), 1 << 30)).isEmpty();
+
+    List<Long> pauses = new ArrayList<>();
+    StorageCore core = storage(new LocalDiskFiles(directory));
+    assertThat(core.recover(true, new ReadRetries(pauses::add)).predecessor())
+        .containsInstanceOf(Predecessor.InPlace.class);
+    assertThat(pauses).hasSize(5);
+    core.commit(NEW_STORE);
+    core.closeLog();
+    assertThat(storage(new LocalDiskFiles(directory)).inspect().predecessor())
+        .containsInstanceOf(Predecessor.SetAside.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"seg-00000001.db", "log-end.db", "damaged-1.moving"})
+  @Tag("slow")
+  void aFileWhoseAttributesCannotBeReadCountsAsData(String name, @TempDir Path directory)
+      throws IOException {
+    Files.createSymbolicLink(directory.resolve(name), Path.of(name));
+
+    Thread.currentThread().interrupt(); // ends the retries
+    try {
+      assertThat(Stores.holdsData(directory)).isTrue();
+    } finally {
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  @Test
+  void anAbandonedFileStaysHiddenUntilANewOneTakesItsName(@TempDir Path directory)
+      throws IOException {
+    Files.writeString(directory.resolve(FIRST), "readable again");
+    Files.createFile(directory.resolve("abandoned-" + FIRST));
+    LocalDiskFiles disk = new LocalDiskFiles(directory);
+    assertThat(disk.list()).doesNotContain(FIRST);
+
+    Files.writeString(directory.resolve("new"), "new");
+    disk.rename("new", FIRST);
+
+    assertThat(disk.list()).containsExactly(FIRST);
+    assertThat(directory.resolve(FIRST)).hasContent("new");
+  }
+
+  @Test
+  void aHealingGetsPastAFileThatCannotBeRenamed() throws IOException {
+    SimulatedDisk disk = damage(new SimulatedDisk());
+    InvocationHandler immovable =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("rename") && arguments[0].equals(FIRST)) {
+            throw new DiskFiles.UnreadableException(new IOException("Input/output error"));
+          }
+          return method.invoke(disk, arguments);
+        };
+
+    SetAsideFiles.begin(disk);
+    SetAsideFiles.finish(Reflection.newProxy(DiskFiles.class, immovable));
+
+    assertThat(disk.list()).contains("damaged-1-" + FIRST).noneMatch(FileNames::isOfStore);
+    assertThat(storage(disk).recover().predecessor())
+        .containsInstanceOf(Predecessor.SetAside.class);
   }
 
   @ParameterizedTest
