@@ -34,6 +34,7 @@ public interface DiskFiles {
   /** Renames a file atomically, over another of the new name. */
   void rename(String from, String to) throws IOException;
 
+  /** Deletes a file that is no longer needed. One whose inode is unreadable may stay listed. */
   void delete(String name) throws IOException;
 
   /**

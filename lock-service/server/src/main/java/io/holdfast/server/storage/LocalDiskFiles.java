@@ -23,17 +23,15 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A directory of the local file system. */
 final class LocalDiskFiles implements DiskFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalDiskFiles.class);
+
   static final String LOCK_FILE = "LOCK";
   private static final long ROOM_BYTES = 1 << 20;
-
-  /**
-   * A file whose inode is unreadable may be impossible to delete. An empty file with this prefix
-   * then keeps it out of {@link #list}, also if it becomes readable again.
-   */
-  private static final String ABANDONED = "abandoned-";
 
   private final Path directory;
 
@@ -168,7 +166,6 @@ final class LocalDiskFiles implements DiskFiles {
     } catch (DirectoryIteratorException e) {
       throw new IOException(directory + " cannot be listed", e);
     }
-    names.removeIf(name -> names.contains(ABANDONED + name));
     return names;
   }
 
@@ -180,10 +177,7 @@ final class LocalDiskFiles implements DiskFiles {
       return false;
     } catch (IOException e) {
       String name = file.getFileName().toString();
-      boolean matters =
-          FileNames.isOfStore(name)
-              || SetAsideFiles.isOfHealing(name)
-              || name.startsWith(ABANDONED);
+      boolean matters = FileNames.isOfStore(name) || SetAsideFiles.isOfHealing(name);
       if (matters && e instanceof AccessDeniedException) {
         throw e;
       }
@@ -203,20 +197,8 @@ final class LocalDiskFiles implements DiskFiles {
     }
   }
 
-  /** Removes an abandoned file and then its marker, which would hide a new file of that name. */
-  private void reclaim(String name) throws IOException {
-    Path marker = directory.resolve(ABANDONED + name);
-    if (!Files.notExists(marker)) {
-      Files.deleteIfExists(directory.resolve(name));
-      forceDirectory();
-      Files.deleteIfExists(marker);
-      forceDirectory();
-    }
-  }
-
   @Override
   public DiskFile create(String name) throws IOException {
-    reclaim(name);
     return new LocalFile(
         FileChannel.open(
             directory.resolve(name),
@@ -237,16 +219,11 @@ final class LocalDiskFiles implements DiskFiles {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    reclaim(to);
-    try {
-      Files.move(
-          directory.resolve(from),
-          directory.resolve(to),
-          StandardCopyOption.ATOMIC_MOVE,
-          StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException e) {
-      throw classify(directory.resolve(from), e);
-    }
+    Files.move(
+        directory.resolve(from),
+        directory.resolve(to),
+        StandardCopyOption.ATOMIC_MOVE,
+        StandardCopyOption.REPLACE_EXISTING);
   }
 
   @Override
@@ -257,7 +234,10 @@ final class LocalDiskFiles implements DiskFiles {
       if (!(classify(directory.resolve(name), e) instanceof UnreadableException)) {
         throw e;
       }
-      create(ABANDONED + name).close();
+      LOG.warn(
+          "{} is no longer needed, but cannot be deleted: {}. Next step: check the file system",
+          describe(name),
+          e.toString());
     }
   }
 

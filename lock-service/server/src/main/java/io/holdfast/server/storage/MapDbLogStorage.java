@@ -402,7 +402,7 @@ public final class MapDbLogStorage implements LogStorage {
                     cause));
     if (cause instanceof StorageException known) {
       known.damage().ifPresent(health()::failed);
-      if (StoreFile.isReadError(known)) {
+      if (StoreFile.isReadError(known) || health().awaitsHealing()) {
         health().needsRestart(String.valueOf(known.getMessage()));
       }
     }

@@ -61,13 +61,7 @@ final class SetAsideFiles {
     }
     for (String name : names) {
       if (FileNames.isOfStore(name)) {
-        String aside = "damaged-" + healing + "-" + name;
-        try {
-          disk.rename(name, aside);
-        } catch (DiskFiles.UnreadableException immovable) {
-          disk.create(aside).close(); // The healing counts even if this was the only file.
-          disk.delete(name);
-        }
+        disk.rename(name, "damaged-" + healing + "-" + name);
       } else if (healingOf(name) != 0 && healingOf(name) < healing) {
         disk.delete(name);
       }

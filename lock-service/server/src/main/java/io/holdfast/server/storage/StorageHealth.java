@@ -48,8 +48,8 @@ public final class StorageHealth {
   }
 
   /**
-   * Completes, with the reason, when a read error keeps the peer from participating and a restart
-   * may find its data intact.
+   * Completes, with the reason, when a read error or a failed healing keeps the peer from
+   * participating. A restart may find the data intact, or complete the healing.
    */
   public CompletionStage<String> restartDue() {
     return restartDue;

@@ -1,6 +1,8 @@
 package io.holdfast.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.reflect.Reflection;
@@ -93,7 +95,7 @@ class DamageCareTest {
     core.closeLog();
   }
 
-  private MapDbLogStorage threaded(SimulatedDisk disk, boolean heals) {
+  private MapDbLogStorage threaded(DiskFiles disk, boolean heals) {
     StorageSettings.Care care = new StorageSettings.Care(heals, 0);
     return MapDbLogStorage.over(
         disk,
@@ -368,37 +370,43 @@ class DamageCareTest {
   }
 
   @Test
-  void anAbandonedFileStaysHiddenUntilANewOneTakesItsName(@TempDir Path directory)
+  void anUnneededFileWhoseAttributesCannotBeReadStopsNothing(@TempDir Path parent)
       throws IOException {
-    Files.writeString(directory.resolve(FIRST), "readable again");
-    Files.createFile(directory.resolve("abandoned-" + FIRST));
-    LocalDiskFiles disk = new LocalDiskFiles(directory);
-    assertThat(disk.list()).doesNotContain(FIRST);
+    Path unreadable = Files.createSymbolicLink(parent.resolve("data"), Path.of("data"));
+    Files.createDirectories(parent.resolve(FIRST).resolve("content"));
 
-    Files.writeString(directory.resolve("new"), "new");
-    disk.rename("new", FIRST);
-
-    assertThat(disk.list()).containsExactly(FIRST);
-    assertThat(directory.resolve(FIRST)).hasContent("new");
+    assertThatCode(() -> new LocalDiskFiles(unreadable).delete(FIRST)).doesNotThrowAnyException();
+    assertThatIOException().isThrownBy(() -> new LocalDiskFiles(parent).delete(FIRST));
   }
 
-  @Test
-  void aHealingGetsPastAFileThatCannotBeRenamed() throws IOException {
+  /** Left beside a new store, such a file could later pass for a part of it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"log-end.db", "seg-00000003.db", "snap-3-1.db"})
+  void noStoreBeginsBesideAFileThatCannotBeSetAside(String file) throws Exception {
     SimulatedDisk disk = damage(new SimulatedDisk());
     InvocationHandler immovable =
         (proxy, method, arguments) -> {
-          if (method.getName().equals("rename") && arguments[0].equals(FIRST)) {
-            throw new DiskFiles.UnreadableException(new IOException("Input/output error"));
+          if (method.getName().equals("rename") && arguments[0].equals(file)) {
+            throw new IOException(file + ": Input/output error");
           }
           return method.invoke(disk, arguments);
         };
+    DiskFiles failing = Reflection.newProxy(DiskFiles.class, immovable);
+    try (MapDbLogStorage storage = threaded(failing, true)) {
+      storage.recover();
+      storage.start(new RecordingListener());
+      storage.persist(NEW_STORE.get(0));
 
-    SetAsideFiles.begin(disk);
-    SetAsideFiles.finish(Reflection.newProxy(DiskFiles.class, immovable));
+      assertThat(storage.health().restartDue().toCompletableFuture().get()).contains(file);
+    }
 
-    assertThat(disk.list()).contains("damaged-1-" + FIRST).noneMatch(FileNames::isOfStore);
-    assertThat(storage(disk).recover().predecessor())
-        .containsInstanceOf(Predecessor.SetAside.class);
+    assertThatThrownBy(() -> recoverOrQuarantine(storage(failing)))
+        .hasMessageContaining(file)
+        .matches(refused -> !isDamage(refused));
+    Recovered afterRepair = recoverOrQuarantine(storage(disk));
+    assertThat(afterRepair.predecessor()).containsInstanceOf(Predecessor.SetAside.class);
+    assertThat(afterRepair.hardState()).isEqualTo(HardState.INITIAL);
+    assertThat(disk.list()).contains("damaged-1-" + file);
   }
 
   @ParameterizedTest
