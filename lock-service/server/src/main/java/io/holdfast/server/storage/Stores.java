@@ -5,8 +5,8 @@ import io.holdfast.raft.spi.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Set;
 
@@ -57,8 +57,8 @@ public final class Stores {
 
   private static Set<String> namesIn(Path directory) {
     try {
-      return Files.isDirectory(directory) ? LocalDiskFiles.readOnly(directory).list() : Set.of();
-    } catch (AccessDeniedException | NoSuchFileException foreign) {
+      return LocalDiskFiles.readOnly(directory).list();
+    } catch (AccessDeniedException | NoSuchFileException | NotDirectoryException foreign) {
       return Set.of(); // such as lost+found
     } catch (IOException | UncheckedIOException unreadable) {
       return Set.of(FileNames.LOG_END); // A read error must not pass for an empty directory.

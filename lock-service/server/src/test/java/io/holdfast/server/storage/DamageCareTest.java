@@ -370,6 +370,16 @@ class DamageCareTest {
   }
 
   @Test
+  void aDirectoryWhoseAttributesCannotBeReadCountsAsData(@TempDir Path parent) throws IOException {
+    Path unreadable = Files.createSymbolicLink(parent.resolve("data"), Path.of("data"));
+    Path file = Files.createFile(parent.resolve("file"));
+
+    assertThat(unreadable).matches(Stores::holdsData);
+    assertThat(List.of(parent.resolve("missing"), file, file.resolve("below")))
+        .noneMatch(Stores::holdsData);
+  }
+
+  @Test
   void anUnneededFileWhoseAttributesCannotBeReadStopsNothing(@TempDir Path parent)
       throws IOException {
     Path unreadable = Files.createSymbolicLink(parent.resolve("data"), Path.of("data"));
