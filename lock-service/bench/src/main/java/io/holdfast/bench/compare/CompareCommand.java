@@ -2,9 +2,9 @@ package io.holdfast.bench.compare;
 
 import io.holdfast.cli.cluster.Folders;
 import io.holdfast.cli.cluster.ProcessCpu;
+import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -426,10 +426,10 @@ public final class CompareCommand implements Callable<Integer> {
       report.writeTo(Files.createDirectories(out));
     }
     if (json != null) {
-      Files.writeString(json, report.json(), StandardCharsets.UTF_8);
+      DurableFile.writeOutput(json, report.json());
     }
     if (markdown != null) {
-      Files.writeString(markdown, report.markdown(), StandardCharsets.UTF_8);
+      DurableFile.writeOutput(markdown, report.markdown());
     }
   }
 

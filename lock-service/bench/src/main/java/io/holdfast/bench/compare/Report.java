@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +44,11 @@ record Report(
         printed rates. Above 1x in "Holdfast / system", Holdfast is faster.
 
         """;
-    Files.writeString(folder.resolve("performance.md"), head + markdown(/* withCharts= */ true));
-    Files.writeString(folder.resolve("performance.json"), json());
+    DurableFile.writeOutput(
+        folder.resolve("performance.md"), head + markdown(/* withCharts= */ true));
+    DurableFile.writeOutput(folder.resolve("performance.json"), json());
     for (Curves curves : tables().curves()) {
-      Files.writeString(folder.resolve(curves.fileName()), curves.svg());
+      DurableFile.writeOutput(folder.resolve(curves.fileName()), curves.svg());
     }
   }
 

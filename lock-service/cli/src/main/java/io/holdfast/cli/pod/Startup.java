@@ -12,7 +12,6 @@ import io.holdfast.service.backup.BackupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -151,8 +150,8 @@ final class Startup {
           };
       Path data = volume.data(number, as.peer());
       Folders.delete(data); // It holds no data, or the pod would have resumed it.
-      Files.move(store, data, StandardCopyOption.ATOMIC_MOVE);
-      volume.remember(as); // which also makes the new name durable
+      DurableFile.rename(store, data);
+      volume.remember(as);
       LOG.info("restore {} is written; tokens continue above {}", number, outcome.tokenFloor());
       return true;
     } catch (BackupException refused) {

@@ -79,8 +79,13 @@ public final class DurableFile implements Closeable {
   /** Gives the content its name, in place of a file that has it. */
   public void commit() throws IOException {
     fsyncContent(partial);
-    Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-    fsyncName(file);
+    rename(partial, file);
+  }
+
+  /** Gives a file or a directory, whose content must be durable already, its final name. */
+  public static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    fsyncName(to);
   }
 
   /** Discards content that was not committed. */
