@@ -186,6 +186,11 @@ spec:
               containerPort: 7070
             - name: peer
               containerPort: 7800
+          # The Service sends new connections to a deleted pod until every node has updated its rules.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "2"]
           startupProbe:
             httpGet:
               path: /health/live

@@ -197,6 +197,12 @@ class ChartTest {
   }
 
   @Test
+  void aDeletedPodServesUntilTheServiceHasDroppedIt() throws IOException {
+    assertThat(Use.PLAIN.peer().getLifecycle().getPreStop().getExec().getCommand())
+        .containsExactly("sleep", "2");
+  }
+
+  @Test
   void aPeerListensBeforeItsNameLeadsToIt() throws IOException {
     assertThat(Use.PLAIN.peer().getArgs()).contains("--set=peer.bind-host=0.0.0.0");
   }
