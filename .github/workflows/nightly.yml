@@ -243,6 +243,37 @@ jobs:
           cache: maven
       - run: .ci/reproducible
       - run: .ci/check-release
+  kubernetes:
+    name: the Kubernetes page, on one node with cached DNS
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - run: |
+          sudo apt-get update -qq
+          sudo apt-get install -y -qq --no-install-recommends containernetworking-plugins conntrack jq
+      - name: Follow the page; the script installs Kubernetes and Helm from conda-forge
+        run: >-
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository"
+          lock-service/dist/try-kubernetes
+      - if: always()
+        run: sudo chown -R "$USER" lock-service/dist/target
+      - name: Keep the logs and reports
+        if: always()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: kubernetes
+          path: |
+            lock-service/dist/target/kubernetes/logs
+            lock-service/dist/target/kubernetes/runs
+          retention-days: 30
   install:
     name: the installation page, on three bare machines
     runs-on: ubuntu-24.04

@@ -32,6 +32,7 @@ javaOptions: ""
 
 # The pause of a rollout after each pod, for clients that connect to the pods' names: with 15, the first of three names
 # has left a 30 s DNS cache before the last pod stops. Peers, and clients of the Service, need no pause.
+# Kubernetes before 1.34 ignores it.
 minReadySeconds: 15
 
 # An upgrade that would take the majority away, or restore over a working cluster, is refused.
