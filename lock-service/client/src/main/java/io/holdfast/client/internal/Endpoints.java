@@ -125,9 +125,9 @@ final class Endpoints {
       return address;
     }
     for (int tried = 0; learnedFailed && tried < configured.size(); tried++) {
-      nextConfigured = (nextConfigured + 1) % configured.size();
-      if (!isIn(avoidedUntil, configured.get(nextConfigured), nowNanos)) {
-        return configured.get(nextConfigured);
+      String address = nextConfigured();
+      if (!isIn(avoidedUntil, address, nowNanos)) {
+        return address;
       }
     }
     for (int tried = 0; tried < all.size(); tried++) {
@@ -137,6 +137,12 @@ final class Endpoints {
       }
     }
     return rotate();
+  }
+
+  /** The next configured address in turn, even if it is avoided. */
+  String nextConfigured() {
+    nextConfigured = (nextConfigured + 1) % configured.size();
+    return configured.get(nextConfigured);
   }
 
   /** The next address in turn that is not the given one; null if there is none. */

@@ -119,6 +119,10 @@ final class Line implements Connector.Listener {
     return ready && !dead;
   }
 
+  boolean isEstablished() {
+    return established;
+  }
+
   boolean wasWelcomed() {
     return ready;
   }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries requests to the service and answers back, over any peer that it can reach, the leader if
- * possible. One line is active; a second one is opened beside it to move to the leader or away from
- * a peer that stops, and takes over when it is ready.
+ * possible. One line is active; a second one is opened beside it to move to the leader, away from a
+ * peer that stops, or past an address that is silent, and takes over when it is ready.
  */
 final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
   private static final long RECONNECT_FIRST_NANOS = 50_000_000L;
@@ -24,6 +24,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
   private static final int CONNECT_TIMEOUT_DOUBLINGS_MAX = 4;
   private static final long REFUSING_PATIENCE_NANOS = 1_000_000_000L;
   private static final long RECONNECT_WELCOMED_NANOS = 10_000_000L;
+
+  /** The delay between two connection attempts that RFC 8305 recommends. */
+  private static final long FALLBACK_NANOS = 250_000_000L;
 
   /** How long to ignore hints to an address that could not be reached. */
   private static final long AVOIDED_HINT_NANOS = 30_000_000_000L;
@@ -62,6 +65,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
   private @Nullable Line active;
   private @Nullable Line candidate;
   private @Nullable Cancellable reconnect;
+  private @Nullable Cancellable fallback;
   private @Nullable Cancellable lookForMembers;
 
   /** The identity of the cluster that the sessions and watches belong to, or null. */
@@ -195,6 +199,31 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     active =
         new Line(endpoints.next(runtime.nanoTime(), runtime.random()), runtime, settings, this);
     active.open(connector, connectTimeoutNanos());
+    fallBackSoon();
+  }
+
+  /**
+   * A learned address never keeps the client from the configured ones for a whole connect timeout.
+   * After a rollout the members' names drop packets while a load balancer works, although it too
+   * may lead to the stopping peer for a moment.
+   */
+  private void fallBackSoon() {
+    cancel(fallback);
+    fallback = awaitsLearnedAddress() ? runtime.schedule(FALLBACK_NANOS, this::fallBack) : null;
+  }
+
+  private void fallBack() {
+    if (awaitsLearnedAddress() && candidate == null) {
+      openCandidate(endpoints.nextConfigured());
+    }
+    fallBackSoon();
+  }
+
+  private boolean awaitsLearnedAddress() {
+    return !closed
+        && active != null
+        && !active.isEstablished()
+        && !endpoints.isConfigured(active.address);
   }
 
   void close() {
@@ -207,6 +236,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     active = null;
     candidate = null;
     cancel(reconnect);
+    cancel(fallback);
     cancel(lookForMembers);
     probe.close();
     calls.stop();
@@ -248,6 +278,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     }
     if (line == candidate) {
       takeOver(line);
+    } else if (candidate != null) {
+      candidate.close(); // a fallback that is no longer needed
+      candidate = null;
     }
     failures = 0;
     endpoints.reached(line.address);
@@ -345,6 +378,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     } else {
       active = candidate;
       candidate = null;
+      fallBackSoon();
     }
   }
 
