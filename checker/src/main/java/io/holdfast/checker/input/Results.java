@@ -9,7 +9,7 @@ import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
@@ -45,7 +45,7 @@ final class Results {
     this.draft = draft;
     this.recording = recording;
     this.model = model;
-    vocabulary = ((BuiltIn) model).vocabulary();
+    vocabulary = ((BuiltIn<?>) model).vocabulary();
     this.contents = contents;
     this.choices = choices;
     this.notes = notes;

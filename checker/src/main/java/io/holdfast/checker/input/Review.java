@@ -10,7 +10,7 @@ import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.KeyValue;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Semaphore;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.List;
 import java.util.Objects;
@@ -58,7 +58,7 @@ public final class Review {
     this.choices = choices;
     notes = recording.notes.copy();
     History made =
-        model instanceof BuiltIn builtIn
+        model instanceof BuiltIn<?> builtIn
             ? forBuiltIn(builtIn.vocabulary())
             : model.usesRecordedValues() ? asRecorded() : asReleased();
     history = made.withSource(new Source(this));
@@ -150,7 +150,7 @@ public final class Review {
    * they are ambiguous; empty if that release gave none.
    */
   public Optional<History> formerReading() {
-    if (!(model instanceof BuiltIn builtIn)) {
+    if (!(model instanceof BuiltIn<?> builtIn)) {
       return Optional.of(history);
     }
     if (recording.records && notes.has(Note.Kind.DOUBTFUL_RESULTS)) {
@@ -169,7 +169,7 @@ public final class Review {
       ReleasedForm.readRefusals(draft);
       // That release read no bare tokens.
       Vocabulary fields = builtIn.vocabulary();
-      new LockValues(draft, recording, new Notes(), fields.needs("mode") ? fields : Vocabulary.NONE)
+      new LockValues(draft, recording, new Notes(), fields.needs("mode") ? fields : new Vocabulary())
           .read();
       return Optional.of(draft.build());
     } catch (HistoryException rejected) {

@@ -8,7 +8,7 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Semaphore;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
@@ -56,7 +56,7 @@ final class Shapes {
     this.draft = draft;
     this.recording = recording;
     this.model = model;
-    vocabulary = ((BuiltIn) model).vocabulary();
+    vocabulary = ((BuiltIn<?>) model).vocabulary();
     this.contents = contents;
     this.returns = returns;
     this.all = all;

@@ -1,40 +1,35 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.vocabulary.Declaration.operation;
+
 import io.holdfast.checker.history.Operation;
-import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Form;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A counter that starts at 0: {@code add n}, {@code increment} and {@code decrement} (by 1 if no
  * number is given), {@code addAndGet n} returning the new count, and {@code read}.
  */
-public final class Counter implements Model<Long>, BuiltIn {
+public final class Counter extends BuiltIn<Long> {
+  private static final Form INTEGER = new Form("an integer", it -> it instanceof Long);
+  private static final Form AMOUNT =
+      new Form("an integer or no value", it -> it == null || it instanceof Long);
   private static final Vocabulary VOCABULARY =
-      Vocabulary.NONE
-          .with("add", Returns.ANY_COUNT)
-          .with("increment", Returns.ANY_COUNT)
-          .with("decrement", Returns.ANY_COUNT)
-          .with("addAndGet", Returns.NEW_COUNT)
-          .with("read", Returns.READ, "get");
+      new Vocabulary(
+          operation("add", Returns.ANY_COUNT).taking(INTEGER),
+          operation("increment", Returns.ANY_COUNT).taking(AMOUNT),
+          operation("decrement", Returns.ANY_COUNT).taking(AMOUNT),
+          operation("addAndGet", Returns.NEW_COUNT).taking(INTEGER),
+          operation("read", Returns.READ, "get").giving(INTEGER));
 
   /** Makes the model. */
-  public Counter() {}
-
-  @Override
-  public Vocabulary vocabulary() {
-    return VOCABULARY;
-  }
-
-  @Override
-  public String name() {
-    return "counter";
+  public Counter() {
+    super("counter", VOCABULARY);
   }
 
   @Override
@@ -72,34 +67,6 @@ public final class Counter implements Model<Long>, BuiltIn {
   private static long delta(Operation operation) {
     long amount = operation.input() instanceof Long given ? given : 1;
     return operation.function().equals("decrement") ? -amount : amount;
-  }
-
-  @Override
-  public boolean isReadOnly(Operation operation) {
-    return operation.function().equals("read");
-  }
-
-  @Override
-  public Object signature(Operation operation) {
-    return Arrays.asList(
-        operation.function(), operation.input(), operation.output(), operation.outcome());
-  }
-
-  @Override
-  public @Nullable String problem(Operation operation) {
-    return switch (operation.function()) {
-      case "add", "addAndGet" ->
-          operation.input() instanceof Long ? null : Problems.badInput(operation, "an integer");
-      case "increment", "decrement" ->
-          operation.input() == null || operation.input() instanceof Long
-              ? null
-              : Problems.badInput(operation, "an integer or no value");
-      case "read" ->
-          operation.outcome() != Outcome.OK || operation.output() instanceof Long
-              ? null
-              : Problems.badOutput(operation, "an integer");
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
   }
 
   @Override

@@ -2,16 +2,20 @@ package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 import static io.holdfast.checker.history.LockValue.tokenOf;
+import static io.holdfast.checker.model.KnownLock.fields;
+import static io.holdfast.checker.model.KnownLock.toAnyOf;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Form;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,17 +35,18 @@ import org.jspecify.annotations.Nullable;
  * <p>A grant of unknown outcome has an unknown token. The state then keeps the least and the
  * greatest that it can be.
  */
-public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrderModel, BuiltIn {
-  static final Vocabulary WITH_TOKENS =
-      Vocabulary.NONE
-          .with("acquire", Returns.GRANT)
-          .with("tryAcquire", Returns.GRANT)
-          .with("release", Returns.HOLD)
-          .with("read", Returns.READ)
-          .with("keepAlive", Returns.HOLD)
-          .with("expire", Returns.NOTHING)
-          .needing("token");
-  private static final Vocabulary WITH_LEASES = WITH_TOKENS.needing("token", "ttl");
+public final class FencedLock extends BuiltIn<FencedLock.State>
+    implements KnownLock<FencedLock.State>, ForcedOrderModel {
+  private static final Form GRANTED =
+      new Form("{\"token\": n} with n of at least 1", it -> tokenOf(it) > 0);
+  private static final Form HELD =
+      new Form(GRANTED.expected() + ", or no value", it -> it == null || tokenOf(it) > 0);
+  private static final Form TTL =
+      new Form(
+          "a \"ttl\" from 0 to " + LockRules.TTL_MILLIS_MAX,
+          it -> LockRules.isTtl(fields(it).ttlMillis()));
+  static final Form SEEN =
+      new Form("{\"token\": n}, with 0 when the lock is free", it -> tokenOf(it) >= 0);
 
   /** If the end of a lease is unknown, it may end at any time. */
   private static final long NO_TIME = Long.MIN_VALUE;
@@ -133,14 +138,24 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
       long invokedNanos,
       long deadlineNanos) {}
 
-  private final String name;
   private final LockRules rules;
   private final boolean reentrant;
 
   private FencedLock(String name, LockRules rules, boolean reentrant) {
-    this.name = name;
+    super(name, declare(rules));
     this.rules = rules;
     this.reentrant = reentrant;
+  }
+
+  private static Vocabulary declare(LockRules rules) {
+    return new Vocabulary(
+        rules.leases() ? Set.of("token", "ttl") : Set.of("token"),
+        operation("acquire", Returns.GRANT).giving(GRANTED, TTL),
+        operation("tryAcquire", Returns.GRANT).giving(GRANTED, TTL).conditional(),
+        operation("release", Returns.HOLD).taking(HELD).conditional(),
+        operation("read", Returns.READ).giving(SEEN),
+        operation("keepAlive", Returns.HOLD).giving(TTL).conditional(),
+        operation("expire", Returns.NOTHING).taking(HELD));
   }
 
   /** Each token is greater than all before. */
@@ -175,16 +190,6 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
   @Override
   public @Nullable LockRules forcedOrder() {
     return reentrant ? null : rules;
-  }
-
-  @Override
-  public Vocabulary vocabulary() {
-    return rules.leases() ? WITH_LEASES : WITH_TOKENS;
-  }
-
-  @Override
-  public String name() {
-    return name;
   }
 
   @Override
@@ -272,7 +277,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
     if (!rules.leases() || operation.outcome() != Outcome.OK) {
       return state;
     }
-    long ttl = ttlMillis(operation.output());
+    long ttl = fields(operation.output()).ttlMillis();
     long inForce = ttl == NONE ? state.ttlMillis() : ttl;
     return inForce == NONE
         ? state
@@ -320,10 +325,10 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
     if (token != NONE && state.most() > token) {
       possible.add(state.between(token + 1, state.most()));
     }
-    return possible.isEmpty()
-        ? Step.refused(
-            Violation.RELEASE_REFUSED, () -> "it was refused although " + describeState(state))
-        : possible.size() == 1 ? Step.to(possible.get(0)) : Step.toAny(possible);
+    return toAnyOf(
+        possible,
+        Violation.RELEASE_REFUSED,
+        () -> "it was refused although " + describeState(state));
   }
 
   private Step<State> busy(State state, Operation operation) {
@@ -345,7 +350,7 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
               Violation.STALE_READ,
               () -> "it read that the lock is free while " + describeState(state));
     }
-    long owner = owner(operation.output());
+    long owner = fields(operation.output()).owner();
     boolean fits =
         state.held() && state.matches(token) && (owner == NONE || owner == state.holder());
     return fits
@@ -400,19 +405,15 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
 
   @Override
   public boolean isReadOnly(Operation operation) {
-    return operation.outcome() == Outcome.FAIL
-        || operation.function().equals("read")
+    return super.isReadOnly(operation)
         || (operation.function().equals("keepAlive") && !rules.leases());
   }
 
+  /** Only a renewal that was acknowledged extends a lease. */
   @Override
   public boolean isRelevant(Operation operation) {
-    return switch (operation.function()) {
-      case "acquire", "expire" -> operation.outcome() != Outcome.FAIL;
-      case "read" -> operation.outcome() == Outcome.OK;
-      case "keepAlive" -> operation.outcome() != Outcome.UNKNOWN;
-      default -> true;
-    };
+    return super.isRelevant(operation)
+        && !(operation.function().equals("keepAlive") && operation.outcome() == Outcome.UNKNOWN);
   }
 
   @Override
@@ -432,38 +433,10 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
         kind,
         operation.outcome(),
         token,
-        owner(operation.output()),
-        ttlMillis(operation.output()),
+        fields(operation.output()).owner(),
+        fields(operation.output()).ttlMillis(),
         rules.leases() && operation.outcome() == Outcome.OK ? operation.invokedNanos() : 0,
         rules.leases() ? operation.deadlineNanos() : 0);
-  }
-
-  @Override
-  public @Nullable String problem(Operation operation) {
-    boolean ok = operation.outcome() == Outcome.OK;
-    return switch (operation.function()) {
-      case "acquire", "tryAcquire" ->
-          ok && tokenOf(operation.output()) <= 0
-              ? Problems.badOutput(operation, "{\"token\": n} with n of at least 1")
-              : problemOfTtl(operation);
-      case "read" ->
-          ok && tokenOf(operation.output()) < 0
-              ? Problems.badOutput(operation, "{\"token\": n}, with 0 when the lock is free")
-              : null;
-      case "keepAlive" -> problemOfTtl(operation);
-      case "release", "expire" ->
-          operation.input() == null || tokenOf(operation.input()) > 0
-              ? null
-              : Problems.badInput(operation, "{\"token\": n} with n of at least 1, or no value");
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
-  }
-
-  private static @Nullable String problemOfTtl(Operation operation) {
-    long ttl = ttlMillis(operation.output());
-    return ttl == NONE || (ttl >= 0 && ttl <= LockRules.TTL_MILLIS_MAX)
-        ? null
-        : Problems.badOutput(operation, "a \"ttl\" from 0 to " + LockRules.TTL_MILLIS_MAX);
   }
 
   @Override
@@ -475,12 +448,12 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
                 ? ""
                 : " of token " + input);
     if (operation.outcome() != Outcome.OK) {
-      return asked + Problems.ending(operation);
+      return asked + Texts.ending(operation);
     }
     long output = tokenOf(operation.output());
     return switch (operation.function()) {
       case "read" -> {
-        long owner = owner(operation.output());
+        long owner = fields(operation.output()).owner();
         yield output == NONE
             ? asked
             : output == 0
@@ -503,13 +476,5 @@ public final class FencedLock implements KnownLock<FencedLock.State>, ForcedOrde
         + state.holder()
         + " holds the lock with "
         + (state.isKnown() ? "token " + state.last() : "a token of at least " + state.last());
-  }
-
-  private static long owner(@Nullable Object value) {
-    return value instanceof LockValue lock ? lock.owner() : NONE;
-  }
-
-  private static long ttlMillis(@Nullable Object value) {
-    return value instanceof LockValue lock ? lock.ttlMillis() : NONE;
   }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.checker.model;
 
-import io.holdfast.checker.vocabulary.BuiltIn;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +61,9 @@ public final class Functions {
 
   /** The model's name for an operation. Only a built-in model has synonyms. */
   public static String of(Model<?> model, String function) {
-    return model instanceof BuiltIn builtIn ? builtIn.vocabulary().name(usual(function)) : function;
+    return model instanceof BuiltIn<?> builtIn
+        ? builtIn.vocabulary().name(usual(function))
+        : function;
   }
 
   /** Whether two names can stand for the same operation. */

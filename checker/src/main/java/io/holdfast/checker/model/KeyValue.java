@@ -1,9 +1,10 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.vocabulary.Declaration.operation;
+
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
@@ -18,26 +19,18 @@ import org.jspecify.annotations.Nullable;
  * {@code cas [from, to]}. A key that was never written, or was deleted, holds the empty text. A
  * compare-and-set that failed observed another text than {@code from}.
  */
-public final class KeyValue implements Overwriting<Text>, Lookahead<Text>, BuiltIn {
+public final class KeyValue extends BuiltIn<Text> implements Overwriting<Text>, Lookahead<Text> {
   private static final Vocabulary VOCABULARY =
-      Vocabulary.NONE
-          .with("get", Returns.READ, "read")
-          .with("put", Returns.REPLACED, "write")
-          .with("append", Returns.NOTHING)
-          .with("delete", Returns.REMOVED, "remove")
-          .with("cas", Returns.COMPARED);
+      new Vocabulary(
+          operation("get", Returns.READ, "read"),
+          operation("put", Returns.REPLACED, "write"),
+          operation("append", Returns.NOTHING),
+          operation("delete", Returns.REMOVED, "remove"),
+          Register.CAS);
 
   /** Makes the model. */
-  public KeyValue() {}
-
-  @Override
-  public Vocabulary vocabulary() {
-    return VOCABULARY;
-  }
-
-  @Override
-  public String name() {
-    return "kv";
+  public KeyValue() {
+    super("kv", VOCABULARY);
   }
 
   @Override
@@ -192,17 +185,6 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text>, Built
   }
 
   @Override
-  public boolean isReadOnly(Operation operation) {
-    return operation.function().equals("get")
-        || (operation.function().equals("cas") && operation.outcome() == Outcome.FAIL);
-  }
-
-  @Override
-  public boolean isRelevant(Operation operation) {
-    return operation.outcome() != Outcome.FAIL || operation.function().equals("cas");
-  }
-
-  @Override
   public Object signature(Operation operation) {
     return Arrays.asList(
         operation.function(),
@@ -212,36 +194,24 @@ public final class KeyValue implements Overwriting<Text>, Lookahead<Text>, Built
   }
 
   @Override
-  public @Nullable String problem(Operation operation) {
-    return switch (operation.function()) {
-      case "get", "put", "append", "delete" -> null;
-      case "cas" ->
-          operation.input() instanceof List<?> pair && pair.size() == 2
-              ? null
-              : Problems.badInput(operation, "a list of two values, [from, to]");
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
-  }
-
-  @Override
   public String describe(Operation operation) {
     return switch (operation.function()) {
       case "get" ->
           operation.isPending() || operation.output() == null
-              ? "get" + Problems.ending(operation)
+              ? "get" + Texts.ending(operation)
               : "get returned " + Texts.quoted(text(operation.output()));
-      case "delete" -> "delete" + Problems.result(operation);
+      case "delete" -> "delete" + Texts.result(operation);
       case "cas" ->
           "cas from "
               + Texts.quoted(operand(operation, 0))
               + " to "
               + Texts.quoted(operand(operation, 1))
-              + Problems.result(operation);
+              + Texts.result(operation);
       default ->
           operation.function()
               + " "
               + Texts.quoted(Objects.toString(operation.input(), ""))
-              + Problems.result(operation);
+              + Texts.result(operation);
     };
   }
 

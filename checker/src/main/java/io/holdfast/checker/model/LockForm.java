@@ -1,6 +1,5 @@
 package io.holdfast.checker.model;
 
-import static io.holdfast.checker.history.LockValue.NONE;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
@@ -51,20 +50,17 @@ public final class LockForm {
       return function == 'a' || function == 't' || function == 'r';
     }
     return switch (function) {
-      case 'a', 't' -> (!isOk(id) || history.outputToken(id) > 0) && hasGoodTtl(id);
+      case 'a', 't' ->
+          (!isOk(id) || history.outputToken(id) > 0)
+              && LockRules.isTtl(history.outputTtlMillis(id));
       case 'r', 'e' -> !history.hasInput(id) || history.inputToken(id) > 0;
       case 'g' -> !isOk(id) || history.outputToken(id) >= 0;
-      case 'k' -> hasGoodTtl(id);
+      case 'k' -> LockRules.isTtl(history.outputTtlMillis(id));
       default -> false;
     };
   }
 
   private boolean isOk(int id) {
     return history.outcome(id) == Outcome.OK;
-  }
-
-  private boolean hasGoodTtl(int id) {
-    long ttl = history.outputTtlMillis(id);
-    return ttl == NONE || (ttl >= 0 && ttl <= LockRules.TTL_MILLIS_MAX);
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.LockValue;
+
 /**
  * The rules that force the order of a lock's grants.
  *
@@ -15,6 +17,11 @@ public record LockRules(boolean tokens, boolean dense, boolean leases, double le
   static final LockRules WITHOUT_TOKENS = new LockRules(false, false, false, 0);
 
   private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** Whether the TTL is absent or understood. */
+  static boolean isTtl(long millis) {
+    return millis == LockValue.NONE || (millis >= 0 && millis <= TTL_MILLIS_MAX);
+  }
 
   /**
    * Nanoseconds for which a hold is safe after the sending of the request that was acknowledged.

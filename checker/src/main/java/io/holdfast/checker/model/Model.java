@@ -3,7 +3,6 @@ package io.holdfast.checker.model;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
-import io.holdfast.checker.vocabulary.BuiltIn;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +54,7 @@ public interface Model<S> {
    * then gets a note.
    */
   default boolean ignoresOutput(Operation operation) {
-    return this instanceof BuiltIn builtIn && builtIn.vocabulary().ignores(operation);
+    return false;
   }
 
   /**
@@ -64,7 +63,7 @@ public interface Model<S> {
    * others get the objects that were recorded.
    */
   default boolean usesPlainValues() {
-    return this instanceof BuiltIn;
+    return false;
   }
 
   /**
@@ -117,7 +116,7 @@ public interface Model<S> {
         + (output == null || output.equals(operation.input())
             ? ""
             : " returned " + PlainValues.shown(output))
-        + Problems.ending(operation);
+        + Texts.ending(operation);
   }
 
   /** The state in words. */

@@ -1,7 +1,6 @@
 package io.holdfast.checker.model;
 
 import io.holdfast.checker.history.History;
-import io.holdfast.checker.vocabulary.BuiltIn;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.PlainValues.shown;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
 import io.holdfast.checker.history.Operation;
-import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Form;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
@@ -24,32 +24,26 @@ import org.jspecify.annotations.Nullable;
  * register, value]}. A read of {@code null} matches any value, and one of {@link Nil} only {@code
  * null}.
  */
-final class MultiRegister implements Overwriting<Table>, BuiltIn {
+final class MultiRegister extends BuiltIn<Table> implements Overwriting<Table> {
+  private static final Form STEPS =
+      new Form("a list of [\"read\" or \"write\", register, value]", MultiRegister::isTransaction);
+  private static final Form RESULT =
+      new Form(STEPS.expected(), it -> it == null || isTransaction(it));
   private static final Vocabulary VOCABULARY =
-      Vocabulary.NONE
-          .with("txn", Returns.STEPS)
-          .with("read", Returns.STEPS, "get")
-          .with("write", Returns.STEPS, "put");
+      new Vocabulary(
+          operation("txn", Returns.STEPS).taking(STEPS).giving(RESULT),
+          operation("read", Returns.STEPS, "get").taking(STEPS).giving(RESULT),
+          operation("write", Returns.STEPS, "put").taking(STEPS).giving(RESULT));
 
   private static final Set<String> ACCESSES = Set.of("read", "r", "write", "w");
-  private static final String FORM = "a list of [\"read\" or \"write\", register, value]";
   private static final int SHOWN_MAX = 10;
   private static final Object FORGOTTEN = new Object();
 
   private final @Nullable Object initial;
 
   MultiRegister(@Nullable Object initial) {
+    super("multi-register", VOCABULARY);
     this.initial = initial;
-  }
-
-  @Override
-  public Vocabulary vocabulary() {
-    return VOCABULARY;
-  }
-
-  @Override
-  public String name() {
-    return "multi-register";
   }
 
   @Override
@@ -173,20 +167,6 @@ final class MultiRegister implements Overwriting<Table>, BuiltIn {
         .anyMatch(access -> !isWrite(access) && access.get(2) == null);
   }
 
-  @Override
-  public @Nullable String problem(Operation operation) {
-    if (VOCABULARY.returns(operation.function()) == null) {
-      return Problems.unknownFunction(name(), vocabulary(), operation);
-    }
-    if (!isTransaction(operation.input())) {
-      return Problems.badInput(operation, FORM);
-    }
-    boolean completes = operation.outcome() == Outcome.OK && operation.output() != null;
-    return completes && !isTransaction(operation.output())
-        ? Problems.badOutput(operation, FORM)
-        : null;
-  }
-
   private static boolean isTransaction(@Nullable Object value) {
     return value instanceof List<?> items
         && items.stream()
@@ -200,7 +180,7 @@ final class MultiRegister implements Overwriting<Table>, BuiltIn {
 
   @Override
   public String describe(Operation operation) {
-    return operation.function() + " " + shown(transaction(operation)) + Problems.ending(operation);
+    return operation.function() + " " + shown(transaction(operation)) + Texts.ending(operation);
   }
 
   @Override

@@ -1,8 +1,15 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.history.LockValue.NONE;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
+
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.Form;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.Arrays;
 
 /**
@@ -11,13 +18,23 @@ import java.util.Arrays;
  * failed found it free; an {@code acquire} that failed observed nothing. {@code expire} frees it as
  * {@code release} does.
  */
-public final class Mutex implements TriedLock<Boolean> {
-  /** Makes the model. */
-  public Mutex() {}
+public final class Mutex extends BuiltIn<Boolean> {
+  static final Form HOLDER =
+      new Form(
+          "{\"owner\": process}, or no value for any holder",
+          it ->
+              it == null
+                  || (it instanceof LockValue lock
+                      && (lock.owner() != NONE || lock.token() == NONE)));
+  static final Vocabulary VOCABULARY =
+      new Vocabulary(
+          operation("acquire", Returns.GRANT), operation("tryAcquire", Returns.GRANT).conditional(),
+          operation("release", Returns.HOLD).conditional(),
+              operation("expire", Returns.NOTHING).taking(HOLDER));
 
-  @Override
-  public String name() {
-    return "mutex";
+  /** Makes the model. */
+  public Mutex() {
+    super("mutex", VOCABULARY);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.holdfast.checker.model;
 
+import static io.holdfast.checker.vocabulary.Declaration.operation;
+
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * not to hold it; an {@code acquire} that failed observed nothing. {@code expire} ends the hold,
  * however often it was acquired.
  */
-public final class OwnerMutex
-    implements TriedLock<OwnerMutex.Hold>, KnownLock<OwnerMutex.Hold>, ForcedOrderModel {
+public final class OwnerMutex extends BuiltIn<OwnerMutex.Hold>
+    implements KnownLock<OwnerMutex.Hold>, ForcedOrderModel {
   /**
    * The state of the lock.
    *
@@ -40,6 +42,7 @@ public final class OwnerMutex
   private final boolean reentrant;
 
   private OwnerMutex(boolean reentrant) {
+    super(reentrant ? "reentrant-mutex" : "owner-mutex", Mutex.VOCABULARY);
     this.reentrant = reentrant;
   }
 
@@ -56,11 +59,6 @@ public final class OwnerMutex
   @Override
   public @Nullable LockRules forcedOrder() {
     return reentrant ? null : LockRules.WITHOUT_TOKENS;
-  }
-
-  @Override
-  public String name() {
-    return reentrant ? "reentrant-mutex" : "owner-mutex";
   }
 
   @Override

@@ -1,16 +1,16 @@
 package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.PlainValues.shown;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.queues.QueueOrder;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Form;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -22,11 +22,15 @@ import org.jspecify.annotations.Nullable;
  * A first-in, first-out queue: {@code enqueue v}, and {@code dequeue} returning the oldest element.
  * A {@code dequeue} that failed found the queue empty.
  */
-public final class Queue implements Divisible<List<Object>>, Decidable<List<Object>>, BuiltIn {
-  private static final Vocabulary VOCABULARY =
-      Vocabulary.NONE
-          .with("enqueue", Returns.NOTHING, "put", "add")
-          .with("dequeue", Returns.ELEMENT, "get", "remove");
+public final class Queue extends BuiltIn<List<Object>>
+    implements Divisible<List<Object>>, Decidable<List<Object>> {
+  private static final Form ELEMENT = new Form("the element", Objects::nonNull);
+  private static final Form DEQUEUED =
+      new Form("the element; or type fail when it was empty", Objects::nonNull);
+  static final Vocabulary VOCABULARY =
+      new Vocabulary(
+          operation("enqueue", Returns.NOTHING, "put", "add").taking(ELEMENT),
+          operation("dequeue", Returns.ELEMENT, "get", "remove").giving(DEQUEUED).conditional());
 
   /** The only elements that count; empty for all. */
   private final Set<Object> only;
@@ -37,6 +41,7 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
   }
 
   private Queue(Set<Object> only) {
+    super("queue", VOCABULARY);
     this.only = only;
   }
 
@@ -75,16 +80,6 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
   }
 
   @Override
-  public Vocabulary vocabulary() {
-    return VOCABULARY;
-  }
-
-  @Override
-  public String name() {
-    return "queue";
-  }
-
-  @Override
   public List<Object> initial() {
     return List.of();
   }
@@ -112,34 +107,10 @@ public final class Queue implements Divisible<List<Object>>, Decidable<List<Obje
   }
 
   @Override
-  public boolean isReadOnly(Operation operation) {
-    return operation.outcome() == Outcome.FAIL;
-  }
-
-  @Override
   public boolean isRelevant(Operation operation) {
-    return operation.function().equals("dequeue")
-        ? concerns(operation.output())
-        : operation.outcome() != Outcome.FAIL && concerns(operation.input());
-  }
-
-  @Override
-  public Object signature(Operation operation) {
-    return Arrays.asList(
-        operation.function(), operation.input(), operation.output(), operation.outcome());
-  }
-
-  @Override
-  public @Nullable String problem(Operation operation) {
-    return switch (operation.function()) {
-      case "enqueue" ->
-          operation.input() == null ? Problems.badInput(operation, "the element") : null;
-      case "dequeue" ->
-          operation.outcome() == Outcome.OK && operation.output() == null
-              ? Problems.badOutput(operation, "the element; or type fail when it was empty")
-              : null;
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
+    return super.isRelevant(operation)
+        && concerns(
+            operation.function().equals("dequeue") ? operation.output() : operation.input());
   }
 
   @Override

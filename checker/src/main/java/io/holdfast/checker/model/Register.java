@@ -1,6 +1,7 @@
 package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.PlainValues.shown;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
@@ -8,12 +9,12 @@ import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
 import io.holdfast.checker.registers.Zones;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Declaration;
+import io.holdfast.checker.vocabulary.Form;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,11 +24,14 @@ import org.jspecify.annotations.Nullable;
  * A register with {@code read} and {@code write}, and with {@code cas [from, to]} if it has
  * compare-and-set. A compare-and-set that failed observed another value than {@code from}.
  */
-public final class Register
-    implements Decidable<Register.Value>, Overwriting<Register.Value>, BuiltIn {
-  private static final Vocabulary PLAIN =
-      Vocabulary.NONE.with("read", Returns.READ, "get").with("write", Returns.REPLACED, "put");
-  private static final Vocabulary WITH_CAS = PLAIN.with("cas", Returns.COMPARED);
+public final class Register extends BuiltIn<Register.Value>
+    implements Decidable<Register.Value>, Overwriting<Register.Value> {
+  private static final Form OPERANDS =
+      new Form(
+          "a list of two values, [from, to]", it -> it instanceof List<?> pair && pair.size() == 2);
+  private static final Declaration READ = operation("read", Returns.READ, "get");
+  private static final Declaration WRITE = operation("write", Returns.REPLACED, "put");
+  static final Declaration CAS = operation("cas", Returns.COMPARED).taking(OPERANDS).conditional();
 
   /**
    * The state of the register.
@@ -49,34 +53,21 @@ public final class Register
 
   private static final Value FORGOTTEN = new Value(new Object());
 
-  private final String name;
-  private final boolean withCas;
   private final Value initial;
 
-  private Register(String name, boolean withCas, @Nullable Object initial) {
-    this.name = name;
-    this.withCas = withCas;
+  private Register(String name, Vocabulary vocabulary, @Nullable Object initial) {
+    super(name, vocabulary);
     this.initial = new Value(PlainValues.of(initial));
   }
 
   /** A register with read and write, holding {@code initial} at first. */
   public static Register plain(@Nullable Object initial) {
-    return new Register("register", false, initial);
+    return new Register("register", new Vocabulary(READ, WRITE), initial);
   }
 
   /** A register with read, write and compare-and-set, holding {@code initial} at first. */
   public static Register withCas(@Nullable Object initial) {
-    return new Register("cas-register", true, initial);
-  }
-
-  @Override
-  public Vocabulary vocabulary() {
-    return withCas ? WITH_CAS : PLAIN;
-  }
-
-  @Override
-  public String name() {
-    return name;
+    return new Register("cas-register", new Vocabulary(READ, WRITE, CAS), initial);
   }
 
   @Override
@@ -177,40 +168,10 @@ public final class Register
 
   @Override
   public boolean isReadOnly(Operation operation) {
-    return switch (operation.function()) {
-      case "read" -> true;
-      case "cas" ->
-          operation.outcome() == Outcome.FAIL
-              || (operation.input() instanceof List<?> pair
-                  && Objects.equals(pair.get(0), pair.get(1)));
-      default -> false;
-    };
-  }
-
-  @Override
-  public boolean isRelevant(Operation operation) {
-    return operation.outcome() != Outcome.FAIL || operation.function().equals("cas");
-  }
-
-  @Override
-  public Object signature(Operation operation) {
-    return Arrays.asList(
-        operation.function(), operation.input(), operation.output(), operation.outcome());
-  }
-
-  @Override
-  public @Nullable String problem(Operation operation) {
-    return switch (operation.function()) {
-      case "read", "write" -> null;
-      case "cas" -> {
-        if (!withCas) {
-          yield Problems.unknownFunction(name(), vocabulary(), operation);
-        }
-        boolean pair = operation.input() instanceof List<?> list && list.size() == 2;
-        yield pair ? null : Problems.badInput(operation, "a list of two values, [from, to]");
-      }
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
+    return super.isReadOnly(operation)
+        || (operation.function().equals("cas")
+            && operation.input() instanceof List<?> pair
+            && Objects.equals(pair.get(0), pair.get(1)));
   }
 
   @Override
@@ -222,9 +183,9 @@ public final class Register
           + shown(pair.get(0))
           + " to "
           + shown(pair.get(1))
-          + Problems.result(operation);
+          + Texts.result(operation);
     }
-    return Decidable.super.describe(operation);
+    return super.describe(operation);
   }
 
   @Override

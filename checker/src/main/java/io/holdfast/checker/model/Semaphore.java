@@ -2,17 +2,22 @@ package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 import static io.holdfast.checker.history.LockValue.tokenOf;
+import static io.holdfast.checker.model.KnownLock.fields;
+import static io.holdfast.checker.model.KnownLock.toAnyOf;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
+import io.holdfast.checker.vocabulary.Form;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +31,11 @@ import org.jspecify.annotations.Nullable;
  * takes all permits, or as many as it names, from one holder. {@code resize} sets the limit and
  * takes no permit away.
  */
-public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Semaphore.State> {
-  private static final Vocabulary VOCABULARY =
-      WITHOUT_TOKENS.with("resize", Returns.NOTHING).needing("permits", "limit");
+public final class Semaphore extends BuiltIn<Semaphore.State>
+    implements KnownLock<Semaphore.State> {
+  private static final Form PERMITS = new Form("\"permits\" of at least 1", it -> permits(it) > 0);
+  private static final Form LIMIT =
+      new Form("a \"limit\" of at least 1", it -> fields(it).limit() > 0);
 
   /**
    * The permits of one process.
@@ -90,20 +97,25 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
    *     limit}
    */
   public Semaphore(long limit) {
+    super("semaphore", declare(limit));
     if (limit < 0) {
       throw new IllegalArgumentException("limit " + limit + "; expected at least 0");
     }
     this.limit = limit;
   }
 
-  @Override
-  public Vocabulary vocabulary() {
-    return VOCABULARY;
-  }
-
-  @Override
-  public String name() {
-    return "semaphore";
+  private static Vocabulary declare(long limit) {
+    Form limited =
+        new Form(
+            "a \"limit\" in the value, or the limit with the model, as semaphore:3",
+            it -> limit > 0 || fields(it).limit() > 0);
+    return new Vocabulary(
+        Set.of("permits", "limit"),
+        operation("acquire", Returns.GRANT).taking(PERMITS, limited),
+        operation("tryAcquire", Returns.GRANT).taking(PERMITS, limited).conditional(),
+        operation("release", Returns.HOLD).taking(PERMITS).conditional(),
+        operation("expire", Returns.NOTHING).taking(Mutex.HOLDER, PERMITS),
+        operation("resize", Returns.NOTHING).taking(LIMIT));
   }
 
   @Override
@@ -130,52 +142,52 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
     return operation.function().equals("resize");
   }
 
-  private static Step<State> grant(State state, Operation operation) {
+  private Step<State> grant(State state, Operation operation) {
     Share own = state.of(operation.process());
     long token = tokenOf(operation.output());
     if (token != NONE && token == own.token()) {
       return Step.to(state);
     }
     long inForce = limitInForce(state, operation);
-    long permits = permits(operation);
+    long permits = permits(operation.input());
     return state.used() + permits <= inForce
         ? Step.to(
             state.with(inForce, new Share(operation.process(), own.permits() + permits, token)))
-        : Step.refused(Violation.TOO_MANY_PERMITS, () -> describe(state));
+        : Step.refused(Violation.TOO_MANY_PERMITS, () -> describeState(state));
   }
 
-  private static Step<State> busy(State state, Operation operation) {
-    return state.shares().isEmpty() && permits(operation) <= limitInForce(state, operation)
+  private Step<State> busy(State state, Operation operation) {
+    return state.shares().isEmpty() && permits(operation.input()) <= limitInForce(state, operation)
         ? Step.refused(
             Violation.BUSY_WHILE_FREE, () -> "it was refused although no permit was held")
         : Step.to(state);
   }
 
-  private static Step<State> release(State state, Operation operation) {
+  private Step<State> release(State state, Operation operation) {
     Share own = state.of(operation.process());
-    long left = own.permits() - permits(operation);
+    long left = own.permits() - permits(operation.input());
     return left >= 0
         ? Step.to(state.with(state.limit(), new Share(own.process(), left, own.token())))
-        : Step.refused(Violation.RELEASE_BY_NON_HOLDER, () -> describe(state));
+        : Step.refused(Violation.RELEASE_BY_NON_HOLDER, () -> describeState(state));
   }
 
-  private static Step<State> expire(State state, Operation operation) {
+  private Step<State> expire(State state, Operation operation) {
     long owner = LockHindsight.expired(operation);
     List<State> after = new ArrayList<>();
     for (Share share : state.shares()) {
-      long left = namesPermits(operation) ? share.permits() - permits(operation) : 0;
+      long left = namesPermits(operation) ? share.permits() - permits(operation.input()) : 0;
       if (left >= 0 && (owner == NONE || owner == share.process())) {
         after.add(state.with(state.limit(), new Share(share.process(), left, share.token())));
       }
     }
-    return after.isEmpty()
-        ? Step.refused(
-            Violation.RELEASE_BY_NON_HOLDER, () -> "the service ended it while " + describe(state))
-        : Step.toAny(after);
+    return toAnyOf(
+        after,
+        Violation.RELEASE_BY_NON_HOLDER,
+        () -> "the service ended it while " + describeState(state));
   }
 
   private static boolean namesPermits(Operation operation) {
-    return operation.input() instanceof LockValue lock && lock.permits() != NONE;
+    return fields(operation.input()).permits() != NONE;
   }
 
   /** An {@code expire} of any one holder tells all holders apart. */
@@ -187,10 +199,10 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
         : KnownLock.super.withoutNames(operations);
   }
 
-  private static Step<State> refusedRelease(State state, Operation operation) {
-    return state.of(operation.process()).permits() >= permits(operation)
+  private Step<State> refusedRelease(State state, Operation operation) {
+    return state.of(operation.process()).permits() >= permits(operation.input())
         ? Step.refused(
-            Violation.RELEASE_REFUSED, () -> "it was refused although " + describe(state))
+            Violation.RELEASE_REFUSED, () -> "it was refused although " + describeState(state))
         : Step.to(state);
   }
 
@@ -200,13 +212,14 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
 
   @Override
   public List<Operation> informed(List<Operation> operations, IntPredicate certain) {
-    return LockHindsight.withReleases(operations, certain, Semaphore::permits);
+    return LockHindsight.withReleases(operations, certain, it -> permits(it.input()));
   }
 
   @Override
   public Object signature(Operation operation) {
     if (LockHindsight.isExpiry(operation)) {
-      return List.of(LockHindsight.expired(operation), namesPermits(operation), permits(operation));
+      return List.of(
+          LockHindsight.expired(operation), namesPermits(operation), permits(operation.input()));
     }
     if (isResize(operation)) {
       return List.of(operation.outcome() == Outcome.FAIL, limit(operation));
@@ -215,7 +228,7 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
         operation.process(),
         operation.function().equals("release"),
         operation.outcome() == Outcome.FAIL,
-        permits(operation),
+        permits(operation.input()),
         limit(operation),
         tokenOf(operation.output()));
   }
@@ -224,50 +237,26 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
   @Override
   public boolean ignoresOutput(Operation operation) {
     return LockHindsight.isGrant(operation)
-        ? Vocabulary.namesOtherHold(operation)
-        : VOCABULARY.ignores(operation);
-  }
-
-  @Override
-  public @Nullable String problem(Operation operation) {
-    if (isResize(operation)) {
-      return limit(operation) > 0
-          ? null
-          : Problems.badInput(operation, "a \"limit\" of at least 1");
-    }
-    String unknown = TriedLock.super.problem(operation);
-    if (unknown != null) {
-      return unknown;
-    }
-    if (permits(operation) < 1) {
-      return Problems.badInput(operation, "\"permits\" of at least 1");
-    }
-    boolean known = limit > 0 || limit(operation) > 0 || !LockHindsight.isGrant(operation);
-    return known
-        ? null
-        : Problems.badInput(
-            operation, "a \"limit\" in the value, or the limit with the model, as semaphore:3");
+        ? namesOtherHold(operation)
+        : super.ignoresOutput(operation);
   }
 
   @Override
   public String describe(Operation operation) {
     if (LockHindsight.isExpiry(operation)) {
-      return TriedLock.super.describe(operation);
+      return super.describe(operation);
     }
     if (isResize(operation)) {
-      return "resize to " + limit(operation) + Problems.ending(operation);
+      return "resize to " + limit(operation) + Texts.ending(operation);
     }
-    long permits = permits(operation);
+    long permits = permits(operation.input());
     String noun = permits == 1 ? " permit" : " permits";
-    return operation.function() + " of " + permits + noun + Problems.ending(operation);
+    return operation.function() + " of " + permits + noun + Texts.ending(operation);
   }
 
   @Override
   public String describeState(State state) {
-    return describe(state);
-  }
 
-  private static String describe(State state) {
     String shares =
         state.shares().stream()
             .map(share -> "process " + share.process() + " has " + share.permits())
@@ -276,14 +265,12 @@ public final class Semaphore implements TriedLock<Semaphore.State>, KnownLock<Se
         .formatted(state.used(), state.limit(), shares.isEmpty() ? "" : ": " + shares);
   }
 
-  private static long permits(Operation operation) {
-    if (operation.input() instanceof LockValue lock && lock.permits() != NONE) {
-      return lock.permits();
-    }
-    return operation.input() instanceof Long number ? number : 1;
+  private static long permits(@Nullable Object input) {
+    long permits = input instanceof Long bare ? bare : fields(input).permits();
+    return permits == NONE ? 1 : permits;
   }
 
   private static long limit(Operation operation) {
-    return operation.input() instanceof LockValue lock && lock.limit() != NONE ? lock.limit() : 0;
+    return Math.max(0, fields(operation.input()).limit());
   }
 }

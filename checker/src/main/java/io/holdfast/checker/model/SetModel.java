@@ -1,11 +1,12 @@
 package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.PlainValues.shown;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Form;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.Arrays;
@@ -20,14 +21,16 @@ import org.jspecify.annotations.Nullable;
  * A set: {@code add v} and {@code remove v}, which may return whether they changed it; {@code
  * contains v} returning true or false; {@code read} returning all elements as a list, each once.
  */
-public final class SetModel
-    implements Divisible<Elements>, Lookahead<Elements>, Overwriting<Elements>, BuiltIn {
+public final class SetModel extends BuiltIn<Elements>
+    implements Divisible<Elements>, Lookahead<Elements>, Overwriting<Elements> {
+  private static final Form ELEMENT = new Form("the element", Objects::nonNull);
+  private static final Form ELEMENTS = new Form("a list of all elements", it -> it instanceof List);
   private static final Vocabulary VOCABULARY =
-      Vocabulary.NONE
-          .with("add", Returns.CHANGED)
-          .with("remove", Returns.CHANGED, "delete")
-          .with("contains", Returns.MEMBERSHIP)
-          .with("read", Returns.READ, "get");
+      new Vocabulary(
+          operation("add", Returns.CHANGED).taking(ELEMENT),
+          operation("remove", Returns.CHANGED, "delete").taking(ELEMENT),
+          operation("contains", Returns.MEMBERSHIP).taking(ELEMENT),
+          operation("read", Returns.READ, "get").giving(ELEMENTS));
 
   /** Of larger sets only the size is told. */
   private static final int SHOWN_MAX = 10;
@@ -51,6 +54,7 @@ public final class SetModel
   }
 
   private SetModel(@Nullable Object only) {
+    super("set", VOCABULARY);
     this.only = only;
   }
 
@@ -77,16 +81,6 @@ public final class SetModel
 
   private boolean concerns(Object element) {
     return only == null || only.equals(element);
-  }
-
-  @Override
-  public Vocabulary vocabulary() {
-    return VOCABULARY;
-  }
-
-  @Override
-  public String name() {
-    return "set";
   }
 
   @Override
@@ -212,13 +206,8 @@ public final class SetModel
   }
 
   @Override
-  public boolean isReadOnly(Operation operation) {
-    return operation.function().equals("read") || operation.function().equals("contains");
-  }
-
-  @Override
   public boolean isRelevant(Operation operation) {
-    return operation.outcome() != Outcome.FAIL
+    return super.isRelevant(operation)
         && (operation.input() == null || concerns(operation.input()));
   }
 
@@ -228,22 +217,9 @@ public final class SetModel
   }
 
   @Override
-  public @Nullable String problem(Operation operation) {
-    return switch (operation.function()) {
-      case "add", "remove", "contains" ->
-          operation.input() == null ? Problems.badInput(operation, "the element") : null;
-      case "read" ->
-          operation.outcome() == Outcome.OK && !(operation.output() instanceof List)
-              ? Problems.badOutput(operation, "a list of all elements")
-              : null;
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
-  }
-
-  @Override
   public String describe(Operation operation) {
     if (!(operation.output() instanceof List<?> said)) {
-      return Divisible.super.describe(operation);
+      return super.describe(operation);
     }
     if (only != null) {
       return "read found "

@@ -2,38 +2,46 @@ package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.LockValue.NONE;
 import static io.holdfast.checker.history.LockValue.tokenOf;
+import static io.holdfast.checker.model.KnownLock.fields;
+import static io.holdfast.checker.model.KnownLock.toAnyOf;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
-import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.SharedHolds.Hold;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
+import io.holdfast.checker.vocabulary.Form;
+import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that one process holds exclusively or several share, each hold with a greater token than
  * all before. A {@code tryAcquire} that failed found the lock held: a shared request may be refused
  * beside shared holders, since it waits behind an exclusive one.
  */
-public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
-  private static final Vocabulary VOCABULARY = FencedLock.WITH_TOKENS.needing("token", "mode");
+public final class SharedLock extends BuiltIn<SharedHolds> implements KnownLock<SharedHolds> {
+  private static final Form MODE =
+      new Form(
+          "\"mode\" \"shared\" or \"exclusive\"",
+          it -> Arrays.asList(null, "shared", "exclusive").contains(fields(it).mode()));
+  private static final Vocabulary VOCABULARY =
+      new Vocabulary(
+          Set.of("token", "mode"),
+          operation("acquire", Returns.GRANT).taking(MODE),
+          operation("tryAcquire", Returns.GRANT).taking(MODE).conditional(),
+          operation("release", Returns.HOLD).conditional(),
+          operation("read", Returns.READ).giving(FencedLock.SEEN),
+          operation("keepAlive", Returns.HOLD).conditional(),
+          operation("expire", Returns.NOTHING));
 
   /** Makes the model. */
-  public SharedLock() {}
-
-  @Override
-  public Vocabulary vocabulary() {
-    return VOCABULARY;
-  }
-
-  @Override
-  public String name() {
-    return "rw-lock";
+  public SharedLock() {
+    super("rw-lock", VOCABULARY);
   }
 
   @Override
@@ -53,7 +61,7 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
     };
   }
 
-  private static Step<SharedHolds> grant(SharedHolds state, Operation operation) {
+  private Step<SharedHolds> grant(SharedHolds state, Operation operation) {
     long token = tokenOf(operation.output());
     boolean shared = isShared(operation);
     List<SharedHolds> after = new ArrayList<>();
@@ -69,50 +77,42 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
     if (fits && (token == NONE || token > state.last())) {
       after.add(state.granted(operation.process(), shared, token));
     }
-    if (!after.isEmpty()) {
-      return toAny(after);
-    }
     if (!fits) {
-      return Step.refused(Violation.DOUBLE_GRANT, () -> describe(state));
+      return toAnyOf(after, Violation.DOUBLE_GRANT, () -> describeState(state));
     }
-    return Step.refused(
+    return toAnyOf(
+        after,
         token == state.last() ? Violation.TOKEN_REUSE : Violation.TOKEN_REGRESSION,
         () -> "it got token " + token + " after token " + state.last() + " was granted");
   }
 
-  private static Step<SharedHolds> toAny(List<SharedHolds> states) {
-    return states.size() == 1 ? Step.to(states.get(0)) : Step.toAny(states);
-  }
-
-  private static Step<SharedHolds> release(SharedHolds state, Operation operation) {
+  private Step<SharedHolds> release(SharedHolds state, Operation operation) {
     return end(state, tokenOf(operation.input()), operation.process());
   }
 
   /** Ends one hold, of the process if one is given, which has the token if one is given. */
-  private static Step<SharedHolds> end(SharedHolds state, long token, long process) {
+  private Step<SharedHolds> end(SharedHolds state, long token, long process) {
     List<SharedHolds> after = new ArrayList<>();
     for (int hold : state.matching(token, process)) {
       after.add(state.told(hold, token).without(hold));
     }
-    return after.isEmpty()
-        ? Step.refused(Violation.RELEASE_BY_NON_HOLDER, () -> describe(state))
-        : toAny(after);
+    return toAnyOf(after, Violation.RELEASE_BY_NON_HOLDER, () -> describeState(state));
   }
 
-  private static Step<SharedHolds> keepAlive(SharedHolds state, Operation operation) {
+  private Step<SharedHolds> keepAlive(SharedHolds state, Operation operation) {
     long token = tokenOf(operation.input());
     List<SharedHolds> after = new ArrayList<>();
     for (int hold : state.matching(token, operation.process())) {
       after.add(state.told(hold, token));
     }
-    return after.isEmpty()
-        ? Step.refused(
-            Violation.RENEWAL_AFTER_END, () -> "it was acknowledged while " + describe(state))
-        : toAny(after);
+    return toAnyOf(
+        after,
+        Violation.RENEWAL_AFTER_END,
+        () -> "it was acknowledged while " + describeState(state));
   }
 
   /** The process does not hold that token, nor anything if it named none. */
-  private static Step<SharedHolds> refusedRelease(SharedHolds state, Operation operation) {
+  private Step<SharedHolds> refusedRelease(SharedHolds state, Operation operation) {
     long token = tokenOf(operation.input());
     List<SharedHolds> after = List.of(state);
     for (int hold : state.matching(token, operation.process())) {
@@ -127,35 +127,33 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
       }
       after = token == NONE ? List.of() : possible;
     }
-    return after.isEmpty()
-        ? Step.refused(
-            Violation.RELEASE_REFUSED, () -> "it was refused although " + describe(state))
-        : toAny(after);
+    return toAnyOf(
+        after, Violation.RELEASE_REFUSED, () -> "it was refused although " + describeState(state));
   }
 
-  private static Step<SharedHolds> busy(SharedHolds state) {
+  private Step<SharedHolds> busy(SharedHolds state) {
     return state.holds().isEmpty()
-        ? Step.refused(Violation.BUSY_WHILE_FREE, () -> "it was refused while " + describe(state))
+        ? Step.refused(
+            Violation.BUSY_WHILE_FREE, () -> "it was refused while " + describeState(state))
         : Step.to(state);
   }
 
-  private static Step<SharedHolds> read(SharedHolds state, Operation operation) {
+  private Step<SharedHolds> read(SharedHolds state, Operation operation) {
     long token = tokenOf(operation.output());
-    long owner = operation.output() instanceof LockValue lock ? lock.owner() : NONE;
+    long owner = fields(operation.output()).owner();
     List<SharedHolds> after = new ArrayList<>();
     if (token == 0 && state.holds().isEmpty()) {
       after.add(state);
     } else if (token != 0) {
       state.matching(token, owner).forEach(hold -> after.add(state.told(hold, token)));
     }
-    return after.isEmpty()
-        ? Step.refused(
-            Violation.STALE_READ,
-            () ->
-                (token == 0 ? "it read that the lock is free" : "it read token " + token)
-                    + " while "
-                    + describe(state))
-        : toAny(after);
+    return toAnyOf(
+        after,
+        Violation.STALE_READ,
+        () ->
+            (token == 0 ? "it read that the lock is free" : "it read token " + token)
+                + " while "
+                + describeState(state));
   }
 
   @Override
@@ -179,36 +177,12 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
 
   @Override
   public boolean isReadOnly(Operation operation) {
-    return operation.outcome() == Outcome.FAIL
-        || operation.function().equals("read")
-        || operation.function().equals("keepAlive");
+    return super.isReadOnly(operation) || operation.function().equals("keepAlive");
   }
 
   @Override
-  public boolean isRelevant(Operation operation) {
-    return switch (operation.function()) {
-      case "acquire", "expire" -> operation.outcome() != Outcome.FAIL;
-      case "read" -> operation.outcome() == Outcome.OK;
-      default -> true;
-    };
-  }
-
-  @Override
-  public @Nullable String problem(Operation operation) {
-    return switch (operation.function()) {
-      case "acquire", "tryAcquire" -> {
-        String mode = operation.input() instanceof LockValue lock ? lock.mode() : null;
-        yield mode == null || mode.equals("shared") || mode.equals("exclusive")
-            ? null
-            : Problems.badInput(operation, "\"mode\" \"shared\" or \"exclusive\"");
-      }
-      case "release", "expire", "keepAlive" -> null;
-      case "read" ->
-          operation.outcome() == Outcome.OK && tokenOf(operation.output()) < 0
-              ? Problems.badOutput(operation, "{\"token\": n}, with 0 when the lock is free")
-              : null;
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
+  public Object signature(Operation operation) {
+    return List.of(operation.process(), super.signature(operation));
   }
 
   @Override
@@ -221,7 +195,7 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
             + operation.function()
             + (input == NONE ? "" : " of token " + input);
     if (operation.outcome() != Outcome.OK || output == NONE) {
-      return asked + Problems.ending(operation);
+      return asked + Texts.ending(operation);
     }
     return output == 0
         ? asked + " found the lock free"
@@ -230,10 +204,7 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
 
   @Override
   public String describeState(SharedHolds state) {
-    return describe(state);
-  }
 
-  private static String describe(SharedHolds state) {
     List<Hold> holds = state.holds();
     if (holds.isEmpty()) {
       return "the lock is free";
@@ -249,6 +220,6 @@ public final class SharedLock implements KnownLock<SharedHolds>, BuiltIn {
   }
 
   private static boolean isShared(Operation operation) {
-    return operation.input() instanceof LockValue lock && "shared".equals(lock.mode());
+    return "shared".equals(fields(operation.input()).mode());
   }
 }

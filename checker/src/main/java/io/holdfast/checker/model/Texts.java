@@ -1,11 +1,14 @@
 package io.holdfast.checker.model;
 
+import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Observed;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Shortens long texts for people. */
+/** Puts values and outcomes into words, and shortens long texts. */
 final class Texts {
   private static final int SHOWN = 48;
 
@@ -63,5 +66,22 @@ final class Texts {
         + "\" ("
         + text.length()
         + " characters)";
+  }
+
+  /** The end of an operation's description if it did not simply succeed. */
+  static String ending(Operation operation) {
+    return switch (operation.outcome()) {
+      case OK -> "";
+      case FAIL -> " was refused";
+      case NOT_DONE -> " had no effect";
+      case UNKNOWN -> " of unknown outcome";
+    };
+  }
+
+  /** The same as {@link #ending}, after a result that the model checks. */
+  static String result(Operation operation) {
+    return operation.output() instanceof Observed result && result.meaning() != Meaning.IGNORED
+        ? " returned " + result
+        : ending(operation);
   }
 }

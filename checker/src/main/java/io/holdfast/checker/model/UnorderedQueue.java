@@ -1,14 +1,12 @@
 package io.holdfast.checker.model;
 
 import static io.holdfast.checker.history.PlainValues.shown;
+import static io.holdfast.checker.vocabulary.Declaration.operation;
 
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.verdict.Violation;
-import io.holdfast.checker.vocabulary.BuiltIn;
-import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -22,17 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The state maps each element to the number of its copies.
  */
-final class UnorderedQueue implements Hindsight<Table>, BuiltIn {
-  private final Queue form = new Queue();
-
-  @Override
-  public Vocabulary vocabulary() {
-    return form.vocabulary();
-  }
-
-  @Override
-  public String name() {
-    return "unordered-queue";
+final class UnorderedQueue extends BuiltIn<Table> implements Hindsight<Table> {
+  UnorderedQueue() {
+    super("unordered-queue", Queue.VOCABULARY);
   }
 
   @Override
@@ -96,30 +86,6 @@ final class UnorderedQueue implements Hindsight<Table>, BuiltIn {
   @Override
   public List<Operation> informed(List<Operation> operations, IntPredicate certain) {
     return operations;
-  }
-
-  @Override
-  public boolean isReadOnly(Operation operation) {
-    return form.isReadOnly(operation);
-  }
-
-  @Override
-  public boolean isRelevant(Operation operation) {
-    return form.isRelevant(operation);
-  }
-
-  @Override
-  public Object signature(Operation operation) {
-    return Arrays.asList(
-        operation.function(), operation.input(), operation.output(), operation.outcome());
-  }
-
-  @Override
-  public @Nullable String problem(Operation operation) {
-    return switch (operation.function()) {
-      case "enqueue", "dequeue" -> form.problem(operation);
-      default -> Problems.unknownFunction(name(), vocabulary(), operation);
-    };
   }
 
   @Override

@@ -1,0 +1,168 @@
+package io.holdfast.checker.model;
+
+import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.vocabulary.Declaration;
+import io.holdfast.checker.vocabulary.Form;
+import io.holdfast.checker.vocabulary.Meaning;
+import io.holdfast.checker.vocabulary.Observed;
+import io.holdfast.checker.vocabulary.Returns;
+import io.holdfast.checker.vocabulary.Vocabulary;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One of the checker's own models. It declares its operations in a vocabulary, from which follow
+ * the errors for bad input, the failures that count and the results that stay unchecked. The model
+ * adds its states and steps. Users implement {@link Model} instead.
+ *
+ * @param <S> type of the states
+ */
+public abstract class BuiltIn<S> implements Model<S> {
+  private final String name;
+  private final Vocabulary vocabulary;
+
+  BuiltIn(String name, Vocabulary vocabulary) {
+    this.name = name;
+    this.vocabulary = vocabulary;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  /** Its operations, and what their results may mean. Only the checker may use this. */
+  public Vocabulary vocabulary() {
+    return vocabulary;
+  }
+
+  @Override
+  public boolean usesPlainValues() {
+    return true;
+  }
+
+  @Override
+  public boolean isReadOnly(Operation operation) {
+    return isQuery(operation) || (operation.outcome() == Outcome.FAIL && isConditional(operation));
+  }
+
+  @Override
+  public boolean isRelevant(Operation operation) {
+    return switch (operation.outcome()) {
+      case FAIL -> isConditional(operation);
+      case UNKNOWN -> !isQuery(operation);
+      case OK, NOT_DONE -> true;
+    };
+  }
+
+  private boolean isQuery(Operation operation) {
+    Returns returns = vocabulary.returns(operation.function());
+    return returns == Returns.READ || returns == Returns.MEMBERSHIP;
+  }
+
+  private boolean isConditional(Operation operation) {
+    Declaration declared = vocabulary.find(operation.function());
+    return declared != null && declared.isConditional();
+  }
+
+  /** Without the process, which a model with owners must add. */
+  @Override
+  public Object signature(Operation operation) {
+    return Arrays.asList(
+        operation.function(), operation.input(), operation.output(), operation.outcome());
+  }
+
+  @Override
+  public @Nullable String problem(Operation operation) {
+    String function = operation.function();
+    Declaration declared = vocabulary.find(function);
+    if (declared == null) {
+      return "unknown operation \"%s\" for model %s; expected %s"
+          .formatted(function, name, vocabulary.listed());
+    }
+    String problem = misfit(function, "is invoked", operation.input(), declared.input());
+    return problem == null && operation.outcome() == Outcome.OK
+        ? misfit(function, "completes", operation.output(), declared.output())
+        : problem;
+  }
+
+  private static @Nullable String misfit(
+      String function, String verb, @Nullable Object value, List<Form> forms) {
+    for (int i = 0; i < forms.size(); i++) {
+      if (!forms.get(i).admits().test(value)) {
+        return "%s %s with value %s; expected %s"
+            .formatted(function, verb, PlainValues.shown(value), forms.get(i).expected());
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public boolean ignoresOutput(Operation operation) {
+    Object result = operation.output();
+    if (result instanceof Observed observed) {
+      return observed.meaning() == Meaning.IGNORED;
+    }
+    return switch (Objects.requireNonNullElse(
+        vocabulary.returns(operation.function()), Returns.READ)) {
+      case READ, ELEMENT, STEPS -> false;
+      case NEW_COUNT -> !(result instanceof Long);
+      case MEMBERSHIP -> !(result instanceof Boolean);
+      case CHANGED -> !(result instanceof Boolean) && saysMore(operation);
+      // A count may equal the input, and true may mean that there was something to remove.
+      case ANY_COUNT -> result instanceof Long || saysMore(operation);
+      case REMOVED -> result != null && !"ok".equals(result) && !result.equals(operation.input());
+      // Other values of grants, and the fields of maps, have notes of their own.
+      case GRANT ->
+          (LockValue.tokenOf(result) > 0 && !vocabulary.needs("token"))
+              || namesOtherHold(operation);
+      case NOTHING, REPLACED, COMPARED, HOLD ->
+          (result instanceof LockValue || result instanceof Map)
+                  && vocabulary.find("acquire") != null
+              ? namesOtherToken(operation) || namesOtherHold(operation)
+              : saysMore(operation);
+    };
+  }
+
+  private static boolean namesOtherToken(Operation operation) {
+    long token = LockValue.tokenOf(operation.output());
+    return token > 0 && token != LockValue.tokenOf(operation.input());
+  }
+
+  /**
+   * Whether the result of a lock operation has an owner, permits, a limit or a mode other than
+   * those of the request. Models take these from the request alone.
+   */
+  static boolean namesOtherHold(Operation operation) {
+    if (!(operation.output() instanceof LockValue told)) {
+      return false;
+    }
+    LockValue asked =
+        operation.input() instanceof LockValue lock
+            ? lock
+            : LockValue.permits(operation.input() instanceof Long bare ? bare : LockValue.NONE);
+    return differs(told.owner(), asked.owner(), operation.process())
+        || differs(told.permits(), asked.permits(), 1)
+        || differs(told.limit(), asked.limit(), LockValue.NONE)
+        || (told.mode() != null
+            && !Objects.requireNonNullElse(asked.mode(), "exclusive").equals(told.mode()));
+  }
+
+  private static boolean differs(long told, long asked, long byDefault) {
+    return told != LockValue.NONE && told != (asked == LockValue.NONE ? byDefault : asked);
+  }
+
+  /** Whether the result is more than nothing, the input, or a word for success. */
+  private static boolean saysMore(Operation operation) {
+    Object result = operation.output();
+    return result != null
+        && !result.equals(operation.input())
+        && !Boolean.TRUE.equals(PlainValues.truth(result));
+  }
+}
