@@ -4,8 +4,8 @@ import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.model.KeyValue;
-import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Register;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class Contents {
    *
    * @param shaped the operations of the draft, before {@code kv} made texts of their values
    */
-  Contents(Draft draft, History shaped, Recording recording, Model<?> model) {
+  Contents(Draft draft, History shaped, Recording recording, BuiltIn<?> model) {
     this.draft = draft;
     this.shaped = shaped;
     this.recording = recording;

@@ -29,11 +29,11 @@ final class Conventions {
   private final Notes notes;
   private final Map<Long, Integer> lastOfClient = new HashMap<>();
 
-  Conventions(Recording recording, Draft draft, Notes notes) {
-    this.recording = recording;
+  Conventions(Pass pass, Draft draft) {
+    recording = pass.recording;
     recorded = recording.history;
     this.draft = draft;
-    this.notes = notes;
+    notes = pass.notes;
   }
 
   /**

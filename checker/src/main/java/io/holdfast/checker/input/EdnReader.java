@@ -13,16 +13,12 @@ final class EdnReader {
   private final Assembler assembler;
   private final Row row = new Row();
 
-  private EdnReader(Reader in, Assembler assembler) {
+  EdnReader(Reader in, Assembler assembler) {
     this.assembler = assembler;
     edn = new Edn(in, assembler::problem);
   }
 
-  static void read(Reader in, Assembler assembler) throws IOException {
-    new EdnReader(in, assembler).readAll();
-  }
-
-  private void readAll() throws IOException {
+  void read() throws IOException {
     for (int next = edn.peek(); next != -1; next = edn.peek()) {
       if (next == '[' || next == '(') {
         edn.skip();

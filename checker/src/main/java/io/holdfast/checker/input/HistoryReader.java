@@ -105,16 +105,14 @@ public final class HistoryReader {
         name,
         () -> {
           Recording recording = parse(name, in, options, true);
-          Notes own = recording.notes.copy();
-          History history =
-              new ReleasedForm(recording, UnaryOperator.identity(), new Choices(options), own)
-                  .history();
-          List<Note> notes;
+          Pass own = new Pass(recording);
+          History history = ReleasedForm.of(own, UnaryOperator.identity());
+          List<Note> notes = own.notes.all();
           try {
-            notes = review(recording, Optional.empty()).map(Review::notes).orElseGet(own::all);
+            notes = review(recording, Optional.empty()).map(Review::notes).orElse(notes);
           } catch (HistoryException onlyForTheGuess) {
             // The check rejects it if the caller's model does too.
-            notes = own.all();
+
           }
           return new Reading(history, Objects.requireNonNull(recording.format), notes);
         });
@@ -140,14 +138,12 @@ public final class HistoryReader {
 
   /** A guessed model gets the same history as if it had been named. */
   private static Optional<Review> review(Recording recording, Optional<Model<?>> named) {
-    ReadOptions options = recording.options;
-    Supplier<History> arranged =
-        () ->
-            Review.arranged(
-                recording, Functions::usual, new Choices(options), recording.notes.copy(), 0);
     return named
-        .or(() -> Models.guess(arranged.get()).map(Models::named))
-        .map(model -> Review.of(model, recording, options));
+        .or(
+            () ->
+                Models.guess(Review.arranged(new Pass(recording), Functions::usual, 0))
+                    .map(Models::named))
+        .map(model -> Review.of(model, recording, recording.options));
   }
 
   /** Names the file in the message about an impossible history. */
@@ -166,9 +162,8 @@ public final class HistoryReader {
       Assembler assembler = new Assembler(name, format, options, byKey);
       switch (format) {
         case JSON_LINES, JSON_ARRAY -> new JsonReader().read(text, assembler);
-        case EDN, KV_LOG -> EdnReader.read(text.reader(), assembler);
-        case JEPSEN_LOG -> JepsenLogReader.readLog(text.reader(), assembler);
-        case JEPSEN_TEXT -> JepsenLogReader.readText(text.reader(), assembler);
+        case EDN, KV_LOG -> new EdnReader(text.reader(), assembler).read();
+        case JEPSEN_LOG, JEPSEN_TEXT -> new JepsenLogReader(assembler).read(text.reader(), format);
         case CSV -> CsvReader.read(text.reader(), assembler);
       }
       Decoded decoded = text.decoded();

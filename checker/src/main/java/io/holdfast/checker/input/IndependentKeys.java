@@ -29,14 +29,23 @@ final class IndependentKeys {
   /** These may return the previous value, so another pair in their output proves nothing. */
   private static final Set<String> UPDATES = Set.of("write", "put", "append", "enqueue");
 
+  /** Whom the history is for. Earlier releases accepted less as evidence of keys. */
+  enum Audience {
+    CURRENT,
+    /** A model that was written for the forms of a release, and may understand no others. */
+    RELEASED_MODEL,
+    /** A built-in model, for the verdict that release 55f86a66 gave. */
+    FORMER_VERDICT
+  }
+
+  private final Pass pass;
   private final Draft draft;
   private final Recording recording;
-  private final Notes notes;
 
-  IndependentKeys(Draft draft, Recording recording, Notes notes) {
+  IndependentKeys(Pass pass, Draft draft) {
+    this.pass = pass;
     this.draft = draft;
-    this.recording = recording;
-    this.notes = notes;
+    recording = pass.recording;
   }
 
   /**
@@ -44,8 +53,8 @@ final class IndependentKeys {
    *
    * @param permits the limit of a semaphore; 0 for other models
    */
-  void apply(Choices choices, long permits) {
-    Optional<Boolean> asked = choices.options.independent();
+  void apply(Audience audience, long permits) {
+    Optional<Boolean> asked = pass.options.independent();
     boolean hasKeys = !draft.keys().equals(List.of(""));
     if (asked.orElse(false) && hasKeys) {
       throw new HistoryException(
@@ -53,15 +62,15 @@ final class IndependentKeys {
     }
     if (asked.isPresent()
         ? asked.get()
-        : !hasKeys && recording.format != null && recognize(choices, permits)) {
+        : !hasKeys && recording.format != null && recognize(audience, permits)) {
       split();
-      notes.add(Kind.INDEPENDENT_KEYS, 0);
+      pass.notes.add(Kind.INDEPENDENT_KEYS, 0);
     } else if (recording.options.independent().isEmpty() && asked.isPresent()) {
-      notes.add(Kind.UNSPLIT_PAIRS, 0);
+      pass.notes.add(Kind.UNSPLIT_PAIRS, 0);
     }
   }
 
-  private boolean recognize(Choices choices, long permits) {
+  private boolean recognize(Audience audience, long permits) {
     boolean proof = false;
     boolean misfit = false;
     boolean pairs = false;
@@ -98,7 +107,8 @@ final class IndependentKeys {
       }
     }
     boolean labels = understood.containsValue(false) && !keyedGrants;
-    if (!pairs || (choices.asReleased && (labels || (placeholders && !readsOfNil)))) {
+    if (!pairs
+        || (audience == Audience.FORMER_VERDICT && (labels || (placeholders && !readsOfNil)))) {
       return false;
     }
     if (!misfit) {
@@ -109,11 +119,11 @@ final class IndependentKeys {
         return true;
       }
       // Releases differ in whether they split the pairs of locks. Other pairs stay whole.
-      if (!choices.ofReleasedModel || !understood.isEmpty()) {
-        choices.leavePairsOpen();
+      if (audience != Audience.RELEASED_MODEL || !understood.isEmpty()) {
+        pass.leavePairsOpen();
       }
     }
-    notes.add(Kind.UNSPLIT_PAIRS, 0);
+    pass.notes.add(Kind.UNSPLIT_PAIRS, 0);
     return false;
   }
 

@@ -35,29 +35,22 @@ final class JepsenLogReader {
   /** Whether the last operation has an error, which may go on in the next lines. */
   private boolean inError;
 
-  private JepsenLogReader(Assembler assembler) {
+  JepsenLogReader(Assembler assembler) {
     this.assembler = assembler;
     problems = (at, column, why) -> assembler.problem(at, 0, why);
     edn = new Edn(Reader.nullReader(), problems);
   }
 
-  static void readLog(BufferedReader in, Assembler assembler) throws IOException {
-    JepsenLogReader reader = new JepsenLogReader(assembler);
-    for (String text = in.readLine(); text != null; text = in.readLine()) {
-      reader.logLine(reader.next(text));
+  void read(BufferedReader in, Format format) throws IOException {
+    for (String raw = in.readLine(); raw != null; raw = in.readLine()) {
+      line++;
+      String text = raw.indexOf('\033') < 0 ? raw : COLOR.matcher(raw).replaceAll("");
+      if (format == Format.JEPSEN_LOG) {
+        logLine(text);
+      } else {
+        textLine(text);
+      }
     }
-  }
-
-  static void readText(BufferedReader in, Assembler assembler) throws IOException {
-    JepsenLogReader reader = new JepsenLogReader(assembler);
-    for (String text = in.readLine(); text != null; text = in.readLine()) {
-      reader.textLine(reader.next(text));
-    }
-  }
-
-  private String next(String text) {
-    line++;
-    return text.indexOf('\033') < 0 ? text : COLOR.matcher(text).replaceAll("");
   }
 
   private void logLine(String text) throws IOException {

@@ -48,10 +48,10 @@ final class LockValues {
 
   private record Grant(int id, long number) {}
 
-  LockValues(Draft draft, Recording recording, Notes notes, @Nullable Vocabulary vocabulary) {
+  LockValues(Pass pass, Draft draft, @Nullable Vocabulary vocabulary) {
     this.draft = draft;
-    this.recording = recording;
-    this.notes = notes;
+    recording = pass.recording;
+    notes = pass.notes;
     this.vocabulary = vocabulary;
   }
 

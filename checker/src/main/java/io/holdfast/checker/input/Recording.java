@@ -126,6 +126,6 @@ final class Recording implements Function<UnaryOperator<String>, History> {
   /** The history for {@link History#rereadAs}. */
   @Override
   public History apply(UnaryOperator<String> naming) {
-    return new ReleasedForm(this, naming, new Choices(options), new Notes()).history();
+    return ReleasedForm.of(new Pass(this), naming);
   }
 }

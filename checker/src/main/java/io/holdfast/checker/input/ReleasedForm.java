@@ -8,7 +8,12 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Literal;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.PlainValues;
+import io.holdfast.checker.input.IndependentKeys.Audience;
 import io.holdfast.checker.input.Note.Kind;
+import io.holdfast.checker.model.BuiltIn;
+import io.holdfast.checker.model.Functions;
+import io.holdfast.checker.model.Model;
+import io.holdfast.checker.vocabulary.Vocabulary;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -33,20 +38,19 @@ final class ReleasedForm {
   private final Recording recording;
   private final Notes notes;
   private final Draft draft;
-  private final History history;
 
   /** The first result that these rules cannot interpret. It stays as it was recorded. */
   private @Nullable HistoryException objection;
 
-  ReleasedForm(Recording recording, UnaryOperator<String> naming, Choices choices, Notes notes) {
-    this.recording = recording;
-    this.notes = notes;
+  private ReleasedForm(Pass pass, UnaryOperator<String> naming, Audience audience) {
+    recording = pass.recording;
+    notes = pass.notes;
     draft = recording.history.normalized();
     draft.renameFunctions(naming);
     if (!recording.history.hasOnlyLockValues()) {
       Values.convert(draft, ReleasedForm::rounded);
     }
-    Conventions conventions = new Conventions(recording, draft, notes);
+    Conventions conventions = new Conventions(pass, draft);
     conventions.readErrors(Outcome.NOT_DONE);
     for (int id = 0; recording.format == Format.CSV && id < draft.size(); id++) {
       if (OF_TEXTS.contains(draft.function(id))) {
@@ -63,27 +67,57 @@ final class ReleasedForm {
       draft.setOutput(
           id, Values.converted(PlainValues.of(draft.output(id)), ReleasedForm::rounded));
     }
-    new IndependentKeys(draft, recording, notes).apply(choices, 0);
-    new LockValues(draft, recording, notes, null).read();
+    new IndependentKeys(pass, draft).apply(audience, 0);
+    new LockValues(pass, draft, null).read();
     conventions.finish(recording.rules);
     readWords();
-    history = draft.build().withSource(recording);
   }
 
-  History history() {
-    return history;
+  /** The history that {@link HistoryReader} returns if it is given no model. */
+  static History of(Pass pass, UnaryOperator<String> naming) {
+    return new ReleasedForm(pass, naming, Audience.CURRENT)
+        .draft
+        .build()
+        .withSource(pass.recording);
   }
 
-  /** Throws if a result has no interpretation by these rules. */
-  History demandInterpreted() {
-    if (objection != null) {
-      throw objection;
+  /** The history for a user's model that does not ask for recorded values. */
+  static History forModel(Pass pass, Model<?> model) {
+    if (pass.recording.format == null) {
+      History given = pass.recording.history;
+      return model.usesPlainValues() ? given.normalized().build() : given;
     }
-    return history;
+    Draft draft =
+        new ReleasedForm(pass, UnaryOperator.identity(), Audience.RELEASED_MODEL)
+            .demandInterpreted();
+    for (int id = 0; !model.usesPlainValues() && id < draft.size(); id++) {
+      // Models may cast the value of a grant to a LockValue.
+      if (LockValues.isGrant(draft.function(id))
+          && draft.input(id) instanceof String mode
+          && LockValues.isMode(mode)) {
+        String example = draft.function(id) + " " + Values.shown(mode);
+        pass.notes.add(Kind.UNREAD_VALUES, draft.invokedLine(id), example);
+        draft.setInput(id, null);
+      }
+    }
+    return draft.build();
   }
 
-  /** Adds what the built-in models made of this form: false was a refusal in events too. */
-  static void readRefusals(Draft draft) {
+  /**
+   * The history that a built-in model judged in release 55f86a66.
+   *
+   * @throws HistoryException if that release rejected it
+   */
+  static History asJudged(Recording recording, BuiltIn<?> model) {
+    Pass pass = new Pass(recording);
+    UnaryOperator<String> naming = function -> Functions.of(model, function);
+    History read =
+        recording.format == null
+            ? recording.history
+            : new ReleasedForm(pass, naming, Audience.FORMER_VERDICT).demandInterpreted().build();
+    Draft draft = read.normalized();
+    draft.renameFunctions(naming);
+    // False was a refusal in events too.
     for (int id = 0; id < draft.size(); id++) {
       Object output = draft.output(id);
       if (draft.outcome(id) == Outcome.OK
@@ -93,6 +127,18 @@ final class ReleasedForm {
         draft.refuse(id);
       }
     }
+    // That release read no bare tokens.
+    Vocabulary fields = model.vocabulary();
+    new LockValues(pass, draft, fields.needs("mode") ? fields : new Vocabulary()).read();
+    return draft.build();
+  }
+
+  /** Throws if a result has no interpretation by these rules. */
+  private Draft demandInterpreted() {
+    if (objection != null) {
+      throw objection;
+    }
+    return draft;
   }
 
   private static Object rounded(Object value) {

@@ -8,12 +8,10 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
-import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Observed;
 import io.holdfast.checker.vocabulary.Returns;
-import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,26 +27,18 @@ import org.jspecify.annotations.Nullable;
 final class Results {
   private final Draft draft;
   private final Recording recording;
-  private final Model<?> model;
-  private final Vocabulary vocabulary;
+  private final BuiltIn<?> model;
   private final Contents contents;
-  private final Choices choices;
+  private final Pass pass;
   private final Notes notes;
 
-  Results(
-      Draft draft,
-      Recording recording,
-      Model<?> model,
-      Contents contents,
-      Choices choices,
-      Notes notes) {
+  Results(Pass pass, Draft draft, BuiltIn<?> model, Contents contents) {
+    this.pass = pass;
     this.draft = draft;
-    this.recording = recording;
     this.model = model;
-    vocabulary = ((BuiltIn<?>) model).vocabulary();
     this.contents = contents;
-    this.choices = choices;
-    this.notes = notes;
+    recording = pass.recording;
+    notes = pass.notes;
   }
 
   void interpret() {
@@ -56,7 +46,7 @@ final class Results {
     // The results of one function are evidence about another, so none changes until all are known.
     List<Runnable> changes = new ArrayList<>();
     for (String function : draft.functions()) {
-      Returns returns = vocabulary.returns(function);
+      Returns returns = model.vocabulary().returns(function);
       if (returns != null) {
         changes.add(interpretation(function, returns));
       }
@@ -79,13 +69,13 @@ final class Results {
     Meaning meaning =
         stated != null
             ? stated
-            : choices.among(
+            : pass.among(
                 function, new Shapes(draft, recording, model, contents, returns, all).remaining());
     boolean counts = returns == Returns.ANY_COUNT && meaning == Meaning.VALUE;
     if (recording.options.results().isEmpty()
         && (counts || meaning == Meaning.PREVIOUS || meaning == Meaning.EXISTED)) {
       String phrase = counts ? "the new count" : meaning.phrase();
-      notes.add(Kind.CHECKED_RESULTS, 0, function + " returns " + phrase);
+      notes.addOverridable(Kind.CHECKED_RESULTS, 0, function + " returns " + phrase);
     }
     return () -> {
       for (int id : all) {
@@ -100,8 +90,8 @@ final class Results {
 
   /** The meaning that the options give the function, under its own name or a borrowed one. */
   private @Nullable Meaning stated(String function, Returns returns) {
-    for (Map.Entry<String, String> result : choices.options.results().entrySet()) {
-      if (vocabulary.name(result.getKey()).equals(function)) {
+    for (Map.Entry<String, String> result : pass.options.results().entrySet()) {
+      if (model.vocabulary().name(result.getKey()).equals(function)) {
         Meaning meaning = Meaning.named(result.getValue());
         if (!returns.meanings().contains(meaning)) {
           throw new HistoryException(
@@ -255,7 +245,7 @@ final class Results {
         || (returns == Returns.CHANGED && result instanceof Boolean)) {
       draft.setOutput(id, null);
     } else if (truth(result) == null) {
-      notes.add(Kind.ASSUMED_OUTPUTS, draft.returnedLine(id), returned(id) + " (ok)");
+      notes.addOverridable(Kind.ASSUMED_OUTPUTS, draft.returnedLine(id), returned(id) + " (ok)");
       draft.setOutput(id, returns == Returns.CHANGED ? "ok" : true);
     }
   }
@@ -283,10 +273,10 @@ final class Results {
   private void conclude(int id, Outcome outcome) {
     boolean fails = outcome == Outcome.FAIL;
     if (fails && truth(draft.output(id)) != null) {
-      notes.add(Kind.FALSE_OUTCOMES, draft.returnedLine(id), returned(id));
+      notes.addOverridable(Kind.FALSE_OUTCOMES, draft.returnedLine(id), returned(id));
     } else {
       String assumed = returned(id) + (fails ? " (failed)" : " (unknown)");
-      notes.add(Kind.ASSUMED_OUTPUTS, draft.returnedLine(id), assumed);
+      notes.addOverridable(Kind.ASSUMED_OUTPUTS, draft.returnedLine(id), assumed);
     }
     draft.setOutput(id, null);
     draft.setOutcome(id, outcome);
@@ -319,7 +309,7 @@ final class Results {
     } else if (Contents.namesAbsence(result)) {
       draft.setOutput(id, null);
     } else {
-      notes.add(Kind.UNREAD_OUTPUTS, draft.returnedLine(id), returned(id));
+      notes.addOverridable(Kind.UNREAD_OUTPUTS, draft.returnedLine(id), returned(id));
       draft.dismiss(id);
     }
   }

@@ -6,11 +6,12 @@ import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.Literal;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.input.IndependentKeys.Audience;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.KeyValue;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Semaphore;
-import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.vocabulary.Vocabulary;
 import java.util.List;
 import java.util.Objects;
@@ -29,9 +30,7 @@ import java.util.function.UnaryOperator;
  */
 public final class Review {
   private final Model<?> model;
-  private final Recording recording;
-  private final Choices choices;
-  private final Notes notes;
+  private final Pass pass;
   private final History history;
 
   /**
@@ -47,20 +46,18 @@ public final class Review {
   private record Source(Review review) implements Function<UnaryOperator<String>, History> {
     @Override
     public History apply(UnaryOperator<String> naming) {
-      Recording recording = review.recording;
+      Recording recording = review.pass.recording;
       return recording.format == null ? recording.history : recording.apply(naming);
     }
   }
 
-  private Review(Model<?> model, Recording recording, Choices choices) {
+  private Review(Model<?> model, Pass pass) {
     this.model = model;
-    this.recording = recording;
-    this.choices = choices;
-    notes = recording.notes.copy();
+    this.pass = pass;
     History made =
         model instanceof BuiltIn<?> builtIn
-            ? forBuiltIn(builtIn.vocabulary())
-            : model.usesRecordedValues() ? asRecorded() : asReleased();
+            ? forBuiltIn(builtIn)
+            : model.usesRecordedValues() ? asRecorded() : ReleasedForm.forModel(pass, model);
     history = made.withSource(new Source(this));
   }
 
@@ -74,7 +71,7 @@ public final class Review {
       Review earlier = source.review();
       return isSame(earlier.model, model)
           ? earlier
-          : of(model, earlier.recording, earlier.choices.options);
+          : of(model, earlier.pass.recording, earlier.pass.options);
     }
     Recording recording = recordingOf(model, history);
     return of(model, recording, recording.options);
@@ -92,15 +89,15 @@ public final class Review {
 
   /** A reading in which an operation makes no sense to the model is ruled out. */
   static Review of(Model<?> model, Recording recording, ReadOptions options) {
-    Choices choices = new Choices(options);
+    Pass pass = new Pass(recording, options);
     try {
-      Review review = new Review(model, recording, choices);
-      if (!choices.open.isEmpty()) {
+      Review review = new Review(model, pass);
+      if (!pass.open.isEmpty()) {
         review.demandKnownOperations();
       }
       return review;
     } catch (HistoryException ofFirst) {
-      for (Alternative alternative : choices.open) {
+      for (Alternative alternative : pass.open) {
         try {
           Review other = of(model, recording, alternative.options());
           other.demandKnownOperations();
@@ -115,7 +112,7 @@ public final class Review {
 
   private static Recording recordingOf(Model<?> model, History history) {
     if (history.source() instanceof Source source) {
-      return source.review().recording;
+      return source.review().pass.recording;
     }
     return history.source() instanceof Recording recording
         ? recording
@@ -135,14 +132,14 @@ public final class Review {
 
   /** What was assumed, and what the model does not check; show them with the verdict. */
   public List<Note> notes() {
-    Notes all = notes.copy();
+    Notes all = pass.notes.copy();
     Unchecked.note(model, history, all);
     return all.all();
   }
 
   /** The ways to read the first thing that is left open; empty if nothing is. */
   public List<Alternative> alternatives() {
-    return List.copyOf(choices.open);
+    return List.copyOf(pass.open);
   }
 
   /**
@@ -153,25 +150,11 @@ public final class Review {
     if (!(model instanceof BuiltIn<?> builtIn)) {
       return Optional.of(history);
     }
-    if (recording.records && notes.has(Note.Kind.DOUBTFUL_RESULTS)) {
+    if (pass.recording.records && pass.notes.has(Note.Kind.DOUBTFUL_RESULTS)) {
       return Optional.empty();
     }
     try {
-      UnaryOperator<String> naming = function -> Functions.of(model, function);
-      Choices former = new Choices(recording.options);
-      former.asReleased = true;
-      History read =
-          recording.format == null
-              ? recording.history
-              : new ReleasedForm(recording, naming, former, new Notes()).demandInterpreted();
-      Draft draft = read.normalized();
-      draft.renameFunctions(naming);
-      ReleasedForm.readRefusals(draft);
-      // That release read no bare tokens.
-      Vocabulary fields = builtIn.vocabulary();
-      new LockValues(draft, recording, new Notes(), fields.needs("mode") ? fields : new Vocabulary())
-          .read();
-      return Optional.of(draft.build());
+      return Optional.of(ReleasedForm.asJudged(pass.recording, builtIn));
     } catch (HistoryException rejected) {
       return Optional.empty();
     }
@@ -195,58 +178,55 @@ public final class Review {
    *
    * @param permits the limit of a semaphore; 0 for other models
    */
-  static History arranged(
-      Recording recording,
-      UnaryOperator<String> naming,
-      Choices choices,
-      Notes notes,
-      long permits) {
-    Draft draft = recording.history.draft();
+  static History arranged(Pass pass, UnaryOperator<String> naming, long permits) {
+    Draft draft = pass.recording.history.draft();
     draft.renameFunctions(naming);
-    Conventions conventions = new Conventions(recording, draft, notes);
+    Conventions conventions = new Conventions(pass, draft);
     conventions.readErrors(Outcome.NOT_DONE);
     conventions.readRecords();
-    new IndependentKeys(draft, recording, notes).apply(choices, permits);
+    new IndependentKeys(pass, draft).apply(Audience.CURRENT, permits);
     return draft.build();
   }
 
-  private History forBuiltIn(Vocabulary vocabulary) {
+  private History forBuiltIn(BuiltIn<?> builtIn) {
+    Recording recording = pass.recording;
+    Vocabulary vocabulary = builtIn.vocabulary();
     long permits = model instanceof Semaphore semaphore ? semaphore.initial().limit() : 0;
-    History arranged =
-        arranged(recording, function -> Functions.of(model, function), choices, notes, permits);
+    History arranged = arranged(pass, function -> Functions.of(model, function), permits);
     Draft draft = arranged.normalized();
-    boolean onlyLocks = vocabulary.returns("acquire") != null && arranged.hasOnlyLockValues();
+    boolean onlyLocks = vocabulary.find("acquire") != null && arranged.hasOnlyLockValues();
     if (!onlyLocks) {
       if (recording.format == null) {
         Identities.demandComparable(draft, model);
       }
       if (model instanceof KeyValue) {
-        new StoredTexts(draft, arranged, recording.format == Format.CSV).apply(notes);
+        new StoredTexts(draft, arranged, recording.format == Format.CSV).apply(pass.notes);
       }
-      Contents contents = new Contents(draft, arranged, recording, model);
-      new Results(draft, recording, model, contents, choices, notes).interpret();
-      if (vocabulary.returns("txn") != null) {
+      Contents contents = new Contents(draft, arranged, recording, builtIn);
+      new Results(pass, draft, builtIn, contents).interpret();
+      if (vocabulary.find("txn") != null) {
         Transactions.complete(draft, arranged.checksNilInTransactions());
       }
     }
     if (!onlyLocks || !recording.beside.isEmpty()) {
-      new LockValues(draft, recording, notes, vocabulary).read();
+      new LockValues(pass, draft, vocabulary).read();
     }
-    new Conventions(recording, draft, notes).finish(recording.rules);
+    new Conventions(pass, draft).finish(recording.rules);
     return draft.build();
   }
 
   private History asRecorded() {
+    Recording recording = pass.recording;
     if (recording.format == null) {
       return recording.history;
     }
     Draft draft = recording.history.draft();
-    Conventions conventions = new Conventions(recording, draft, notes);
+    Conventions conventions = new Conventions(pass, draft);
     conventions.readErrors(Outcome.FAIL);
     if (!recording.thirdValues.isEmpty()) {
-      notes.add(Note.Kind.UNKNOWN_FIELDS, 0, "value");
+      pass.notes.add(Note.Kind.UNKNOWN_FIELDS, 0, "value");
     }
-    new IndependentKeys(draft, recording, notes).apply(choices, 0);
+    new IndependentKeys(pass, draft).apply(Audience.CURRENT, 0);
     Values.convert(
         draft,
         value ->
@@ -254,30 +234,6 @@ public final class Review {
                 ? literal.value()
                 : value instanceof LockValue lock ? Maps.of(lock) : value);
     conventions.finish(recording.options.strict().orElse(true) ? Rules.STRICT : Rules.KNOSSOS);
-    return draft.build();
-  }
-
-  private History asReleased() {
-    if (recording.format == null) {
-      return model.usesPlainValues() ? recording.history.normalized().build() : recording.history;
-    }
-    choices.ofReleasedModel = true;
-    Draft draft =
-        new ReleasedForm(recording, UnaryOperator.identity(), choices, notes)
-            .demandInterpreted()
-            .draft();
-    for (int id = 0; !model.usesPlainValues() && id < draft.size(); id++) {
-      // Models may cast the value of a grant to a LockValue.
-      if (LockValues.isGrant(draft.function(id))
-          && draft.input(id) instanceof String mode
-          && LockValues.isMode(mode)) {
-        notes.add(
-            Note.Kind.UNREAD_VALUES,
-            draft.invokedLine(id),
-            draft.function(id) + " " + Values.shown(mode));
-        draft.setInput(id, null);
-      }
-    }
     return draft.build();
   }
 }

@@ -6,9 +6,8 @@ import static io.holdfast.checker.history.PlainValues.truth;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
-import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Semaphore;
 import io.holdfast.checker.model.BuiltIn;
+import io.holdfast.checker.model.Semaphore;
 import io.holdfast.checker.vocabulary.Meaning;
 import io.holdfast.checker.vocabulary.Returns;
 import io.holdfast.checker.vocabulary.Vocabulary;
@@ -36,7 +35,7 @@ final class Shapes {
 
   private final Draft draft;
   private final Recording recording;
-  private final Model<?> model;
+  private final BuiltIn<?> model;
   private final Vocabulary vocabulary;
   private final Contents contents;
   private final Returns returns;
@@ -49,14 +48,14 @@ final class Shapes {
   Shapes(
       Draft draft,
       Recording recording,
-      Model<?> model,
+      BuiltIn<?> model,
       Contents contents,
       Returns returns,
       int[] all) {
     this.draft = draft;
     this.recording = recording;
     this.model = model;
-    vocabulary = ((BuiltIn<?>) model).vocabulary();
+    vocabulary = model.vocabulary();
     this.contents = contents;
     this.returns = returns;
     this.all = all;

@@ -42,9 +42,13 @@ final class Unchecked {
     if (operation.output() instanceof List<?> steps
         && steps.stream().anyMatch(Transactions::readsNil)) {
       notes.add(Kind.NIL_IN_TRANSACTIONS, line);
+      return;
+    }
+    String example = Values.returned(operation.function(), operation.output());
+    if (Models.isBuiltIn(model)) {
+      notes.addOverridable(Kind.UNREAD_OUTPUTS, line, example);
     } else {
-      notes.add(
-          Kind.UNREAD_OUTPUTS, line, Values.returned(operation.function(), operation.output()));
+      notes.add(Kind.UNREAD_OUTPUTS, line, example);
     }
   }
 

@@ -433,6 +433,25 @@ class ReviewTest {
         .contains("unknown fields were ignored: value");
   }
 
+  @ParameterizedTest
+  @CsvSource({"output, false, true", "output, 0, true", "ok, false, false"})
+  void aNoteOffersTheOptionForResultsOnlyWhereThatHasAnEffect(
+      String field, String answer, boolean offered) {
+    String text = "op,input,%s,call,return\ncas,[1 2],%s,0,1\n".formatted(field, answer);
+    History history = HistoryReader.readStream("h", stream(text), OPTIONS).history();
+
+    assertThat(Review.of(observer(new ArrayList<>(), false), history).notes())
+        .extracting(Note::text)
+        .anyMatch(note -> note.contains("failed"))
+        .noneMatch(note -> note.contains("--result"));
+    assertThat(
+            Review.of(Models.named("cas-register"), history)
+                .notes()
+                .toString()
+                .contains("--result"))
+        .isEqualTo(offered);
+  }
+
   private static InputStream stream(String text) {
     return new ByteArrayInputStream(text.getBytes(UTF_8));
   }

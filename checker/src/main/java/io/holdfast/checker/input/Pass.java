@@ -6,21 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects what one review leaves open. The review goes on with the first alternative. Only the
- * first choice is kept, since a review under one of its alternatives meets the later ones again.
+ * One pass from a recording to a history: its options, what it notes, and what it leaves open. It
+ * goes on with the first alternative. Only the first choice is kept, since a pass under one of its
+ * alternatives meets the later ones again.
  */
-final class Choices {
+final class Pass {
+  final Recording recording;
   final ReadOptions options;
+  final Notes notes;
   final List<Alternative> open = new ArrayList<>();
 
-  /** Whether only the evidence of keys counts that release 55f86a66 accepted. */
-  boolean asReleased;
-
-  /** Whether the model was written for the forms of a release, and may understand no others. */
-  boolean ofReleasedModel;
-
-  Choices(ReadOptions options) {
+  Pass(Recording recording, ReadOptions options) {
+    this.recording = recording;
     this.options = options;
+    notes = recording.notes.copy();
+  }
+
+  /** Begins a pass with the options under which the file was read. */
+  Pass(Recording recording) {
+    this(recording, recording.options);
   }
 
   void leavePairsOpen() {
