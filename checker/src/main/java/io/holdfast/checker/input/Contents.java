@@ -96,10 +96,6 @@ final class Contents {
     return writers().containsKey("") || writers().containsKey(null);
   }
 
-  boolean hasOnlyFlags() {
-    return writers().keySet().stream().allMatch(Values::isFlag);
-  }
-
   boolean areSame(@Nullable Object one, @Nullable Object other) {
     return texts
         ? Objects.toString(one, "").equals(Objects.toString(other, ""))

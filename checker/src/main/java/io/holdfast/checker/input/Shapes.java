@@ -207,8 +207,7 @@ final class Shapes {
     if (!Arrays.stream(all).allMatch(id -> contents.mayHaveFound(id, earlier))) {
       return false;
     }
-    boolean monotonous = flags && (!varies(all) || !contents.hasOnlyFlags());
-    if (answered.length > FEW && (monotonous || every(this::isNewValue))) {
+    if (answered.length > FEW && ((flags && !varies(all)) || every(this::isNewValue))) {
       return false;
     }
     if (returns == Returns.COMPARED) {
@@ -298,7 +297,9 @@ final class Shapes {
     }
     return (answered.length <= FEW
             || Arrays.stream(answered).mapToLong(this::number).distinct().limit(3).count() > 2)
-        && (beginsWithOwnAmount() || support(Meaning.VALUE) + support(Meaning.PREVIOUS) > 0);
+        && (beginsWithOwnAmount()
+            || chain(Meaning.VALUE).inReach()
+            || chain(Meaning.PREVIOUS).inReach());
   }
 
   private boolean beginsWithOwnAmount() {
@@ -313,19 +314,39 @@ final class Shapes {
     double reach = ids(id -> true).mapToDouble(id -> Math.abs((double) amount(id))).sum();
     // An update that is applied twice takes the counts beyond that sum.
     double most = beginsWithOwnAmount() ? 2 * reach : reach;
-    return every(id -> draft.output(id) instanceof Long count && Math.abs((double) count) <= most)
-        && support(meaning) >= support(meaning == Meaning.VALUE ? Meaning.PREVIOUS : Meaning.VALUE);
+    if (!every(id -> draft.output(id) instanceof Long count && Math.abs((double) count) <= most)) {
+      return false;
+    }
+    Chain own = chain(meaning);
+    if (own.gaps() > Math.max(2 * FEW, ids(this::isUpdate).count() / 8)
+        && mayBeRevisions()
+        && anywhere(id -> !isUpdate(id) && number(id) != NONE)) {
+      // Numbers that rise whatever the amounts are revisions. The reads still check the updates.
+      return false;
+    }
+    return support(own)
+        >= support(chain(meaning == Meaning.VALUE ? Meaning.PREVIOUS : Meaning.VALUE));
   }
 
   /**
-   * Tells new counts from previous ones: 0 if an update found a count beyond the reach of those
-   * that began before it returned, 2 if each of many found one that another had left, otherwise 1.
+   * How the results of a counter's updates follow from each other.
+   *
+   * @param inReach whether each found a count that those begun before its return can add up to
+   * @param gaps how many found a count that no other left, beyond those that report none
    */
-  private int support(Meaning meaning) {
+  private record Chain(boolean inReach, int gaps) {}
+
+  /** Tells new counts from previous ones. Only among many results is a chain no coincidence. */
+  private int support(Chain chain) {
+    return !chain.inReach() ? 0 : chain.gaps() == 0 && answered.length > FEW ? 2 : 1;
+  }
+
+  private Chain chain(Meaning meaning) {
     Set<String> counting = new HashSet<>();
     counting.add(draft.function(all[0]));
     ids(this::isOtherNumber).forEach(id -> counting.add(draft.function(id)));
-    boolean chained = answered.length > FEW;
+    boolean inReach = true;
+    int gaps = 0;
     for (List<Integer> updates : byKey(id -> isUpdate(id) && mayTakeEffect(id))) {
       long[] least = new long[updates.size() + 1];
       long[] most = new long[updates.size() + 1];
@@ -344,19 +365,19 @@ final class Shapes {
         boolean isNew = meaning == Meaning.VALUE || kind(id) == Returns.NEW_COUNT;
         long found = number(id) - (isNew ? amount(id) : 0);
         int begun = i + 1;
-        while (begun < updates.size() && !draft.precedes(id, updates.get(begun))) {
+        while (inReach && begun < updates.size() && !draft.precedes(id, updates.get(begun))) {
           begun++;
         }
-        if (found < least[begun] - Math.min(0, amount(id))
-            || found > most[begun] - Math.max(0, amount(id))) {
-          return 0;
-        }
+        inReach &=
+            found >= least[begun] - Math.min(0, amount(id))
+                && found <= most[begun] - Math.max(0, amount(id));
         left.merge(found, -1, Integer::sum);
         left.merge(found + amount(id), 1, Integer::sum);
       }
-      chained &= left.values().stream().mapToInt(times -> Math.max(0, -times)).sum() <= silent;
+      int unexplained = left.values().stream().mapToInt(times -> Math.max(0, -times)).sum();
+      gaps += Math.max(0, unexplained - silent);
     }
-    return chained ? 2 : 1;
+    return new Chain(inReach, gaps);
   }
 
   private long amount(int id) {

@@ -4,9 +4,14 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note.Kind;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
+import io.holdfast.checker.vocabulary.Declaration;
+import io.holdfast.checker.vocabulary.Vocabulary;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Asks a model which answers of a history it does not check. */
 final class Unchecked {
@@ -22,8 +27,14 @@ final class Unchecked {
 
   static void note(Model<?> model, History history, Notes notes) {
     Unchecked unchecked = new Unchecked(model, history, notes);
+    Vocabulary vocabulary = model instanceof BuiltIn<?> own ? own.vocabulary() : new Vocabulary();
+    List<@Nullable Declaration> declarations = new ArrayList<>();
+    history.functions().forEach(function -> declarations.add(vocabulary.find(function)));
     for (int id = 0; id < history.size(); id++) {
       Outcome outcome = history.outcome(id);
+      if (isAlwaysChecked(declarations.get(history.functionId(id)), outcome)) {
+        continue;
+      }
       if (outcome == Outcome.OK) {
         unchecked.success(history.operation(id));
       } else if (outcome == Outcome.FAIL
@@ -32,6 +43,14 @@ final class Unchecked {
         unchecked.failure(history.operation(id));
       }
     }
+  }
+
+  /** Most operations of a long history are reads and refusals, which need no closer look. */
+  private static boolean isAlwaysChecked(@Nullable Declaration declared, Outcome outcome) {
+    return declared != null
+        && (outcome == Outcome.OK
+            ? declared.returns().observes()
+            : outcome == Outcome.FAIL && declared.isConditional());
   }
 
   private void success(Operation operation) {

@@ -123,8 +123,8 @@ public abstract class BuiltIn<S> implements Model<S> {
           (LockValue.tokenOf(result) > 0 && !vocabulary.needs("token"))
               || namesOtherHold(operation);
       case NOTHING, REPLACED, COMPARED, HOLD ->
-          (result instanceof LockValue || result instanceof Map)
-                  && vocabulary.find("acquire") != null
+          ((result instanceof LockValue || result instanceof Map)
+                  && vocabulary.find("acquire") != null)
               ? namesOtherToken(operation) || namesOtherHold(operation)
               : saysMore(operation);
     };

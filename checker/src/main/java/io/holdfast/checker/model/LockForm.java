@@ -1,6 +1,5 @@
 package io.holdfast.checker.model;
 
-
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +60,28 @@ class InferredResultsTest {
   void resultsThatOnlyOneMeaningFitsGetItsVerdict(
       String model, String operations, int code, String verdict) {
     assertVerdict(check(model, operations), code, verdict);
+  }
+
+  @Test
+  void manyNumbersThatRiseWhateverTheAmountsAreRevisionsIfAReadChecksTheCounter() {
+    String updates =
+        IntStream.rangeClosed(1, 30)
+            .mapToObj(revision -> "0 add " + (2 - revision % 2) + " " + revision)
+            .collect(Collectors.joining("; "));
+    Said said = check("counter", updates + "; 1 read null 45");
+
+    assertVerdict(said, 0, "valid");
+    assertThat(said.text()).contains("30 results were not checked");
+    assertVerdict(check("counter", updates + "; 1 read null 44"), 1, "invalid");
+    assertVerdict(check("counter", updates), 2, "ambiguous");
+  }
+
+  @Test
+  void aCasThatHappensToFindOnlyZerosAndOnesMayStillReturnWhatItFound() {
+    String round = "; 0 cas [0,1] 0; 0 cas [1,0] 1";
+    String operations = "0 write 2 null; 0 write 0 null" + round.repeat(3) + "; 1 read null 0";
+
+    assertVerdict(check("cas-register", operations), 2, "ambiguous");
   }
 
   @Test
