@@ -477,8 +477,10 @@ final class LeaderRequests {
       finish(call, Refusals.outcomeUnknown(unknown.reason()));
     } else {
       call.setMayHaveEffect(false);
-      sink.notTaken(
-          call, why instanceof ProposalFailure.Busy ? ErrorCode.OVERLOADED : ErrorCode.NO_LEADER);
+      // During a transfer, a follower can offer the call to the next leader.
+      boolean isFull =
+          why instanceof ProposalFailure.Busy && context.node().core().transferTarget().isEmpty();
+      sink.notTaken(call, isFull ? ErrorCode.OVERLOADED : ErrorCode.NO_LEADER);
     }
   }
 

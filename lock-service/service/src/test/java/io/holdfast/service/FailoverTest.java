@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.raft.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -75,5 +76,21 @@ class FailoverTest {
       }
       assertThat(old.service().isReadyToExit()).isTrue();
     }
+  }
+
+  @Test
+  void aWriteThatAFormerLeaderRefusesLateGoesToTheNextOneAtOnce() {
+    ServiceCluster late =
+        new ServiceCluster(1, UnaryOperator.identity(), it -> it.withTimes(NO_SECOND_OFFER));
+    ServicePeer old = late.settledLeader();
+    ServiceCluster.Client asking = late.client(late.follower());
+    long own = asking.openSession("a", 60_000);
+    late.world.runMillis(10);
+    PeerId next = late.followers().get(1).id();
+    old.node().execute(() -> old.node().core().transferLeadership(next));
+    late.world.runUntil(() -> old.node().core().transferTarget().isPresent(), 10);
+    old.pauseMillis(50);
+
+    assertThat(asking.call(acquire(own, 1, "x", 0))).isInstanceOf(Reply.Granted.class);
   }
 }
