@@ -38,6 +38,7 @@ type link struct {
 	members    []string
 	untried    []string
 	rounds     int
+	replaced   time.Time // when a connection that had served was last replaced
 	troubles   map[string]string
 	connecting *task
 }
@@ -312,6 +313,10 @@ func (l *link) nextAddress() (address string, pause, timeout time.Duration) {
 	if len(l.untried) == 0 {
 		if l.rounds > 0 { // No peer has served since the last round began.
 			pause = jitter(min(reconnectFirst<<min(l.rounds, 10), l.step))
+		} else if l.conn != nil {
+			// A peer or proxy that closes every connection after one answer causes no busy loop.
+			pause = max(0, time.Until(l.replaced.Add(reconnectFirst)))
+			l.replaced = time.Now().Add(pause)
 		}
 		l.rounds++
 		for _, group := range [][]string{l.config.Endpoints, l.members} {

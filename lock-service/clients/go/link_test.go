@@ -135,6 +135,16 @@ func TestOnlyARoundInWhichNoPeerServedIsFollowedByAPause(t *testing.T) {
 	equal(t, pause > 0, true)
 }
 
+func TestAPeerThatServesOneCallAndClosesCausesNoBusyLoop(t *testing.T) {
+	s := newScript(t)
+	s.lease("a", 1)
+	l, began := s.client.link, time.Now()
+	l.nextAddress()
+	l.noteHealth(l.conn, &message{OK: true})
+	_, pause, _ := l.nextAddress()
+	equal(t, time.Since(began)+pause >= reconnectFirst, true)
+}
+
 func TestOnlyTheFirstUnknownOutcomeIsRetriedAtOnce(t *testing.T) {
 	equal(t, retryPause(&message{Error: "outcome-unknown"}, 0), 0)
 	equal(t, retryPause(&message{Error: "outcome-unknown"}, 1) > 0, true)

@@ -143,6 +143,18 @@ class FailoverTest(ScriptedTest):
         sleep.assert_not_called()
         self.assertTrue(lease.is_valid())
 
+    def test_a_peer_that_serves_one_call_and_closes_causes_no_busy_loop(self):
+        self.lease()
+        began = time.monotonic()
+        with mock.patch.object(_link, "RECONNECT_SECONDS_FIRST", 0.2):
+            for attached in (2, 3):
+                self.peer.disconnect()
+                eventually(lambda count=attached: len(self.seen("attach")) == count)
+                acquiring = self.start()
+                self.grant(attached)
+                acquiring.result(TIMEOUT)
+        self.assertGreaterEqual(time.monotonic() - began, 0.2)
+
     def test_the_connect_timeout_starts_again_when_the_connection_is_established(self):
         open_socket = _dial._open_socket
 

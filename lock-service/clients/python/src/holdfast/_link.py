@@ -85,6 +85,7 @@ class Link:
         self._resolver = Resolver(loop)
         self._untried: list[str] = []
         self._rounds = 0
+        self._next_replacement = time.monotonic()
         self._troubles: dict[str, str] = {}
         self._connecting: asyncio.Task[Message | None] | None = None
         self._rereading: asyncio.Future[None] | None = None
@@ -245,6 +246,11 @@ class Link:
         if self._rounds:  # No peer has served since the last round began.
             pause = min(RECONNECT_SECONDS_FIRST * 2 ** min(self._rounds, 10), self._step)
             await asyncio.sleep(pause * random.uniform(0.5, 1))
+        elif self._connection:
+            # A peer or proxy that closes every connection after one answer causes no busy loop.
+            if (pause := self._next_replacement - time.monotonic()) > 0:
+                await asyncio.sleep(pause)
+            self._next_replacement = time.monotonic() + RECONNECT_SECONDS_FIRST
         self._rounds += 1
         configured = self.settings.endpoints
         failed = self._connection and self._connection.address

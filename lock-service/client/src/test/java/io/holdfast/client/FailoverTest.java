@@ -90,6 +90,34 @@ class FailoverTest {
   }
 
   @Test
+  void peersThatServeOneCallAndCloseCauseNoBusyLoop() {
+    CompletableFuture<Lease> unused = acquire();
+
+    for (int millis = 0; millis < 100; millis++) {
+      script.line().breakOff();
+      script.advanceMillis(1);
+    }
+
+    assertThat(script.lines).hasSizeBetween(10, 12);
+  }
+
+  @Test
+  void aPeerThatSendsTheClientAwayBeforeItsWelcomeIsLeft() {
+    script.answersGreetings = false;
+    CompletableFuture<Lease> unused = acquire();
+    Script.Line stopping = script.lines.get(0);
+    stopping.tell(new Event.GoingAway());
+    Script.Line next = script.lines.get(1);
+
+    script.answersGreetings = true;
+    stopping.send(stopping.last(Request.Hello.class));
+    next.send(next.last(Request.Hello.class));
+
+    assertThat(stopping.open).isFalse();
+    assertThat(next.all(Request.Acquire.class)).hasSize(1);
+  }
+
+  @Test
   void onlyTheFirstUnknownOutcomeIsRetriedAtOnce() {
     CompletableFuture<Lease> unused = acquire();
 

@@ -71,6 +71,9 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
   /** The identity of the cluster that the sessions and watches belong to, or null. */
   private @Nullable String cluster;
 
+  /** The earliest time at which the next line that served may be replaced. */
+  private long nextReplacementNanos;
+
   private int failures;
   private boolean closed;
 
@@ -89,6 +92,7 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     this.troubles = new Troubles(listener);
     this.calls = new OpenCalls(runtime, settings, this);
     this.probe = new LeaderProbe(runtime, connector, settings, endpoints, this);
+    this.nextReplacementNanos = runtime.nanoTime();
   }
 
   boolean isReady() {
@@ -278,8 +282,8 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
     }
     if (line == candidate) {
       takeOver(line);
-    } else if (candidate != null) {
-      candidate.close(); // a fallback that is no longer needed
+    } else if (candidate != null && line.movesLeft == 0) {
+      candidate.close(); // a fallback is no longer needed, unlike a move away from this peer
       candidate = null;
     }
     failures = 0;
@@ -389,12 +393,23 @@ final class Link implements Line.Owner, OpenCalls.Carrier, LeaderProbe.Watched {
    */
   private long pauseNanosAfter(Line line) {
     int rounds = failures / endpoints.size();
-    if (line.hasServed || (rounds == 0 && !line.wasWelcomed())) {
+    if (line.hasServed) {
+      return spaceReplacement();
+    }
+    if (rounds == 0 && !line.wasWelcomed()) {
       return 0;
     }
     return rounds == 0
         ? Backoff.nanos(1, RECONNECT_WELCOMED_NANOS, RECONNECT_WELCOMED_NANOS, runtime.random())
         : Backoff.nanos(rounds, RECONNECT_FIRST_NANOS, RECONNECT_MAX_NANOS, runtime.random());
+  }
+
+  /** A peer or proxy that closes every line after one answer must not cause a busy loop. */
+  private long spaceReplacement() {
+    long now = runtime.nanoTime();
+    long pause = Math.max(0, nextReplacementNanos - now);
+    nextReplacementNanos = now + pause + RECONNECT_WELCOMED_NANOS;
+    return pause;
   }
 
   private void connectLater(long delay) {
