@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.history.LockValue;
+import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Evidence.Counterexample;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cases of single models that the random histories do not reach. */
 class ModelsTest {
@@ -46,6 +49,15 @@ class ModelsTest {
     assertThatThrownBy(() -> judge("owner-mutex"))
         .isInstanceOf(HistoryException.class)
         .hasMessageContaining("\"owner\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mutex", "owner-mutex", "fenced-lock", "rw-lock", "semaphore:2"})
+  void aLockKeepsTheRefusalsOfOperationsThatAWrappingModelAdds(String model) {
+    Operation refused = new Operation(0, 1, "validate", "", null, null, Outcome.FAIL, 0, 1, 0, 1);
+
+    assertThat(Models.named(model).isRelevant(refused)).isTrue();
+    assertThat(Models.named(model).isReadOnly(refused)).isTrue();
   }
 
   @Test

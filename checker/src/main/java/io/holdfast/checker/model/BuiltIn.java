@@ -66,9 +66,10 @@ public abstract class BuiltIn<S> implements Model<S> {
     return returns == Returns.READ || returns == Returns.MEMBERSHIP;
   }
 
+  /** A user's model that wraps a lock may add operations, and relies on their refusals to count. */
   private boolean isConditional(Operation operation) {
     Declaration declared = vocabulary.find(operation.function());
-    return declared != null && declared.isConditional();
+    return declared == null ? vocabulary.find("acquire") != null : declared.isConditional();
   }
 
   /** Without the process, which a model with owners must add. */
