@@ -207,7 +207,8 @@ final class Shapes {
     if (!Arrays.stream(all).allMatch(id -> contents.mayHaveFound(id, earlier))) {
       return false;
     }
-    if (answered.length > FEW && ((flags && !varies(all)) || every(this::isNewValue))) {
+    boolean monotonous = flags && (!varies(all) || afterOtherValues() > FEW);
+    if (answered.length > FEW && (monotonous || every(this::isNewValue))) {
       return false;
     }
     if (returns == Returns.COMPARED) {
@@ -221,6 +222,22 @@ final class Shapes {
     return flags
         ? fromStart || anywhere(this::isUnanswered) || draft.functions().contains("append")
         : varies(all) && (fromStart || some(id -> number(id) == NONE));
+  }
+
+  /** How many of the results come right after a write or a read of a value that is no flag. */
+  private int afterOtherValues() {
+    Set<String> holdingOther = new HashSet<>();
+    int count = 0;
+    for (int id = 0; id < draft.size(); id++) {
+      boolean follows = holdingOther.remove(draft.key(id));
+      count += follows && Arrays.binarySearch(answered, id) >= 0 ? 1 : 0;
+      Object held =
+          kind(id) == Returns.REPLACED ? draft.input(id) : isUpdate(id) ? null : draft.output(id);
+      if (draft.outcome(id) == Outcome.OK && held != null && !Values.isFlag(held)) {
+        holdingOther.add(draft.key(id));
+      }
+    }
+    return count;
   }
 
   /** Numbers may be revisions, sizes or error codes, and false may say that a key was not new. */
@@ -318,14 +335,27 @@ final class Shapes {
       return false;
     }
     Chain own = chain(meaning);
-    if (own.gaps() > Math.max(2 * FEW, ids(this::isUpdate).count() / 8)
-        && mayBeRevisions()
-        && anywhere(id -> !isUpdate(id) && number(id) != NONE)) {
-      // Numbers that rise whatever the amounts are revisions. The reads still check the updates.
+    if (own.gaps() - unreadResults() > Math.max(2 * FEW, ids(this::isUpdate).count() / 8)
+        && mayBeRevisions()) {
+      // Numbers that rise whatever the amounts are revisions. If the gaps came from updates that
+      // were applied twice, the later reads would show it.
       return false;
     }
     return support(own)
         >= support(chain(meaning == Meaning.VALUE ? Meaning.PREVIOUS : Meaning.VALUE));
+  }
+
+  /** How many results are of updates that no read of their key follows. */
+  private long unreadResults() {
+    Map<String, Integer> lastReads = new HashMap<>();
+    ids(id -> !isUpdate(id) && number(id) != NONE).forEach(id -> lastReads.put(draft.key(id), id));
+    return Arrays.stream(answered)
+        .filter(
+            id -> {
+              Integer read = lastReads.get(draft.key(id));
+              return read == null || !draft.precedes(id, read);
+            })
+        .count();
   }
 
   /**

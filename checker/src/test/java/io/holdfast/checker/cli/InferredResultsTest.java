@@ -85,6 +85,26 @@ class InferredResultsTest {
   }
 
   @Test
+  void aReadBeforeUpdatesThatSkipCountsDoesNotMakeThemRevisions() {
+    String updates =
+        IntStream.range(0, 30)
+            .mapToObj(i -> "0 increment null " + (2 * i + 1))
+            .collect(Collectors.joining("; "));
+
+    assertVerdict(check("counter", "1 read null 0; " + updates), 2, "ambiguous");
+    assertVerdict(check("counter", updates + "; 1 read null 59"), 1, "invalid");
+  }
+
+  @Test
+  void zerosAndOnesOfACasAreStatusesIfTheRegisterOftenHeldOtherValues() {
+    String round = "; 0 write 2 null; 0 cas [2,3] 1; 1 read null 3; 1 cas [2,4] 0";
+    String operations = "0 write 0 null; 0 write 1 null" + round.repeat(3);
+
+    assertVerdict(check("cas-register", operations), 0, "valid");
+    assertVerdict(check("cas-register", operations + "; 0 cas [2,4] 1"), 1, "invalid");
+  }
+
+  @Test
   void manyBooleansOfACasAreStatuses() {
     String round = "; 0 cas [false,true] true; 1 cas [false,true] false; 0 write false null";
     String operations = "0 write true null; 0 write false null" + round.repeat(3);
