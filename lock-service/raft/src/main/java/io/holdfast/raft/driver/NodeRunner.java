@@ -50,16 +50,36 @@ public final class NodeRunner implements AutoCloseable {
     void pay(Runnable visit);
   }
 
+  /** The clock, and how the loop's own thread starts, sleeps and wakes. Tests replace it. */
+  interface Scheduler {
+    default long nanoTime() {
+      return System.nanoTime();
+    }
+
+    default void start(Thread thread) {
+      thread.start();
+    }
+
+    default void park(long nanos) {
+      LockSupport.parkNanos(this, nanos);
+    }
+
+    default void unpark(Thread thread) {
+      LockSupport.unpark(thread);
+    }
+  }
+
   private final EventLoop loop;
   private final Visits visits;
+  private final Scheduler scheduler;
   private final Thread thread;
   private final AtomicReference<Turning> turning = new AtomicReference<>(Turning.OWN_THREAD_NEXT);
 
   /** When the loop must run at the latest. */
-  private volatile long wakeNanos = System.nanoTime();
+  private volatile long wakeNanos;
 
   /** Until when the loop's own thread sleeps. */
-  private volatile long asleepUntilNanos = wakeNanos;
+  private volatile long asleepUntilNanos;
 
   /** Owned by the thread that turns. */
   private long turnBeganNanos;
@@ -70,19 +90,26 @@ public final class NodeRunner implements AutoCloseable {
    * @param loop its node was started before: {@link RaftNode#start} needs no runner
    */
   public NodeRunner(EventLoop loop, String threadName, Visits visits) {
+    this(loop, threadName, visits, new Scheduler() {});
+  }
+
+  NodeRunner(EventLoop loop, String threadName, Visits visits, Scheduler scheduler) {
     this.loop = loop;
     this.visits = visits;
+    this.scheduler = scheduler;
+    this.wakeNanos = scheduler.nanoTime();
+    this.asleepUntilNanos = wakeNanos;
     this.thread = new Thread(this::run, threadName);
   }
 
   public void start() {
     loop.onWork(this::workArrived);
-    thread.start();
+    scheduler.start(thread);
   }
 
   /** Whether the turn under way has taken so long that other peers may wait for its end. */
   public boolean isTurnLong() {
-    return System.nanoTime() - turnBeganNanos > TURN_NANOS_MAX;
+    return scheduler.nanoTime() - turnBeganNanos > TURN_NANOS_MAX;
   }
 
   private void workArrived() {
@@ -116,7 +143,7 @@ public final class NodeRunner implements AutoCloseable {
       }
     }
     turning.set(Turning.OWN_THREAD_NEXT);
-    LockSupport.unpark(thread);
+    scheduler.unpark(thread);
   }
 
   /**
@@ -128,45 +155,62 @@ public final class NodeRunner implements AutoCloseable {
     turning.set(Turning.RUNNING);
     boolean whole = false;
     try {
-      turnBeganNanos = System.nanoTime();
+      turnBeganNanos = scheduler.nanoTime();
       loop.turn(turnBeganNanos);
       whole = true;
     } finally {
       if (!whole) {
         turning.set(Turning.CLOSED);
+        scheduler.unpark(thread); // It may be waiting for this turn in order to close.
       }
     }
     long wake = loop.nextWakeNanos();
     wakeNanos = wake;
-    if (wake - System.nanoTime() <= 0 || !turning.compareAndSet(Turning.RUNNING, Turning.AT_REST)) {
+    if (wake - scheduler.nanoTime() <= 0
+        || !turning.compareAndSet(Turning.RUNNING, Turning.AT_REST)) {
       return true;
     }
     if (wake - asleepUntilNanos < 0) {
-      LockSupport.unpark(thread);
+      scheduler.unpark(thread);
     }
     return false;
   }
 
   private void run() {
-    while (!stopping && turning.get() != Turning.CLOSED) {
-      long wake = wakeNanos;
-      boolean due = wake - System.nanoTime() <= 0;
-      if (begins(Turning.OWN_THREAD_NEXT) || (due && begins(Turning.AT_REST))) {
-        boolean more = turn();
-        while (more && !stopping) {
-          more = turn();
-        }
-        if (more) {
-          turning.set(Turning.AT_REST);
-        }
-      } else {
-        // Another thread is running the loop and will wake this one if a timer needs it.
-        sleep(due ? System.nanoTime() + FAR_NANOS : wake);
+    boolean goesOn = true;
+    while (goesOn) {
+      goesOn = turnOrSleep();
+    }
+  }
+
+  /**
+   * One step of the loop's own thread.
+   *
+   * @return false when the thread ends
+   */
+  boolean turnOrSleep() {
+    if (stopping || turning.get() == Turning.CLOSED) {
+      if (isClosed()) {
+        return false;
       }
+      sleep(scheduler.nanoTime() + FAR_NANOS);
+      return true;
     }
-    while (!isClosed()) {
-      sleep(System.nanoTime() + FAR_NANOS);
+    long wake = wakeNanos;
+    boolean due = wake - scheduler.nanoTime() <= 0;
+    if (begins(Turning.OWN_THREAD_NEXT) || (due && begins(Turning.AT_REST))) {
+      boolean more = turn();
+      while (more && !stopping) {
+        more = turn();
+      }
+      if (more) {
+        turning.set(Turning.AT_REST);
+      }
+    } else {
+      // Another thread is running the loop and will wake this one if a timer needs it.
+      sleep(due ? scheduler.nanoTime() + FAR_NANOS : wake);
     }
+    return true;
   }
 
   private boolean begins(Turning before) {
@@ -186,7 +230,7 @@ public final class NodeRunner implements AutoCloseable {
     boolean someoneTurns = now == Turning.RUNNING || now == Turning.RUNNING_WITH_MORE;
     boolean knows = someoneTurns || (now == Turning.AT_REST && wakeNanos - untilNanos >= 0);
     if (knows) {
-      LockSupport.parkNanos(this, untilNanos - System.nanoTime());
+      scheduler.park(untilNanos - scheduler.nanoTime());
     }
   }
 
@@ -197,7 +241,7 @@ public final class NodeRunner implements AutoCloseable {
   @Override
   public void close() {
     stopping = true;
-    LockSupport.unpark(thread);
+    scheduler.unpark(thread);
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {
