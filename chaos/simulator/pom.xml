@@ -14,7 +14,8 @@
   <properties>
     <module.name>io.holdfast.chaos.simulator</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.compiler/>
+    <!-- As for 'holdfast simulate': less inlining halves the work of C2, which starts again for each planted bug. -->
+    <test.compiler>-XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:FreqInlineSize=60</test.compiler>
   </properties>
 
   <dependencies>

@@ -188,6 +188,9 @@ public final class SimulateCommand
   private long virtualNanos;
   private long events;
   private long operations;
+  private long entries;
+  private long leases;
+  private boolean summarised;
   private long beganNanos;
   private long progressNanos;
 
@@ -221,6 +224,8 @@ public final class SimulateCommand
     progressNanos = beganNanos;
     Console console = new Console(spec.commandLine().getErr(), terminal);
     long last = minutes == null ? range[1] : Long.MAX_VALUE - 1;
+    Thread onCtrlC = new Thread(() -> summary(console), "simulate-summary");
+    Runtime.getRuntime().addShutdownHook(onCtrlC);
     try (Seeds<List<Run>> all = new Seeds<>(range[0], last, jobs, it -> run(chosen, it, options))) {
       do {
         for (Run run : all.next()) {
@@ -229,11 +234,12 @@ public final class SimulateCommand
           }
           count(run);
         }
-        progress(console, range[0] + runs++);
+        progress(console, range[0] + countSeed());
       } while ((violations == 0 || keepGoing) && all.hasNext() && isTimeLeft());
+      summary(console);
+    } finally {
+      RunCommand.removeHook(onCtrlC);
     }
-    console.clear();
-    summary();
     return violations > 0 ? RunExit.INVALID : undecided > 0 ? RunExit.UNKNOWN : RunExit.VALID;
   }
 
@@ -270,28 +276,39 @@ public final class SimulateCommand
     return made;
   }
 
-  private void count(Run run) throws IOException {
+  /** Returns how many seeds had ended before. */
+  private synchronized long countSeed() {
+    return runs++;
+  }
+
+  private synchronized void add(Run run) {
     SimOutcome outcome = run.outcome();
-    long seed = outcome.seed();
     virtualNanos += outcome.virtualNanos();
     events += outcome.events();
     operations += outcome.operations();
+    entries += outcome.entries();
+    leases += outcome.leases();
     coverage.add(outcome.coverage());
+    undecided += outcome.undecided() ? 1 : 0;
+    violations += !run.repeats() || (run.counts() && !outcome.isClean()) ? 1 : 0;
+  }
+
+  private void count(Run run) throws IOException {
+    SimOutcome outcome = run.outcome();
+    long seed = outcome.seed();
+    add(run);
     if (trace) {
       outcome.schedule().forEach(out()::println);
       outcome.trace().forEach(out()::println);
     }
     if (outcome.undecided()) {
-      undecided++;
       out().println("seed " + seed + ": the checker exceeded its budget");
     }
     if (!run.repeats()) {
-      violations++;
       out().println("seed " + seed + ": two runs have different hashes (I18)");
     } else if (!run.counts()) {
       spec.commandLine().getErr().println("seed " + seed + " also fails without the bug");
     } else if (!outcome.isClean()) {
-      violations++;
       SimFailure failure = SimFailure.of(run.attack(), outcome, !asDrawn);
       failed(run.attack(), planted == null ? failure : failure.withBug(planted));
     }
@@ -420,13 +437,20 @@ public final class SimulateCommand
     }
   }
 
-  private void summary() {
+  /** Prints the totals once: at the end, or from another thread after Ctrl-C. */
+  private synchronized void summary(Console console) {
+    if (summarised) {
+      return;
+    }
+    summarised = true;
+    console.clear();
     double real = realSeconds();
     if (json) {
       ObjectNode end = new ObjectMapper().createObjectNode();
       end.put("runs", runs).put("violations", violations).put("undecided", undecided);
       end.put("virtualSeconds", virtualNanos / 1e9).put("realSeconds", real);
       end.put("events", events).put("operations", operations);
+      end.put("entries", entries).put("leases", leases);
       ObjectNode marks = end.putObject("coverage");
       coverage.marks().forEach(marks::put);
       ObjectNode exemptions = end.putObject("exemptions");
@@ -440,14 +464,14 @@ public final class SimulateCommand
       out()
           .printf(
               Locale.ROOT,
-              "%d seeds in %.1f s: %.1f seeds/s, %.0f simulated seconds per second, %d operations,"
-                  + " %d events; %d violations, %d undecided%n",
+              "%d seeds in %.1f s: %.1f seeds/s, %.0f simulated seconds per second, %d committed"
+                  + " entries, %d leases; %d violations, %d undecided%n",
               runs,
               real,
               runs / real,
               virtualNanos / 1e9 / real,
-              operations,
-              events,
+              entries,
+              leases,
               violations,
               undecided);
     }

@@ -2,14 +2,19 @@ package io.holdfast.chaos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -30,7 +35,28 @@ class SimulateCommandTest {
     assertThat(simulate("--seeds", "1..2", "--twice")).isZero();
     assertThat(out.toString())
         .hasLineCount(1)
-        .contains("2 seeds in", "simulated seconds per second", "0 violations");
+        .contains("2 seeds in", "simulated seconds per second", "0 violations")
+        .containsPattern(" [1-9]\\d* committed entries, [1-9]\\d* leases;");
+  }
+
+  @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void anInterruptedCommandPrintsItsSummary() throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(ChaosMain.class.getName(), "simulate", "--minutes", "2", "--jobs", "1"));
+    command.addAll(List.of("--faults", "none", "--fault-millis", "100", "--trace"));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+      assertThat(lines.readLine()).as("the trace of the first seed").isNotNull();
+      process.toHandle().destroy(); // SIGTERM ends a JVM in the same way as Ctrl-C.
+
+      assertThat(lines.lines().filter(line -> line.contains(" seeds in "))).hasSize(1);
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
   @Test
@@ -55,6 +81,7 @@ class SimulateCommandTest {
   void programsGetOneObject() {
     assertThat(simulate("--seeds", "3", "--json")).isZero();
     assertThat(out.toString()).contains("\"violations\":0", "\"exemptions\":{").startsWith("{");
+    assertThat(out.toString()).contains("\"operations\":", "\"entries\":", "\"leases\":");
   }
 
   @Test

@@ -55,8 +55,7 @@ public final class MutateCommand implements Callable<Integer> {
   @Option(
       names = "--seeds",
       paramLabel = "A..B",
-      description =
-          "The simulator's seeds, or a single one. Attacks other than the default get every fifth.")
+      description = "The simulator's seeds, or a single one. Each runs under every attack.")
   private String seeds = "1..600";
 
   @Option(

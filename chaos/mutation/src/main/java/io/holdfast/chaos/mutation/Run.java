@@ -10,12 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** One test: a seed of an attack. */
 record Run(SimAttack attack, long seed) implements Serializable {
   /**
-   * The default attack has the most checks and faults, so the others get only every fifth seed.
-   * Every fourth would always or never give {@code applications} all its faults.
-   */
-  private static final int OTHER_ATTACKS_STRIDE = 5;
-
-  /**
    * How a run ended.
    *
    * @param check the check that failed, or null
@@ -31,9 +25,7 @@ record Run(SimAttack attack, long seed) implements Serializable {
     List<Run> runs = new ArrayList<>();
     for (long seed = firstSeed; seed <= lastSeed; seed++) {
       for (SimAttack attack : SimAttack.values()) {
-        if (attack == SimAttack.SIMULATION || (seed - firstSeed) % OTHER_ATTACKS_STRIDE == 0) {
-          runs.add(new Run(attack, seed));
-        }
+        runs.add(new Run(attack, seed));
       }
     }
     return runs;

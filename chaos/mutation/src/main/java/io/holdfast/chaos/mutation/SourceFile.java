@@ -34,6 +34,8 @@ record SourceFile(String path) {
           "client.internal.manual",
           "client.internal.net",
           "raft.driver.NodeRunner",
+          "server.storage.DurableFile",
+          "server.storage.HeldLocks",
           "server.storage.LocalDiskFiles",
           "server.storage.MapDbLogStorage",
           "server.storage.PatientDisk",
@@ -42,6 +44,7 @@ record SourceFile(String path) {
           "server.storage.StoppedStore",
           "server.storage.StorageInspection",
           "server.storage.StorageSettings",
+          "server.storage.Stores",
           "server.storage.UncachedDisk",
           "server.storage.testing",
           "service.PeerMetrics");

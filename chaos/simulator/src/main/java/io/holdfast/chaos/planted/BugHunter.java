@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ public final class BugHunter {
   private final Planter planter;
   private final int jobs;
   private final Consumer<String> warnings;
+
+  /** The results without a bug, by attack and seed. Most bugs are found by the same few seeds. */
+  private final Map<List<?>, Optional<List<String>>> controls = new ConcurrentHashMap<>();
 
   /**
    * @param jobs how many seeds run at once
@@ -45,13 +50,20 @@ public final class BugHunter {
               firstSeeds,
               seedsMax,
               jobs,
-              probe(faulty, new SeedProbe(), attack, isNamedBy(bug, attack)));
+              probe(faulty, this::control, attack, isNamedBy(bug, attack)));
       if (hunt.medianSeeds().isPresent()) {
         return hunt;
       }
       hunts.add(hunt);
     }
     return Collections.max(hunts, Comparator.comparingLong(Hunt::found));
+  }
+
+  private @Nullable List<String> control(String attack, long seed) {
+    return controls
+        .computeIfAbsent(
+            List.of(attack, seed), key -> Optional.ofNullable(new SeedProbe().apply(attack, seed)))
+        .orElse(null);
   }
 
   private static boolean isNamedBy(PlantedBug bug, SimAttack attack) {

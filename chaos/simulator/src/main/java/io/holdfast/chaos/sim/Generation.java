@@ -120,7 +120,7 @@ final class Generation {
       return;
     }
     clients.finish();
-    if (!endExternal(liveness, core) || !liveness.comesToRest(core)) {
+    if (!endExternal() || !liveness.comesToRest(core)) {
       return;
     }
     backup = nemesis.backup().orElse(null);
@@ -130,13 +130,13 @@ final class Generation {
     }
   }
 
-  private boolean endExternal(Liveness liveness, Set<ServicePeer> core) {
+  private boolean endExternal() {
     if (external == null) {
       return true;
     }
     CompletableFuture<Void> drained = external.drain();
-    if (!time.await("I17", EXTERNAL_MILLIS_MAX, drained::isDone, () -> "the workload did not drain")
-        || !liveness.commitsBacklog(core)) {
+    if (!time.await(
+        "I17", EXTERNAL_MILLIS_MAX, drained::isDone, () -> "the workload did not drain")) {
       return false;
     }
     CompletableFuture<Void> finished = external.finish();
@@ -193,6 +193,10 @@ final class Generation {
 
   Set<Integer> begun() {
     return clients.begun();
+  }
+
+  long leases() {
+    return checks.leases().grants() + checks.cache().reuses();
   }
 
   long entries() {

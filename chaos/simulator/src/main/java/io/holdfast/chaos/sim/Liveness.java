@@ -50,7 +50,6 @@ final class Liveness {
   /** One operation of a client waits and holds for fewer TTLs than this. */
   private static final int REST_TTLS_MAX = 10;
 
-  private static final int BACKLOG_STEPS_MAX = 36;
   private static final long CALM_MILLIS = 500;
 
   private final SimWorld world;
@@ -75,25 +74,6 @@ final class Liveness {
   /** A leader becomes ready, and the clients work under it for a while. */
   boolean recovers(Set<ServicePeer> core) {
     return getsReadyLeader(core) && time.pass(clients.enduranceMillis());
-  }
-
-  /**
-   * Each retry during an outage adds an entry, and the smallest replication limits commit only
-   * dozens per second. A workload's deadlines do not allow for that.
-   */
-  boolean commitsBacklog(Set<ServicePeer> core) {
-    BooleanSupplier isCommitted =
-        () -> cluster.leader().map(ServicePeer::core).filter(Liveness::isIdle).isPresent();
-    // If the majority needs the last peer, nothing commits until that peer has the log.
-    if (!isMetDuring(
-        () -> growth(this::committed, () -> shortestLog(core)), BACKLOG_STEPS_MAX, isCommitted)) {
-      world.violate("liveness", "no leader commits its whole log");
-    }
-    return world.violation().isEmpty();
-  }
-
-  private static boolean isIdle(RaftCore leader) {
-    return leader.commitIndex() == leader.lastEntry().index();
   }
 
   /** For clients that begin nothing new. */

@@ -25,7 +25,6 @@ public enum SimAttack {
 
   private static final int APPLICATION_PEERS = 3;
   private static final long APPLICATION_FAULT_MILLIS = 15_000;
-  private static final int ALL_FAULTS_EVERY = 4;
 
   /** Clocks run right, because a wrong clock cannot judge a lease. */
   private static final Set<Fault> NOT_FOR_APPLICATIONS =
@@ -45,11 +44,8 @@ public enum SimAttack {
   }
 
   private static SimOutcome applications(long seed, SimOptions given) {
-    Set<Fault> faults = EnumSet.allOf(Fault.class);
-    // Under all faults at once, a cluster rarely commits, and applications rarely hold a lock.
-    if (seed % ALL_FAULTS_EVERY != 1) {
-      faults.retainAll(Plan.draw(new SeededRandom(seed), given).faults());
-    }
+    Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    faults.addAll(Plan.draw(new SeededRandom(seed), given, false).faults());
     faults.removeAll(NOT_FOR_APPLICATIONS);
     faults.removeAll(Fault.OF_HOLDS);
     faults.removeAll(Fault.ONCE);

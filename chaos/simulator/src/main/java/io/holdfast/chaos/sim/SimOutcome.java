@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param hash of everything that happened, in order: the same for every run of the same seed
  * @param events that happened
  * @param virtualNanos virtual time that passed
- * @param operations begun by clients
- * @param grants clients heard of
+ * @param operations in the histories that the checker judges
+ * @param leases grants that reached a Java client, and reuses of cached holds
  * @param entries committed in the log
  * @param coverage which rare paths were reached
  * @param begun the operations that clients began, as {@link ScheduleFilter} counts them
@@ -38,7 +38,7 @@ public record SimOutcome(
     long events,
     long virtualNanos,
     long operations,
-    long grants,
+    long leases,
     long entries,
     Coverage coverage,
     Set<Integer> begun,
@@ -62,7 +62,7 @@ public record SimOutcome(
         events,
         virtualNanos,
         operations,
-        grants,
+        leases,
         entries,
         coverage,
         begun,

@@ -30,7 +30,7 @@ public final class SimRun {
     this.external = external;
     world = new SimWorld(seed, options.tracing());
     time = new Stepper(world);
-    stages = Stage.draw(world.random(), options);
+    stages = Stage.draw(world.random(), options, external == null);
     add(stages.get(0));
   }
 
@@ -66,7 +66,8 @@ public final class SimRun {
   /** Numbers of the faults that the seed draws with these options, for a minimiser. */
   static Set<Integer> actions(long seed, SimOptions options) {
     Set<Integer> numbers = new TreeSet<>();
-    for (Stage stage : Stage.draw(new SeededRandom(seed), options)) {
+    // An external workload names its faults, so its schedule is the one of the own clients.
+    for (Stage stage : Stage.draw(new SeededRandom(seed), options, true)) {
       stage.schedule().forEach(it -> numbers.add(it.number()));
     }
     numbers.removeIf(it -> !options.kept().keepsAction(it));
@@ -119,7 +120,7 @@ public final class SimRun {
         world.events(),
         world.now(),
         sum(it -> it.history().operations()),
-        sum(it -> it.history().grants()),
+        sum(Generation::leases),
         sum(Generation::entries),
         world.coverage(),
         begun,

@@ -29,8 +29,8 @@ record Stage(Origin origin, Plan plan, List<Nemesis.Action> schedule, SeededRand
   }
 
   /** One cluster, or with the fault {@code restore} several, of which the last is restored. */
-  static List<Stage> draw(SeededRandom draws, SimOptions options) {
-    Plan first = Plan.draw(draws, options);
+  static List<Stage> draw(SeededRandom draws, SimOptions options, boolean ownClients) {
+    Plan first = Plan.draw(draws, options, ownClients);
     List<Stage> stages = new ArrayList<>();
     stages.add(new Stage(Origin.EMPTY_DISKS, first, Schedule.draw(draws, first, 0), draws));
     if (!first.faults().contains(Fault.RESTORE)) {

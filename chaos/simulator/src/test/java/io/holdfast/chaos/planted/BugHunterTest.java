@@ -18,8 +18,9 @@ class BugHunterTest {
   private static final List<SimAttack> ATTACKS = List.of(SimAttack.values());
   private static final Catalogue CATALOGUE = Catalogue.find();
   private static final BugHunter HUNTER =
-      new BugHunter(Planter.of(CATALOGUE), 2, System.err::println);
+      new BugHunter(Planter.of(CATALOGUE), 1, System.err::println);
 
+  /** Most seeds, or most with cached locks, find these, so it does not matter if seeds shift. */
   @ParameterizedTest
   @CsvSource({
     "M04, I12",
@@ -28,13 +29,20 @@ class BugHunterTest {
     "B06, quorum",
     "C07, applications",
     "K01, cached-recall",
-    "K02, cached-alarm",
-    "K03, cached-recall"
+    "K03, cached-recall",
+    "K04, cached-lease"
   })
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
     Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS);
     assertThat(hunt.checks()).containsExactly(check);
+  }
+
+  @Test
+  @Tag("nightly")
+  void aReuseAfterTheAlarmIsFoundWithinManySeeds() {
+    Hunt hunt = HUNTER.hunt(CATALOGUE.named("K02"), ATTACKS, List.of(1L), 200);
+    assertThat(hunt.checks()).containsExactly("cached-alarm");
   }
 
   @Test

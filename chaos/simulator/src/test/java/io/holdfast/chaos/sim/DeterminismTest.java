@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,28 +18,30 @@ class DeterminismTest {
   private static final long FIRST_SEED = 7_000;
   private static final int SEEDS = 3;
 
+  private static List<String> here = List.of();
+
+  @BeforeAll
+  static void runTheSeeds() {
+    here = Hashes.of(FIRST_SEED, SEEDS);
+  }
+
   @Test
-  void theSameSeedIsTheSameRun() {
-    assertThat(Hashes.of(FIRST_SEED, SEEDS)).isEqualTo(Hashes.of(FIRST_SEED, SEEDS));
+  void theSameSeedIsTheSameRunEvenWithATrace() {
+    for (int i = 0; i < SEEDS; i++) {
+      SimOutcome traced = SimRun.run(FIRST_SEED + i, SimOptions.DRAWN.withTracing(true));
+      assertThat(traced.hashText()).isEqualTo(here.get(i));
+      assertThat(traced.trace()).isNotEmpty();
+    }
   }
 
   @Test
   void otherSeedsAreOtherRuns() {
-    assertThat(Hashes.of(FIRST_SEED, SEEDS)).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void aTraceChangesNothing() {
-    SimOutcome silent = SimRun.run(FIRST_SEED, SimOptions.DRAWN);
-    SimOutcome traced = SimRun.run(FIRST_SEED, SimOptions.DRAWN.withTracing(true));
-    assertThat(traced.hash()).isEqualTo(silent.hash());
-    assertThat(traced.trace()).isNotEmpty();
+    assertThat(here).doesNotHaveDuplicates();
   }
 
   /** Identity hashes differ between machines and runs; no order may depend on them. */
   @Test
   void identityHashesDoNotMatter() throws IOException, InterruptedException {
-    List<String> here = Hashes.of(FIRST_SEED, SEEDS);
     assertThat(inAnotherMachine("-XX:hashCode=2")).isEqualTo(here);
     assertThat(inAnotherMachine("-XX:hashCode=0")).isEqualTo(here);
   }
@@ -51,6 +54,7 @@ class DeterminismTest {
                 "-XX:+UnlockExperimentalVMOptions",
                 option,
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Xmx512m",
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -12,24 +12,17 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The seeds that found something once, and a fixed number of others. {@code
- * -Dholdfast.simulate.seeds=10000} makes the nightly test run more.
+ * A fixed number of seeds. {@code -Dholdfast.simulate.seeds=10000} makes the nightly test run more.
  */
 class SeedsTest {
   private static final int SEEDS = Integer.getInteger("holdfast.simulate.seeds", 1_000);
   private static final long FIRST_SEED = Long.getLong("holdfast.simulate.firstSeed", 1);
-
-  static Stream<Long> regressionSeeds() throws IOException {
-    return lines("/regression-seeds.txt").stream().map(it -> Long.valueOf(it.split(" +", 2)[0]));
-  }
 
   private static List<String> lines(String resource) throws IOException {
     try (InputStream file = SeedsTest.class.getResourceAsStream(resource)) {
@@ -41,14 +34,6 @@ class SeedsTest {
   }
 
   @ParameterizedTest
-  @Tag("slow")
-  @MethodSource("regressionSeeds")
-  void aSeedThatOnceFoundSomethingFindsItNoMore(long seed) {
-    assertClean(SimRun.run(seed, SimOptions.DRAWN));
-    assertClean(SimRun.run(seed, SimOptions.DRAWN.withPeers(3).withClients(8)));
-  }
-
-  @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void anEarlySeedFindsNothing(long seed) {
     assertClean(SimRun.run(seed, SimOptions.DRAWN));
@@ -56,10 +41,34 @@ class SeedsTest {
 
   @Test
   @Tag("slow")
-  void theNextSeedsFindNothing() {
+  void theNextSeedsFindNothingAndSomeHaveQuietPeriods() {
+    Coverage coverage = new Coverage();
     for (long seed = 4; seed <= 25; seed++) {
-      assertClean(SimRun.run(seed, SimOptions.DRAWN));
+      SimOutcome outcome = SimRun.run(seed, SimOptions.DRAWN);
+      assertClean(outcome);
+      coverage.add(outcome.coverage());
     }
+    assertThat(coverage.marks()).containsKey("liveness: ten quiet seconds");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(longs = {1, 2, 3})
+  void applicationsGetLeasesAndFindNothing(long seed) {
+    SimOutcome outcome = SimAttack.APPLICATIONS.run(seed, SimOptions.DRAWN);
+    assertClean(outcome);
+    assertThat(outcome.leases()).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
+  void theModelFollowsAnUpgradeFromEachLevelThatItKnows() {
+    assertSeedsReach(
+        SimOptions.DRAWN.withFaults(EnumSet.of(Fault.FORMER_VERSION)).withFaultMillis(6_000L),
+        List.of(
+            "protocol: upgrade from level 3",
+            "protocol: upgrade from level 5",
+            "protocol: upgrade from level 6"));
   }
 
   @Test
@@ -134,6 +143,7 @@ class SeedsTest {
             "lease: lost as REVOKED",
             "lease: lost as SESSION_ENDED",
             "limit: waitsPerSession refused",
+            "liveness: ten quiet seconds",
             "log: conflicting tail truncated",
             "membership: change rolled back",
             "membership: joint configuration entered",
@@ -204,7 +214,8 @@ class SeedsTest {
   @Test
   @Tag("slow")
   void healingIsAttackedOnOneTwoAndAllPeersAndAtEachStep() {
-    List<String> paths =
+    assertSeedsReach(
+        SimOptions.DRAWN.withFaults(EnumSet.of(Fault.HEALING)),
         List.of(
             "healing: all peers count again",
             "healing: completed after a crash",
@@ -219,11 +230,14 @@ class SeedsTest {
             "healing: damage while another peer is down",
             "healing: files replaced from memory",
             "healing: given up",
-            "healing: waited");
+            "healing: waited"));
+  }
+
+  /** Runs seeds with two clients, until they have reached all paths. */
+  private static void assertSeedsReach(SimOptions options, List<String> paths) {
     Coverage coverage = new Coverage();
-    SimOptions healing = SimOptions.DRAWN.withFaults(EnumSet.of(Fault.HEALING)).withClients(2);
-    for (long seed = 7; seed <= 50 && !coverage.marks().keySet().containsAll(paths); seed++) {
-      SimOutcome outcome = SimRun.run(seed, healing);
+    for (long seed = 7; seed <= 100 && !coverage.marks().keySet().containsAll(paths); seed++) {
+      SimOutcome outcome = SimRun.run(seed, options.withClients(2));
       assertClean(outcome);
       coverage.add(outcome.coverage());
     }

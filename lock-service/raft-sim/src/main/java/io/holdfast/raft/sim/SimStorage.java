@@ -67,6 +67,11 @@ public final class SimStorage implements LogStorage {
     public void fail(boolean now) {
       failing = now;
     }
+
+    /** Whether writes neither hang nor fail. */
+    public boolean isWorking(long nowNanos) {
+      return !failing && stalledUntilNanos <= nowNanos;
+    }
   }
 
   /** Gives access to the stored data. */

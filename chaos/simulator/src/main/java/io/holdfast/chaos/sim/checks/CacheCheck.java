@@ -63,6 +63,8 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** Per lock, a cached hold that only one acquire has asked for, so its client must keep it. */
   private final Map<String, Grant> undisputed = new HashMap<>();
 
+  private long reuses;
+
   /** One acquire, and its lease. */
   public static final class Use {
     public record Terms(String lock, boolean shared, boolean cached) {
@@ -130,6 +132,10 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     this.clocks = clocks;
   }
 
+  public long reuses() {
+    return reuses;
+  }
+
   public Use asks(ClientHost host, Use.Terms terms) {
     Use use = new Use(host, terms);
     open.removeIf(it -> it.host.isDead());
@@ -194,6 +200,7 @@ public final class CacheCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     sessions.leased(lease, hold);
     if (!leased.add(grantOf(hold))) {
+      reuses++;
       checkReuse(use, hold);
     }
     if (hold.end == null) {

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.chaos.sim.cluster.ClientHost;
@@ -170,14 +169,6 @@ public final class Calm implements ClientNetwork.Tap {
 
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
-    // Some runs allow fewer pending reads than they have clients, to reach this refusal. With slow
-    // disks, keep-alives then starve without one.
-    boolean refused = reply instanceof Reply.Failed it && it.error() == ErrorCode.OVERLOADED;
-    if (plan.node().replication().pendingReadsMax() < plan.clients()
-        && (refused || plan.faults().contains(Fault.SLOW_DISK))
-        && periods.remove(exchange.client()) != null) {
-      world.coverage().exempt("progress: fewer pending reads allowed than there are clients");
-    }
     Period period = periods.get(exchange.client());
     if (period != null
         && exchange.request() instanceof Request.KeepAlive

@@ -10,6 +10,7 @@ import io.holdfast.client.Lease;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The checks that follow a cluster and its clients throughout a run. */
 public final class Checks {
@@ -32,6 +33,7 @@ public final class Checks {
   private final ProgressCheck progress;
   private final ReleaseCheck releases;
   private final WorkCheck work;
+  private final @Nullable CatchUpCheck catchUp;
   private final List<ClientHost> hosts = new ArrayList<>();
 
   /** Connects the checks to a cluster that has not started. */
@@ -69,6 +71,7 @@ public final class Checks {
             calm,
             sessions,
             it -> history.isUnwanted(it) || leases.isUnwanted(it) || cache.isUnwanted(it));
+    catchUp = plan.quiet() ? new CatchUpCheck(world, cluster) : null;
     QuorumCheck quorum = new QuorumCheck(world, cluster);
 
     cluster.listen(replicas);
@@ -106,6 +109,9 @@ public final class Checks {
     sessions.tick();
     releases.tick();
     work.tick();
+    if (catchUp != null) {
+      catchUp.tick();
+    }
     world.afterMillis(TimedEnds.TICK_MILLIS, this::tick);
   }
 

@@ -45,7 +45,6 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
   private final Map<String, Set<Attempt>> holding = new HashMap<>();
   private long nextProcess;
   private long operations;
-  private long grants;
 
   /** Grants in a session that its client had lost. They end with that session. */
   private record Abandoned(String owner, long session) {}
@@ -135,10 +134,6 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
 
   public long operations() {
     return operations;
-  }
-
-  public long grants() {
-    return grants;
   }
 
   long newProcess() {
@@ -235,7 +230,6 @@ public final class HistoryRecorder implements Ledger.Listener, ClientNetwork.Tap
     mix(attempt.process, 2);
     world.note(attempt.host.name(), () -> attempt.owner() + " got " + lease);
     if (attempt.state == Attempt.State.ASKING) {
-      grants++;
       attempt.state = Attempt.State.HELD;
       attempt.lease = lease;
       holding.computeIfAbsent(attempt.lock, none -> new LinkedHashSet<>()).add(attempt);

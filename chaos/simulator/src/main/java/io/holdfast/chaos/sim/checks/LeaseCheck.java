@@ -61,6 +61,11 @@ public final class LeaseCheck implements Ledger.Listener, ClientNetwork.Tap {
     this.clocks = clocks;
   }
 
+  /** How many grants have reached a Java client, of any workload. */
+  public long grants() {
+    return askedForNanos.size();
+  }
+
   public Claim asks(ClientHost host, Claim.Terms terms) {
     Claim claim = new Claim("t" + claims.size(), host, terms, clocks.fastestNanos());
     if (terms.holdMillis() > 0) {

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
@@ -32,11 +33,6 @@ final class LockModel {
   record Ask(Request request, String owner, List<String> names, AcquireMode mode, long index) {
     long session() {
       return request.session();
-    }
-
-    /** In a queue that both are in. A multi-lock can be overtaken. */
-    boolean mustPrecede(Ask other) {
-      return index < other.index() && names.size() == 1;
     }
 
     /** An acquire that names no waiter is a thread of its own. */
@@ -82,7 +78,7 @@ final class LockModel {
 
     /** Whether only multi-locks are in the way. */
     boolean letsOvertake(Ask wait) {
-      return queue().stream().noneMatch(it -> it.mustPrecede(wait)) && fits(wait.mode(), holds);
+      return queue().stream().noneMatch(it -> mustPrecede(it, wait)) && fits(wait.mode(), holds);
     }
 
     private boolean fits(AcquireMode mode, List<Hold> others) {
@@ -135,6 +131,9 @@ final class LockModel {
   /** All waits, oldest first. */
   final List<Ask> waits = new ArrayList<>();
 
+  /** The feature level in force. */
+  int level;
+
   private final Map<String, Lock> locks = new TreeMap<>();
 
   LockModel(List<String> names) {
@@ -157,6 +156,12 @@ final class LockModel {
 
   List<Lock> of(Ask ask) {
     return ask.names().stream().map(this::get).toList();
+  }
+
+  /** In a queue that both are in. */
+  private boolean mustPrecede(Ask ahead, Ask other) {
+    boolean canBeOvertaken = ahead.names().size() > 1 && Feature.OVERTAKING.isIn(level);
+    return ahead.index() < other.index() && !canBeOvertaken;
   }
 
   /** The holds of a session, without those that are only kept. */
@@ -238,7 +243,7 @@ final class LockModel {
     for (Ask wait : waits.stream().filter(it -> it.thread().equals(thread)).toList()) {
       for (Lock lock : of(wait)) {
         lock.queue().stream()
-            .filter(ahead -> ahead.mustPrecede(wait) && stuck.contains(ahead.thread()))
+            .filter(ahead -> mustPrecede(ahead, wait) && stuck.contains(ahead.thread()))
             .forEach(ahead -> blockers.add(ahead.thread()));
         List<Hold> lasting =
             lock.holds.stream()

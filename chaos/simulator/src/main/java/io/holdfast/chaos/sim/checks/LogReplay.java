@@ -112,6 +112,10 @@ final class LogReplay implements ProtocolModel.Choices {
     machine = after;
     result = entry.result();
     model.index = entry.index();
+    if (model.locks.level != after.level() && !model.sessions.isEmpty()) {
+      world.coverage().mark("protocol: upgrade from level " + model.locks.level);
+    }
+    model.locks.level = after.level();
     Outcome outcome = run(entry);
     model.handOver();
     model.locks.all().forEach(lock -> compare(lock, entry));

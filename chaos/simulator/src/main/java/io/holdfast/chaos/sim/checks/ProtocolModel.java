@@ -7,6 +7,7 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event.Revocation;
 import io.holdfast.api.Event.Revoked;
+import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What requests do and which responses they may get, by the rules of {@code docs/http-api.md} and
  * {@code docs/stream-protocol.md}. It is given the requests in the order of the log, and leaves out
- * cached holds and older feature levels.
+ * cached holds and feature level 0.
  */
 final class ProtocolModel {
   /** The choices that the protocol leaves to the service, as it made them in the current entry. */
@@ -94,24 +95,23 @@ final class ProtocolModel {
     if (before != null && (!session.isOld(id) || isHeld(before))) {
       return replay(session, before, request);
     }
-    if (session.isOld(id) && !SessionModel.isGenerated(id)) {
+    if (session.isOld(id)) {
       mark.accept("retry: refused as too old");
       return List.of(failed(ErrorCode.REQUEST_TOO_OLD));
     }
     Reply reply = run(session, request);
     if (!(reply instanceof Reply.Queued)) {
       handOver(); // The grants that it causes enter the window first.
-      session.remember(new Stored(request, reply, false), limits);
+      remember(request, reply, false);
     } else if (session.hasOpeningId(request)) {
       session.wanted = true;
     }
     return List.of(reply);
   }
 
-  /** A lasting grant outlives its window, unless a peer generated its id. */
+  /** A lasting grant outlives its window. */
   private boolean isHeld(Stored response) {
-    return !SessionModel.isGenerated(Objects.requireNonNull(response.request().requestId()))
-        && Responses.grants(response.reply()).stream().anyMatch(locks::isCurrent);
+    return Responses.grants(response.reply()).stream().anyMatch(locks::isCurrent);
   }
 
   private boolean isWhollyHeld(Stored response) {
@@ -280,14 +280,14 @@ final class ProtocolModel {
   void withdraw(Ask wait, boolean cancelled) {
     locks.waits.remove(wait);
     Reply busy = busy(wait.session(), locks.of(wait).get(0));
-    session(wait.session()).remember(new Stored(wait.request(), busy, cancelled), limits);
+    remember(wait.request(), busy, cancelled);
   }
 
   void overtake(Ask wait) {
     if (locks.of(wait).stream().allMatch(lock -> lock.letsOvertake(wait))) {
       locks.waits.remove(wait);
       Reply grant = locks.grant(wait, index);
-      session(wait.session()).remember(new Stored(wait.request(), grant, false), limits);
+      remember(wait.request(), grant, false);
     }
   }
 
@@ -305,7 +305,8 @@ final class ProtocolModel {
       Grant grant = hold.grant();
       session(ask.session())
           .lose(
-              new Revoked(ask.session(), grant.lock(), ask.owner(), grant.token(), index, reason));
+              new Revoked(ask.session(), grant.lock(), ask.owner(), grant.token(), index, reason),
+              retains());
     }
   }
 
@@ -360,9 +361,14 @@ final class ProtocolModel {
 
   /** Completes an entry. */
   void handOver() {
-    locks.handOver(
-        index,
-        (wait, grant) ->
-            session(wait.session()).remember(new Stored(wait.request(), grant, false), limits));
+    locks.handOver(index, (wait, grant) -> remember(wait.request(), grant, false));
+  }
+
+  private void remember(Request request, Reply reply, boolean withdrawn) {
+    session(request.session()).remember(new Stored(request, reply, withdrawn), limits, retains());
+  }
+
+  private boolean retains() {
+    return Feature.RETENTION.isIn(locks.level);
   }
 }

@@ -313,7 +313,7 @@ public final class ResponseCheck implements Ledger.Listener {
           : null;
     }
     return request instanceof Request.Resize && refusal.equals(request.op().notInForce())
-        ? "deposed leader at an older level"
+        ? "resize at a former level"
         : null;
   }
 
@@ -342,10 +342,11 @@ public final class ResponseCheck implements Ledger.Listener {
 
   private boolean wasGranted(
       long session, RequestId id, List<Grant> grants, long index, boolean ended) {
-    Stored stored = log.model.session(session).stored.get(id);
-    return stored != null
-        && Responses.grants(stored.reply()).equals(grants)
-        && Responses.indexOf(stored.reply()) == index
+    return log.model
+            .session(session)
+            .responsesTo(id)
+            .map(Stored::reply)
+            .anyMatch(it -> Responses.grants(it).equals(grants) && Responses.indexOf(it) == index)
         && !(ended && grants.stream().allMatch(locks::isCurrent));
   }
 
@@ -359,11 +360,11 @@ public final class ResponseCheck implements Ledger.Listener {
   }
 
   private static boolean hasEnded(SessionModel session, RequestId id, WaitEnd reason) {
-    Stored stored = session.stored.get(id);
+    Stream<Stored> responses = session.responsesTo(id);
     return switch (reason) {
       case SESSION_ENDED -> !session.living;
-      case CANCELLED -> stored != null && (stored.withdrawn() || session.isOld(id));
-      case TIMEOUT -> stored != null && stored.reply() instanceof Reply.Busy && !stored.withdrawn();
+      case CANCELLED -> responses.anyMatch(it -> it.withdrawn() || session.isOld(id));
+      case TIMEOUT -> responses.anyMatch(it -> it.reply() instanceof Reply.Busy && !it.withdrawn());
       case REPLACED -> false;
     };
   }

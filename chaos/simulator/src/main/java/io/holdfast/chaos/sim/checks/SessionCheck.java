@@ -66,6 +66,11 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
       return renewal.client().nanoTime() - renewal.sentAt().monotonicNanos();
     }
 
+    /** Includes the time for which the machine was suspended. */
+    private long trueAgeNanos() {
+      return renewal.client().wallNanos() - renewal.sentAt().wallNanos();
+    }
+
     /** The client must give up at 95% of the TTL. */
     private long leftNanos() {
       return ttlNanos - ttlNanos / 20 - ageNanos();
@@ -87,10 +92,15 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     this.calm = calm;
   }
 
-  /** Whether the session's last renewal is at least two thirds of its TTL old. */
+  /**
+   * Whether the session's last renewal is at least two thirds of its TTL old. The client need not
+   * notice a suspend of up to 5% of the TTL.
+   */
   boolean isAtRisk(long session) {
     Life life = lives.get(session);
-    return life != null && life.ageNanos() >= life.ttlNanos / 3 * 2;
+    return life != null
+        && Math.max(life.ageNanos(), life.trueAgeNanos() - life.ttlNanos / 20 - ROUNDING_NANOS)
+            >= life.ttlNanos / 3 * 2;
   }
 
   /** Whether the session is at risk, or ever was. */
@@ -167,14 +177,14 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     Life life = it.life;
     ClientHost host = life.renewal.client();
-    long wallAgeNanos = host.wallNanos() - life.renewal.sentAt().wallNanos();
-    if (it.lease.remaining().toNanos() > life.leftNanos()
-        || wallAgeNanos > life.ttlNanos + ROUNDING_NANOS) {
+    long remainingNanos = it.lease.remaining().toNanos();
+    if (remainingNanos > life.leftNanos()
+        || life.trueAgeNanos() + remainingNanos > life.ttlNanos + ROUNDING_NANOS) {
       world.violate(
           "lease",
           "%s trusts %s for %d ms more, but sent its last acknowledged keep-alive %d ms ago"
               .formatted(
-                  host.name(), it.lease, it.lease.remaining().toMillis(), wallAgeNanos / MILLI));
+                  host.name(), it.lease, remainingNanos / MILLI, life.trueAgeNanos() / MILLI));
     }
     Unheard unheard = life.revoked.get(it.hold);
     if (unheard != null && unheard.keepAlives >= KEEP_ALIVES_MAX) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** A session of {@link ProtocolModel}, living or ended, with every response that it ever got. */
 final class SessionModel {
@@ -31,7 +32,10 @@ final class SessionModel {
 
   final List<Event.Revoked> revocations = new ArrayList<>();
   final List<LostHold> lost = new ArrayList<>();
+
+  /** The responses of which the service has at least a trace. */
   final Map<RequestId, Stored> stored = new HashMap<>();
+
   long lostOmitted;
   boolean living = true;
   boolean closed;
@@ -49,6 +53,7 @@ final class SessionModel {
   /** When its opening or the last acknowledged renewal was sent, by the fastest clock. */
   long renewedNanos;
 
+  private final List<Stored> responses = new ArrayList<>();
   private final List<RequestId> texts = new ArrayList<>();
   private final List<RequestId> generated = new ArrayList<>();
   private final TreeSet<Long> numbers = new TreeSet<>();
@@ -74,9 +79,11 @@ final class SessionModel {
         && Objects.equals(opening.requestId(), request.requestId());
   }
 
-  void lose(Event.Revoked hold) {
+  void lose(Event.Revoked hold, boolean retains) {
     revocations.add(hold);
-    lost.add(new LostHold(hold.lock(), hold.token(), hold.reason()));
+    if (retains) {
+      lost.add(new LostHold(hold.lock(), hold.token(), hold.reason()));
+    }
     if (lost.size() > Limits.LOST_HOLDS_MAX) {
       lost.remove(0);
       lostOmitted++;
@@ -99,9 +106,18 @@ final class SessionModel {
         : stored.containsKey(id) && !texts.contains(id) && !generated.contains(id);
   }
 
-  void remember(Stored response, Tenancy limits) {
+  /** There are several if the request ran again after the service had dropped its response. */
+  Stream<Stored> responsesTo(RequestId id) {
+    return responses.stream().filter(it -> id.equals(it.request().requestId()));
+  }
+
+  /**
+   * @param retains false if a response that leaves its window leaves no trace
+   */
+  void remember(Stored response, Tenancy limits, boolean retains) {
     RequestId id = Objects.requireNonNull(response.request().requestId());
     stored.put(id, response);
+    responses.add(response);
     if (hasOpeningId(response.request())) {
       wanted = !Responses.grants(response.reply()).isEmpty();
     }
@@ -112,12 +128,19 @@ final class SessionModel {
           numbers.remove(numbers.first());
         }
       }
+      if (!retains) {
+        stored.keySet().removeIf(this::isOld);
+      }
       return;
     }
-    List<RequestId> window = isGenerated(id) ? generated : texts;
+    boolean hasOwnWindow = retains && isGenerated(id);
+    List<RequestId> window = hasOwnWindow ? generated : texts;
     window.add(id);
     if (window.size() > limits.limit(Limit.CACHED_KEYS)) {
-      window.remove(0);
+      RequestId oldest = window.remove(0);
+      if (hasOwnWindow || !retains) {
+        stored.remove(oldest);
+      }
     }
   }
 }

@@ -43,6 +43,9 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   private final Map<Long, String> accounts = new HashMap<>();
 
+  /** The nonce of the request that opened each session. */
+  private final Map<Long, String> nonces = new HashMap<>();
+
   /** For each request, the oldest state by which a leader may have decided it. */
   private final Map<String, Long> askedAtIndex = new HashMap<>();
 
@@ -62,7 +65,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   private long boundAfterIndex = Long.MAX_VALUE;
 
   /** What an account has from an entry on. */
-  private record Usage(long index, long sessions, List<Stake> stakes) {
+  private record Usage(long index, List<Ledger.Session> sessions, List<Stake> stakes) {
     private long count(Predicate<Stake> which) {
       return stakes.stream().filter(which).count();
     }
@@ -96,7 +99,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   private Usage usage(String account, long index) {
     return new Usage(
         index,
-        ledger.livingSessions().stream().filter(it -> it.account().equals(account)).count(),
+        ledger.livingSessions().stream().filter(it -> it.account().equals(account)).toList(),
         ledger.open().stream().filter(it -> it.session.account().equals(account)).toList());
   }
 
@@ -159,6 +162,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     String account = tenancy.account(client);
     accounts.put(entry.index(), account);
+    nonces.put(entry.index(), opening.nonce());
     touched.add(account);
     if (entry.index() <= boundAfterIndex) {
       world.coverage().exempt("shares: admitted before the limits were applied");
@@ -172,7 +176,8 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
       world.violate("shares", opening + " is not counted for " + account);
     }
     if (told.equals(account) && hasShares()) {
-      requireWithin(usage(account, 0).sessions(), share(Limit.SESSIONS), Limit.SESSIONS, entry);
+      requireWithin(
+          usage(account, 0).sessions().size(), share(Limit.SESSIONS), Limit.SESSIONS, entry);
     }
   }
 
@@ -184,11 +189,11 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
         ledger.open().stream()
             .filter(it -> it.session.id() == asked.session() && !it.isKept())
             .toList();
-    long waits =
-        ofSession.stream().filter(it -> !it.isHold()).map(it -> it.index).distinct().count();
     if (entry.result() instanceof CommandResult.LimitExceeded refusal) {
-      requireCause(refusal, Limit.HOLDS_PER_SESSION, ofSession.size() + asked.items().size());
-      requireCause(refusal, Limit.WAITS_PER_SESSION, waits + 1);
+      List<Stake> others =
+          ofSession.stream().filter(it -> !it.asked.id().equals(asked.id())).toList();
+      requireCause(refusal, Limit.HOLDS_PER_SESSION, others.size() + asked.items().size());
+      requireCause(refusal, Limit.WAITS_PER_SESSION, waits(others) + 1);
     }
     List<Stake> added = ofSession.stream().filter(it -> it.index == entry.index()).toList();
     if (added.isEmpty()) {
@@ -196,7 +201,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
     requireWithin(ofSession.size(), Limit.HOLDS_PER_SESSION, entry);
     if (!added.get(0).isHold()) {
-      requireWithin(waits, Limit.WAITS_PER_SESSION, entry);
+      requireWithin(waits(ofSession), Limit.WAITS_PER_SESSION, entry);
     }
     String account = added.get(0).session.account();
     if (hasShares() && !account.isEmpty() && entry.index() > boundAfterIndex) {
@@ -210,6 +215,10 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
                   ? "shares: session without an account"
                   : "shares: admitted before the limits were applied");
     }
+  }
+
+  private static long waits(List<Stake> stakes) {
+    return stakes.stream().filter(it -> !it.isHold()).map(it -> it.index).distinct().count();
   }
 
   /** A kept lock is left out: it counts for no account on a peer that restored a snapshot. */
@@ -317,9 +326,11 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     return false;
   }
 
-  private static long wouldHave(Usage usage, Request request, Limit limit) {
+  /** What an earlier attempt of the request got is no cause to refuse it. */
+  private long wouldHave(Usage usage, Request request, Limit limit) {
     if (limit == Limit.SESSIONS) {
-      return usage.sessions() + 1;
+      String nonce = identity(request);
+      return usage.sessions().stream().filter(it -> !nonce.equals(nonces.get(it.id()))).count() + 1;
     }
     String single = request.lock();
     List<LockName> locks =
@@ -327,10 +338,13 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     if (limit == Limit.LOCKS) {
       return usage.locks(it -> !locks.contains(it.lock)) + locks.size();
     }
-    boolean withHolds = limit == Limit.HOLDERS_PER_LOCK;
+    Predicate<Stake> counts =
+        it ->
+            (limit == Limit.HOLDERS_PER_LOCK || !it.isHold())
+                && !(it.session.id() == request.session()
+                    && it.asked.id().equals(request.requestId()));
     return locks.stream()
-        .mapToLong(
-            lock -> 1 + usage.count(it -> it.lock.equals(lock) && (withHolds || !it.isHold())))
+        .mapToLong(lock -> 1 + usage.count(counts.and(it -> it.lock.equals(lock))))
         .max()
         .orElse(0);
   }

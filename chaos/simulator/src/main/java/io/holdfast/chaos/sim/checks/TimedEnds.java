@@ -140,12 +140,20 @@ final class TimedEnds implements Ledger.Listener {
     if (clocks.areExact() && passedMillis > timer.millis + 2 * LATE_MILLIS) {
       world.coverage().exempt("timed-end: late while no leader that knew the start could commit");
     }
-    if (passedMillis < timer.millis) {
+    if (passedMillis < timer.millis && mayEndWithItsMaximum(stake)) {
+      world.coverage().exempt("timed-end: kept lock ended by its maximum hold, at a former level");
+    } else if (passedMillis < timer.millis) {
       world.violate(
           "timed-end",
           "%s (%s) ends early, after %d ms of %d, by %s"
               .formatted(stake, kind, passedMillis, timer.millis, entry.command()));
     }
+  }
+
+  private static boolean mayEndWithItsMaximum(Stake hold) {
+    return hold.isKept()
+        && hold.asked.holdMillis() > 0
+        && !Feature.RECORDED_TIMERS.isIn(hold.beganAtLevel);
   }
 
   /** Whether the entry may end the hold at any time. */

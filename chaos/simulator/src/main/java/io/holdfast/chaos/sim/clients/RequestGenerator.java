@@ -1,7 +1,7 @@
 package io.holdfast.chaos.sim.clients;
 
 import io.holdfast.api.AcquireMode;
-import io.holdfast.api.Limits;
+import io.holdfast.api.Feature;
 import io.holdfast.api.LockOrder;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -63,6 +63,9 @@ public final class RequestGenerator implements Ledger.Listener {
   private long names;
   private boolean flooded;
 
+  /** Whether the service may have stored a fingerprint that fits two different releases. */
+  private boolean releasesMayCollide;
+
   public RequestGenerator(
       SimWorld world, Cluster cluster, ClockBounds clocks, RandomGenerator random) {
     this.cluster = cluster;
@@ -114,11 +117,11 @@ public final class RequestGenerator implements Ledger.Listener {
     }
   }
 
-  /** The model knows the current feature level and the limits of the run, and no others. */
+  /** The model knows the limits of the run and no others, and not the first release's rules. */
   private boolean isConfigured() {
     LockStateMachine state = cluster.leader().map(ServicePeer::machine).orElse(null);
     return state != null
-        && state.level() == Limits.FEATURE_LEVEL
+        && Feature.SEPARATE_HOLDS.isIn(state.level())
         && cluster.tenancy().limits().entrySet().stream()
             .allMatch(it -> state.limits().get(it.getKey()) == it.getValue());
   }
@@ -285,7 +288,8 @@ public final class RequestGenerator implements Ledger.Listener {
       hold = any(everHeld.subList(Math.max(0, everHeld.size() - RECENT), everHeld.size()));
     }
     long session = sessionOf(hold);
-    RequestId id = id(session);
+    releasesMayCollide |= !Feature.SCRAMBLED_FINGERPRINTS.isIn(cluster.ledger().level());
+    RequestId id = releasesMayCollide ? newId(session) : id(session);
     boolean keeps = random.nextInt(hold.asked.holdMillis() > 0 ? 2 : 12) == 0;
     return new Request.Release(
         session,

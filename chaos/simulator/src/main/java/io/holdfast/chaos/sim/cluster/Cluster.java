@@ -40,6 +40,9 @@ public final class Cluster {
 
   private static final long FEW_LOCKS = 10;
 
+  /** The feature levels of the releases. */
+  private static final List<Integer> FORMER_LEVELS = List.of(0, 3, 5, 6);
+
   private final SimWorld world;
   private final Plan plan;
   private final PeerNetwork network;
@@ -52,6 +55,7 @@ public final class Cluster {
   private final List<ServicePeer> peers = new ArrayList<>();
   private boolean healing;
   private final boolean forgetful;
+  private final int formerLevel;
   private int lastIdentity;
 
   /**
@@ -82,14 +86,18 @@ public final class Cluster {
             far ? 10_000_000 : 100_000,
             far ? farNanos : 1_500_000,
             plan.conditions().encoded());
+    formerLevel =
+        FORMER_LEVELS.get(world.random().of("former-level", 0).nextInt(FORMER_LEVELS.size()));
     List<Member> members = members(plan.peers());
     Configuration founding = Configuration.ofVoters(members);
     invariants.founded(founding);
     for (Member member : members) {
       ServicePeer founder = addPeer(member, founding);
       if (plan.faults().contains(Fault.FORMER_VERSION)) {
-        install(founder, 0);
-        founder.foundByFormerProgram();
+        install(founder, formerLevel);
+        if (formerLevel == 0) {
+          founder.foundByFormerProgram();
+        }
       }
     }
   }
@@ -119,6 +127,11 @@ public final class Cluster {
   /** Changes the list of peers that a peer finds in its configuration when it starts. */
   public void configure(ServicePeer peer, Configuration listed) {
     peer.configure(settings(peer.member(), listed).withFeatureLevel(peer.featureLevel()));
+  }
+
+  /** The feature level of the release that the founders run under {@code former-version}. */
+  public int formerLevel() {
+    return formerLevel;
   }
 
   /** Changes which version of the program a peer finds when it starts. */

@@ -3,6 +3,8 @@ package io.holdfast.chaos.sim.cluster;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.holdfast.raft.Entry;
+import io.holdfast.raft.EntryId;
+import io.holdfast.raft.HardState;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.SnapshotDescriptor;
 import io.holdfast.raft.SnapshotId;
@@ -518,13 +520,37 @@ public final class VolumeDisk implements DiskBackend {
   private void startOnDamaged(SimulatedDisk copy, String damage) {
     StorageCore opened = new StorageCore(copy, new StorageIdentity(CLUSTER, peer), limits);
     try {
-      String problem = compare(opened, opened.recover(), true);
+      LogStorage.Recovered found = opened.recover();
+      String problem = compare(opened, found, true);
+      if (problem == null) {
+        problem = commitAndRestart(opened, copy, found);
+      }
       if (problem != null) {
         world.violate("storage", peer + " starts although " + damage + ": " + problem);
       }
       world.coverage().mark("disk: damage that loses nothing");
     } catch (StorageException refused) {
       world.coverage().mark("disk: damaged copy refused");
+    }
+  }
+
+  /** What a recovery leaves on the disk must take a commit, and pass the next recovery. */
+  private @Nullable String commitAndRestart(
+      StorageCore opened, SimulatedDisk copy, LogStorage.Recovered found) {
+    DiskImage expected = new DiskImage();
+    expected.replace(found);
+    EntryId id = new EntryId(found.hardState().currentTerm() + 1, expected.lastIndex() + 1);
+    HardState next = new HardState(id.term(), null, found.hardState().store());
+    LogStorage.Batch batch = new LogStorage.Batch(0, next, null, 0, List.of(Entry.noOp(id)));
+    expected.apply(batch);
+    try {
+      opened.commit(List.of(batch));
+      StorageIdentity identity = new StorageIdentity(CLUSTER, peer);
+      String problem =
+          difference(expected, new StorageCore(copy.afterKill(), identity, limits).recover());
+      return problem == null ? null : "after a commit and a restart, " + problem;
+    } catch (StorageException failed) {
+      return "a commit or the restart after it fails: " + failed.getMessage();
     }
   }
 }

@@ -231,20 +231,36 @@ final class OperatorMistakes {
     cluster.later(NOTICED_NANOS + lastsNanos, () -> cluster.discardForeignBackup(victim));
   }
 
-  /** One peer is upgraded, or taken back as long as that is promised to work. */
+  /**
+   * One peer is upgraded, or taken back as long as that is promised to work. Half of the time the
+   * operator goes on to the next peer of the earlier release.
+   */
   void changeVersion(ServicePeer peer, Random choices, long lastsNanos) {
-    boolean isFormer = peer.featureLevel() == 0;
+    if (choices.nextBoolean()) {
+      cluster.later(
+          lastsNanos / 2,
+          () ->
+              cluster.peers().stream()
+                  .filter(this::isFormer)
+                  .findFirst()
+                  .ifPresent(next -> changeVersion(next, choices, lastsNanos)));
+    }
+    boolean isFormer = isFormer(peer);
     Set<PeerId> members = cluster.configuration().members().keySet();
     boolean anotherHoldsTheLevelDown =
         cluster.peers().stream()
-            .anyMatch(it -> it != peer && it.featureLevel() == 0 && members.contains(it.id()));
+            .anyMatch(it -> it != peer && isFormer(it) && members.contains(it.id()));
     if (!isFormer && !(anotherHoldsTheLevelDown && members.contains(peer.id()))) {
       return;
     }
     world.coverage().mark(isFormer ? "operator: upgraded peer" : "operator: peer taken back");
     cluster.crash(peer);
-    cluster.install(peer, isFormer ? RaftNodeSettings.FEATURE_LEVEL : 0);
+    cluster.install(peer, isFormer ? RaftNodeSettings.FEATURE_LEVEL : cluster.formerLevel());
     cluster.later(choices.nextBoolean() ? 0 : lastsNanos, () -> cluster.restart(peer));
+  }
+
+  private boolean isFormer(ServicePeer peer) {
+    return peer.featureLevel() < RaftNodeSettings.FEATURE_LEVEL;
   }
 
   /** Some peers start with a shorter list, and are cut off from the others. */

@@ -40,7 +40,8 @@ public final class Schedule {
     RandomGenerator random = draws.of("stretch", 0);
     List<Action> actions = new ArrayList<>();
     long calmMillis = plan.isLong() && random.nextBoolean() ? CALM_MILLIS : 0;
-    for (Action action : unstretched(draws, plan)) {
+    List<Action> drawn = unstretched(draws, plan);
+    for (Action action : plan.quiet() ? spaced(random, plan, drawn) : drawn) {
       long atMillis = action.atMillis() * plan.stretch();
       if (atMillis > 0 && atMillis < calmMillis) {
         continue;
@@ -55,6 +56,18 @@ public final class Schedule {
               action.draw()));
     }
     return actions;
+  }
+
+  /** Picks as many of the actions as a quiet run has time for. */
+  private static List<Action> spaced(RandomGenerator random, Plan plan, List<Action> drawn) {
+    List<Action> picked = new ArrayList<>();
+    for (long at = Plan.QUIET_START_MILLIS;
+        at < plan.faultMillis() && !drawn.isEmpty();
+        at += Plan.QUIET_FAULT_MILLIS) {
+      Action any = drawn.remove(random.nextInt(drawn.size()));
+      picked.add(new Action(picked.size(), any.fault(), at, any.lastsMillis(), any.draw()));
+    }
+    return picked;
   }
 
   private static long millis(Plan plan) {
@@ -74,6 +87,7 @@ public final class Schedule {
             Fault.TIGHT_DISK));
     kinds.remove(Fault.MEMBERSHIP);
     kinds.remove(Fault.HEALING);
+    kinds.remove(Fault.FORMER_VERSION);
     kinds.removeAll(LongFaults.KINDS);
     kinds.removeAll(Fault.OF_HOLDS);
     kinds.removeAll(Fault.ONCE);
@@ -111,6 +125,7 @@ public final class Schedule {
             Fault.CLIENT_SUSPEND,
             Fault.MOVE,
             Fault.HEALING,
+            Fault.FORMER_VERSION,
             Fault.LONG_LIFE,
             Fault.CREDENTIALS,
             Fault.BAD_LINK)) {

@@ -66,7 +66,7 @@ public enum Fault {
   TWO_PROCESSES,
   /** A backup is restored on one peer, while the others go on. */
   RESTORED_BACKUP,
-  /** The cluster was founded by the former version, and peers are upgraded and taken back. */
+  /** The cluster was founded by an earlier release, and peers are upgraded and taken back. */
   FORMER_VERSION,
   /** Disks often have no room for a snapshot, until the faults end. */
   TIGHT_DISK,
@@ -140,6 +140,10 @@ public enum Fault {
   /** What would cost too much, or hide the timers, in a run of minutes. */
   static final Set<Fault> NOT_IN_LONG_LIVES =
       EnumSet.of(FULL_DISK, LONG_OUTAGE, LARGE_STATE, RESTORE, CORNER_CASES, FULL_SEGMENT);
+
+  /** Faults that would add to the one or two of a quiet run, or last through its quiet periods. */
+  static final Set<Fault> NOT_IN_QUIET_RUNS =
+      EnumSet.of(LOSS, REORDER, SLOW_DISK, TIGHT_DISK, BOOTSTRAP, FOUND);
 
   /** Faults that operators cause. They are drawn separately, because each is rare. */
   static final Set<Fault> OF_OPERATORS =

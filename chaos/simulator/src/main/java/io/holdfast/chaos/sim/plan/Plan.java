@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
  * and only some kinds of faults).
  *
  * @param peers founders of the cluster
+ * @param quiet whether the run has only one or two faults, each followed by a quiet period
  * @param clockMillionths the most by which a clock runs wrong
  * @param volume whether the peers store on the real storage over a simulated volume
  */
@@ -25,6 +26,7 @@ public record Plan(
     long faultMillis,
     Set<Fault> faults,
     long gapMillisMean,
+    boolean quiet,
     Node node,
     Clients client,
     PeerNetwork.Conditions conditions,
@@ -61,6 +63,18 @@ public record Plan(
   private static final int LONG_LIFE_STRETCH = 20;
 
   private static final long LONG_LIFE_MILLIS_MIN = 180_000;
+
+  /** A quiet run gives each fault this time: up to 4 s for itself, and 10 s without another. */
+  public static final long QUIET_FAULT_MILLIS = 14_000;
+
+  /** The time before the first fault of a quiet run. */
+  public static final long QUIET_START_MILLIS = 1_500;
+
+  /** The share of quiet runs among those that have no special shape already. */
+  private static final double QUIET_SHARE = 0.25;
+
+  /** Undisturbed clients that rest less make a run several times as costly. */
+  private static final long QUIET_THINK_MILLIS = 1_500;
 
   /** Whether the run lasts minutes, so that the long timers of the product expire. */
   public boolean isLong() {
@@ -112,7 +126,10 @@ public record Plan(
   public record Clients(
       long ttlMillis, long requestTimeoutMillis, long thinkMillisMax, int locks) {}
 
-  public static Plan draw(SeededRandom draws, SimOptions options) {
+  /**
+   * @param ownClients false if an external workload replaces the simulator's clients
+   */
+  public static Plan draw(SeededRandom draws, SimOptions options, boolean ownClients) {
     RandomGenerator random = draws.of("plan", 0);
     double size = random.nextDouble();
     int peers = size < 0.06 ? 1 : size < 0.82 ? 3 : 5;
@@ -158,6 +175,13 @@ public record Plan(
       faults.addAll(options.faults());
     }
     faultMillis = Math.max(faultMillis, millisNeeded(faults));
+    RandomGenerator pace = draws.of("quiet", 0);
+    boolean quiet =
+        ownClients && mayBeQuiet(options, faults) && SeededRandom.chance(pace, QUIET_SHARE);
+    if (quiet) {
+      faults.removeAll(Fault.NOT_IN_QUIET_RUNS);
+      faultMillis = QUIET_START_MILLIS + QUIET_FAULT_MILLIS * SeededRandom.oneOf(pace, 1, 1, 2);
+    }
     Timing timing =
         switch (random.nextInt(4)) {
           case 0 -> new Timing(20, 100, 200, 1_000, 10, 0);
@@ -169,12 +193,15 @@ public record Plan(
     if (faults.contains(Fault.LARGE_STATE)) {
       snapshots = LARGE_SNAPSHOTS;
     }
-    Node node = new Node(timing, snapshots, replication(random), limits(random));
+    // Under the smallest limits, a member need not catch up while clients work.
+    ReplicationLimits replication =
+        quiet ? ReplicationLimits.DEFAULT : replication(random, ownClients);
+    Node node = new Node(timing, snapshots, replication, limits(random));
     Clients client =
         new Clients(
             SeededRandom.oneOf(random, 1_000L, 2_000L, 3_000L),
             SeededRandom.oneOf(random, 2_000L, 4_000L, 8_000L),
-            SeededRandom.oneOf(random, 100L, 300L, 600L),
+            quiet ? QUIET_THINK_MILLIS : SeededRandom.oneOf(random, 100L, 300L, 600L),
             1 + random.nextInt(3));
     if (faults.contains(Fault.LONG_LIFE)) {
       RandomGenerator life = draws.of("long-life", 0);
@@ -191,6 +218,7 @@ public record Plan(
         options.faultMillis() == null ? faultMillis : options.faultMillis(),
         Collections.unmodifiableSet(faults),
         gap,
+        quiet,
         node,
         client,
         conditions(random, faults),
@@ -218,6 +246,7 @@ public record Plan(
         SUCCESSOR_FAULT_MILLIS,
         Collections.unmodifiableSet(kept),
         gapMillisMean,
+        false,
         node,
         client,
         conditions,
@@ -225,6 +254,13 @@ public record Plan(
         syncNanosMax,
         clockMillionths,
         volume);
+  }
+
+  private static boolean mayBeQuiet(SimOptions options, Set<Fault> faults) {
+    return options.faults() == null
+        && options.faultMillis() == null
+        && !faults.contains(Fault.LONG_LIFE)
+        && Collections.disjoint(faults, Fault.NOT_IN_LONG_LIVES);
   }
 
   /** For how long a run with these kinds of faults must have faults at least. */
@@ -291,16 +327,17 @@ public record Plan(
         between, 1 << 20, SeededRandom.oneOf(random, 0L, 5L, 50L), 1 << 10, 1 + random.nextInt(4));
   }
 
-  private static ReplicationLimits replication(RandomGenerator random) {
+  /** Appends of 200 bytes commit too slowly for the deadlines of an external workload. */
+  private static ReplicationLimits replication(RandomGenerator random, boolean ownClients) {
     if (SeededRandom.chance(random, 0.6)) {
       return ReplicationLimits.DEFAULT;
     }
     return new ReplicationLimits(
-        SeededRandom.oneOf(random, 200, 1_000, 10_000),
+        SeededRandom.oneOf(random, ownClients ? 200 : 1_000, 1_000, 10_000),
         SeededRandom.oneOf(random, 1, 2, 8),
         SeededRandom.oneOf(random, 1_000L, 20_000L),
         SeededRandom.oneOf(random, 4_000L, 1L << 20),
-        SeededRandom.oneOf(random, 2, 100),
+        SeededRandom.oneOf(random, 100, ReplicationLimits.DEFAULT.pendingReadsMax()),
         SeededRandom.oneOf(random, 1_000L, 100_000L));
   }
 
