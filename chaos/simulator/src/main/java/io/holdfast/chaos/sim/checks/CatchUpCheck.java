@@ -9,7 +9,8 @@ import java.util.Set;
 
 /**
  * Nothing stays stuck until the next disturbance: once all members have been running and connected
- * for ten seconds, each has applied an entry that was committed in the last five.
+ * for ten seconds, each has applied what was committed after five, and more unless a leader was
+ * idle then.
  */
 final class CatchUpCheck {
   private static final long QUIET_NANOS = 10_000_000_000L;
@@ -19,7 +20,7 @@ final class CatchUpCheck {
   private Set<PeerId> members = Set.of();
   private int lives;
   private long quietSinceNanos;
-  private long committedHalfway;
+  private long dueIndex;
 
   CatchUpCheck(SimWorld world, Cluster cluster) {
     this.world = world;
@@ -37,7 +38,10 @@ final class CatchUpCheck {
     }
     long quietNanos = world.now() - quietSinceNanos;
     if (quietNanos < QUIET_NANOS / 2) {
-      committedHalfway = cluster.invariants().committed();
+      long committed = cluster.invariants().committed();
+      boolean isIdle =
+          cluster.leader().filter(it -> it.core().lastEntry().index() == committed).isPresent();
+      dueIndex = isIdle ? committed : committed + 1;
     } else if (quietNanos >= QUIET_NANOS && !cluster.isHealing()) {
       world.coverage().mark("liveness: ten quiet seconds");
       peers.forEach(this::check);
@@ -63,11 +67,11 @@ final class CatchUpCheck {
 
   private void check(ServicePeer peer) {
     long applied = peer.core().appliedIndex();
-    if (applied <= committedHalfway) {
+    if (applied < dueIndex) {
       world.violate(
           "liveness",
-          "after 10 s without a fault, %s has applied %d entries; %d were committed 5 s ago"
-              .formatted(peer.id(), applied, committedHalfway));
+          "after 10 s without a fault, %s has applied %d entries; entry %d was due 5 s ago"
+              .formatted(peer.id(), applied, dueIndex));
     }
   }
 }

@@ -48,6 +48,9 @@ final class TimedEnds implements Ledger.Listener {
   private final ClockBounds clocks;
   private final Map<Stake, Timer> timers = new LinkedHashMap<>();
 
+  /** The maxima of holds that began at a level at which a maximum also ends the kept lock. */
+  private final Map<Stake, Timer> formerMaxima = new HashMap<>();
+
   /** By the fastest clock, a time at which each process had not started. */
   private final Map<Life, Long> notStartedNanos = new HashMap<>();
 
@@ -100,6 +103,9 @@ final class TimedEnds implements Ledger.Listener {
   public void began(Stake stake, Entry entry) {
     if (stake.isHold() && stake.asked.holdMillis() > 0) {
       start(stake, entry, stake.asked.holdMillis() + stake.session.ttlMillis());
+      if (!Feature.RECORDED_TIMERS.isIn(ledger.level())) {
+        formerMaxima.put(stake, timers.get(stake));
+      }
     } else if (!stake.isHold() && stake.asked.waitMillis() > 0) {
       start(stake, entry, stake.asked.waitMillis());
     } else if (!stake.isHold() && stake.asked.waitMillis() == 0) {
@@ -119,6 +125,7 @@ final class TimedEnds implements Ledger.Listener {
   @Override
   public void ended(Stake stake, Entry entry) {
     Timer timer = timers.remove(stake);
+    Timer maximum = formerMaxima.remove(stake);
     if (stake.isHold() ? isAskedFor(stake, entry) : !isTimeout(entry, stake)) {
       return;
     }
@@ -136,11 +143,11 @@ final class TimedEnds implements Ledger.Listener {
         && clocks.fastestNanos() - leaderNotStartedNanos < timer.millis * MILLI) {
       world.coverage().mark("timer: recorded time sets a deadline");
     }
-    long passedMillis = (clocks.fastestNanos() - timer.beganNanos + MILLI / 2) / MILLI;
+    long passedMillis = passedMillis(timer);
     if (clocks.areExact() && passedMillis > timer.millis + 2 * LATE_MILLIS) {
       world.coverage().exempt("timed-end: late while no leader that knew the start could commit");
     }
-    if (passedMillis < timer.millis && mayEndWithItsMaximum(stake)) {
+    if (passedMillis < timer.millis && maximum != null && passedMillis(maximum) >= maximum.millis) {
       world.coverage().exempt("timed-end: kept lock ended by its maximum hold, at a former level");
     } else if (passedMillis < timer.millis) {
       world.violate(
@@ -150,10 +157,8 @@ final class TimedEnds implements Ledger.Listener {
     }
   }
 
-  private static boolean mayEndWithItsMaximum(Stake hold) {
-    return hold.isKept()
-        && hold.asked.holdMillis() > 0
-        && !Feature.RECORDED_TIMERS.isIn(hold.beganAtLevel);
+  private long passedMillis(Timer timer) {
+    return (clocks.fastestNanos() - timer.beganNanos + MILLI / 2) / MILLI;
   }
 
   /** Whether the entry may end the hold at any time. */

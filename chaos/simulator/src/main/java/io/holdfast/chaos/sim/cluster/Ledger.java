@@ -120,7 +120,6 @@ public final class Ledger implements ServicePeer.Listener {
     public boolean cached;
 
     public long beganNanos;
-    public int beganAtLevel;
     public @Nullable Entry end;
     public long endedNanos;
     public int endedAtLevel;
@@ -371,7 +370,6 @@ public final class Ledger implements ServicePeer.Listener {
     Stake stake = new Stake(lock, asked.orElseThrow(), mode, session, entry.index(), holder);
     stake.cached = holder != null && holder.cached();
     stake.beganNanos = world.now();
-    stake.beganAtLevel = level;
     open.add(stake);
     if (stake.isHold()) {
       holds.put(new HoldId(lock.value(), stake.token), stake);
