@@ -223,7 +223,8 @@ public final class VolumeDisk implements DiskBackend {
     if (check != null) {
       check.setsAside();
     }
-    Optional<String> before = fillsSegment ? newestSegment() : Optional.empty();
+    // A healing commit moves the old segments away.
+    Optional<String> before = fillsSegment && check == null ? newestSegment() : Optional.empty();
     int fsyncs = volume.count(SimulatedDisk.Operation.FORCE);
     core().commit(fillers.pad(group, image));
     if (volume.count(SimulatedDisk.Operation.FORCE) == fsyncs + 1
