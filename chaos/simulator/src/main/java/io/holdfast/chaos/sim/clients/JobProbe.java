@@ -45,6 +45,8 @@ final class JobProbe implements Ledger.Listener {
           .anyHold(random)
           .filter(hold -> Feature.SEPARATE_HOLDS.isIn(cluster.ledger().level()))
           .filter(hold -> sessions.isOfClient(hold.session.id()))
+          // A job stops when the faults end. Its hold would use up a survivor's share for good.
+          .filter(hold -> !Survivors.owns(hold))
           .ifPresentOrElse(hold -> work(hold.session), this::start);
     }
   }

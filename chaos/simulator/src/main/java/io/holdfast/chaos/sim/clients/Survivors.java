@@ -54,6 +54,11 @@ public final class Survivors {
     this.world = world;
   }
 
+  /** Whether the hold is in the session of a survivor, which outlasts the liveness phase. */
+  static boolean owns(Ledger.Stake hold) {
+    return hold.lock.value().startsWith(PREFIX);
+  }
+
   /** This cluster has the addresses from now on. The clients start with the first one. */
   public void meet(Cluster cluster) {
     for (int i = 0; i < LOCKS; i++) {
