@@ -43,6 +43,11 @@
           <artifactId>holdfast-fixtures</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>org.jetbrains.lincheck</groupId>
+          <artifactId>lincheck</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -169,6 +169,11 @@
           <artifactId>holdfast-admin</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>org.jetbrains.lincheck</groupId>
+          <artifactId>lincheck</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
     <profile>
