@@ -10,6 +10,7 @@ import io.holdfast.server.config.LogLevel;
 import io.holdfast.server.config.OwnAddress;
 import io.holdfast.server.gateway.AuditLog;
 import io.holdfast.server.log.Logging;
+import io.holdfast.server.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,8 @@ import picocli.CommandLine.Option;
       "  holdfast server --config peer-1.properties --set log.format=json"
     })
 final class ServerCommand implements Callable<Integer> {
+  private static final long READY_POLL_MILLIS = 50;
+
   @Option(
       names = "--config",
       paramLabel = "FILE",
@@ -55,8 +58,8 @@ final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--join",
       description = {
-        "Join an existing cluster (cluster.join=true). The data directory must be"
-            + " empty, and cluster.peers must list the members and this peer. Then run"
+        "Join an existing cluster (cluster.join=true). A new peer starts with an"
+            + " empty data directory, and cluster.peers must list the members and this peer. Then run"
             + " 'holdfast member add'."
       })
   private boolean join;
@@ -121,8 +124,25 @@ final class ServerCommand implements Callable<Integer> {
       watch.start();
     }
     ServiceManager.ready(server);
+    warmUpWhenReady(server);
     System.err.println("holdfast: " + server.failure().get());
     return ExitCodes.REFUSED;
+  }
+
+  /** Not earlier, because the warm-up would compete with the start for the CPU. */
+  private static void warmUpWhenReady(HoldfastServer server) throws InterruptedException {
+    while (!server.state().ready()) {
+      if (server.failure().isDone()) {
+        return;
+      }
+      Thread.sleep(READY_POLL_MILLIS);
+    }
+    try {
+      WarmUp.run();
+    } catch (RuntimeException e) {
+      LoggerFactory.getLogger("io.holdfast.server")
+          .warn("the warm-up failed, which only makes this peer slower at first", e);
+    }
   }
 
   /**
