@@ -52,7 +52,10 @@ jobs:
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
           MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
-        run: mvn -B -ntp -T 1 -Prelease,central deploy -DskipTests
+        run: |
+          source .ci/tools
+          use_release_maven
+          mvn -B -ntp -T 1 -Prelease,central deploy -DskipTests
       - name: Keep the lists of parts
         continue-on-error: true
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
