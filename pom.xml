@@ -73,6 +73,9 @@
     <!-- Most test JVMs end before C2 pays for its compilations. Modules whose tests compute for long clear this. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
 
+    <!-- For modules that have only tests. -->
+    <skipEmptyJars>true</skipEmptyJars>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -940,6 +943,10 @@
     <!-- With it, 'mvn deploy' uploads to Maven Central. -->
     <profile>
       <id>central</id>
+      <properties>
+        <!-- The plugin fails on a module without a jar, even if it does not publish that module. -->
+        <skipEmptyJars>false</skipEmptyJars>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -85,7 +85,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
+          <skipIfEmpty>${skipEmptyJars}</skipIfEmpty>
         </configuration>
       </plugin>
     </plugins>
