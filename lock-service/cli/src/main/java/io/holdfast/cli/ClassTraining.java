@@ -10,6 +10,7 @@ import io.holdfast.server.config.LogFormat;
 import io.holdfast.server.config.LogLevel;
 import io.holdfast.server.log.Logging;
 import io.holdfast.server.storage.DurableFile;
+import io.holdfast.server.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ final class ClassTraining {
   private static void train() throws Exception {
     PeerJvm.configure();
     Logging.configure(LogFormat.TEXT, LogLevel.INFO, "classes");
+    WarmUp.run(); // A peer runs it in the background, where it might not finish before the exit.
     Path directory = Files.createTempDirectory("holdfast-classes");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory), "delete"));
     ClusterPlan plan =

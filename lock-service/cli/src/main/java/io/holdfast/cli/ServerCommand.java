@@ -137,12 +137,7 @@ final class ServerCommand implements Callable<Integer> {
       }
       Thread.sleep(READY_POLL_MILLIS);
     }
-    try {
-      WarmUp.run();
-    } catch (RuntimeException e) {
-      LoggerFactory.getLogger("io.holdfast.server")
-          .warn("the warm-up failed, which only makes this peer slower at first", e);
-    }
+    WarmUp.startOnce();
   }
 
   /**

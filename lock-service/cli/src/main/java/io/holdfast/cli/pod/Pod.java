@@ -8,6 +8,7 @@ import io.holdfast.cli.http.Problem;
 import io.holdfast.server.HoldfastServer;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigException;
+import io.holdfast.server.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,6 +120,9 @@ public final class Pod {
       }
       if (peer.failure().isDone()) {
         return Optional.of(peer.failure().join());
+      }
+      if (peer.state().ready()) {
+        WarmUp.startOnce();
       }
       settled = look(as, peer);
     }

@@ -12,7 +12,9 @@ import io.holdfast.api.ServerMessage;
 import io.holdfast.service.ClientChannel;
 import io.holdfast.service.PeerService;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves requests and replaces leaders in a private cluster in memory, so that the JVM has linked
@@ -32,11 +34,30 @@ public final class WarmUp {
   private static final long TTL_MILLIS = 60_000;
   private static final long WAIT_MILLIS = 1_000;
 
+  private static final AtomicBoolean STARTED = new AtomicBoolean();
+
   private final MemoryCluster cluster = new MemoryCluster();
   private long requests;
   private long token;
 
   private WarmUp() {}
+
+  /**
+   * Starts the warm-up, unless this JVM has done so before. It has its own thread, so that it can
+   * neither delay the caller nor end it with an error.
+   */
+  public static void startOnce() {
+    if (STARTED.getAndSet(true)) {
+      return;
+    }
+    Thread thread = new Thread(WarmUp::run, NAME);
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(
+        (ended, cause) ->
+            LoggerFactory.getLogger("io.holdfast.server")
+                .warn("the warm-up failed, which only makes this peer slower at first", cause));
+    thread.start();
+  }
 
   /**
    * Runs on the caller's thread, for about half a second in a new JVM.
