@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code bin/holdfast} gives Java. */
@@ -80,6 +81,30 @@ class LauncherTest {
       assertThat(Files.getPosixFilePermissions(home.resolve(file)))
           .contains(PosixFilePermission.OTHERS_READ);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, true", "9, 2, false", "0, 1, true"})
+  void theClassArchiveGetsASecondAttemptAfterACrash(int crashes, int attempts, boolean archived)
+      throws IOException {
+    Files.writeString(
+        home.resolve("runtime/bin/java"),
+        """
+        #!/bin/sh
+        case $* in *ClassTraining) echo >>"$0.attempts" ;; *) exit ;; esac
+        for o; do
+          case $o in -XX:ArchiveClassesAtExit=*) archive=${o#*=} ;; -XX:ErrorFile=*) log=${o#*=} ;; esac
+        done
+        [ $(wc -l <"$0.attempts") -gt %d ] || { : >"$log"; exit 134; }
+        : >"$archive"
+        """
+            .formatted(crashes));
+
+    Process launcher = new ProcessBuilder("sh", home + "/bin/holdfast", "--version").start();
+
+    assertThat(launcher.onExit().join().exitValue()).isZero();
+    assertThat(Files.readAllLines(home.resolve("runtime/bin/java.attempts"))).hasSize(attempts);
+    assertThat(Files.exists(home.resolve("classes.jsa"))).isEqualTo(archived);
   }
 
   @Test
