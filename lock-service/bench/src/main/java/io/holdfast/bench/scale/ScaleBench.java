@@ -5,7 +5,7 @@ import java.nio.file.Paths;
 
 /**
  * Measures a cluster of three peer processes on this machine with many sessions or many locks. A
- * program, not a test; docs/performance.md has the command and figures.
+ * program, not a test; docs/performance.md has the commands.
  *
  * <p>Arguments: {@code sessions DIRECTORY [SESSIONS [CONNECTIONS]]} or {@code locks DIRECTORY
  * [LOCKS [SESSIONS]]}. The directory takes the peers' data and must not exist; leave it on the disk
