@@ -17,18 +17,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves requests and replaces leaders in a private cluster in memory, so that the JVM has linked
- * and compiled that code before the real peer needs it. Otherwise a follower runs it for the first
- * time in a failover, while all clients wait, and a lightly loaded peer interprets it for long.
+ * Serves requests and replaces leaders in a private cluster in memory, so that the JVM has loaded
+ * and linked that code before the real peer needs it. Otherwise a follower runs it for the first
+ * time in a failover, while all clients wait.
  *
  * <p>The gateway, the transport and the storage stay cold: running them would take sockets and
  * files, and would show in the peer's metrics and logs.
  */
 public final class WarmUp {
-  static final int FAILOVERS = 4;
+  static final int FAILOVERS = 2;
 
-  /** Per connection. In total, a request's methods run often enough for the first compiler. */
-  static final int PAIRS = 16;
+  /**
+   * Per connection. Most of the gain comes from the first execution. More would occupy the JIT,
+   * which delays the first clients of a new cluster.
+   */
+  static final int PAIRS = 2;
 
   private static final String NAME = "warm-up";
   private static final long TTL_MILLIS = 60_000;
@@ -60,7 +63,7 @@ public final class WarmUp {
   }
 
   /**
-   * Runs on the caller's thread, for about half a second in a new JVM.
+   * Runs on the caller's thread, for a fraction of a second.
    *
    * @return the last token that the private cluster granted
    * @throws IllegalStateException if that cluster does not respond as a cluster must
