@@ -4,6 +4,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
@@ -16,6 +17,7 @@ import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.Limit;
 import io.holdfast.locks.LockName;
+import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts what each account and session has, and checks that shares and limits are neither exceeded
@@ -56,6 +59,12 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
    * Openings sent to a peer that has not applied the feature level at which it forwards addresses.
    */
   private final Set<String> withoutAddress = new HashSet<>();
+
+  /**
+   * Holds whose grant was evicted below {@link Feature#RETENTION}. Their text id runs again as a
+   * new request, also after an upgrade. {@link ProtocolModel} checks when a response is evicted.
+   */
+  private final Set<Stake> forgotten = new HashSet<>();
 
   private final List<String> touched = new ArrayList<>();
   private boolean configured;
@@ -155,6 +164,27 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     touched.clear();
   }
 
+  @Override
+  public void reached(Entry entry, LockStateMachine state) {
+    if (Feature.RETENTION.isIn(state.level())) {
+      return;
+    }
+    for (Stake stake : ledger.open()) {
+      if (stake.isHold()
+          && stake.asked.id() instanceof RequestId.Key
+          && state.answer(stake.session.id(), stake.asked.id()).isEmpty()) {
+        forgotten.add(stake);
+      }
+    }
+  }
+
+  /** Whether the service must recognise a request as the one that got this hold or wait. */
+  private boolean isOwn(Stake stake, long session, @Nullable RequestId id) {
+    return stake.session.id() == session
+        && stake.asked.id().equals(id)
+        && !forgotten.contains(stake);
+  }
+
   private void checkOpening(Command.OpenSession opening, Entry entry) {
     int client = ClientHost.numberOf(opening.metadata());
     if (client < 0) {
@@ -191,7 +221,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
             .toList();
     if (entry.result() instanceof CommandResult.LimitExceeded refusal) {
       List<Stake> others =
-          ofSession.stream().filter(it -> !it.asked.id().equals(asked.id())).toList();
+          ofSession.stream().filter(it -> !isOwn(it, asked.session(), asked.id())).toList();
       requireCause(refusal, Limit.HOLDS_PER_SESSION, others.size() + asked.items().size());
       requireCause(refusal, Limit.WAITS_PER_SESSION, waits(others) + 1);
     }
@@ -341,8 +371,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     Predicate<Stake> counts =
         it ->
             (limit == Limit.HOLDERS_PER_LOCK || !it.isHold())
-                && !(it.session.id() == request.session()
-                    && it.asked.id().equals(request.requestId()));
+                && !isOwn(it, request.session(), request.requestId());
     return locks.stream()
         .mapToLong(lock -> 1 + usage.count(counts.and(it -> it.lock.equals(lock))))
         .max()
