@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.RequestId;
 import io.holdfast.chaos.sim.cluster.ClientHost;
@@ -8,9 +9,12 @@ import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Entry;
 import io.holdfast.chaos.sim.cluster.Ledger.Stake;
 import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * No hold or wait of a {@linkplain Calm steady} client outlives the application's interest in it,
@@ -36,6 +40,9 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   /** By session, when the latest attempt of each unanswered request was sent. */
   private final Map<Long, Map<RequestId, Long>> unanswered = new HashMap<>();
 
+  /** By session, when those latest attempts were sent whose outcome the peer did not learn. */
+  private final Map<Long, List<Long>> timedOut = new HashMap<>();
+
   ReleaseCheck(
       SimWorld world,
       Ledger ledger,
@@ -60,8 +67,12 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   @Override
   public void answered(ClientNetwork.Exchange exchange, Reply reply) {
-    unanswered(exchange.request().session())
-        .remove(exchange.request().requestId(), exchange.sentNanos());
+    long session = exchange.request().session();
+    if (unanswered(session).remove(exchange.request().requestId(), exchange.sentNanos())
+        && reply instanceof Reply.Failed failed
+        && failed.error() == ErrorCode.OUTCOME_UNKNOWN) {
+      timedOut.computeIfAbsent(session, none -> new ArrayList<>()).add(exchange.sentNanos());
+    }
   }
 
   private Map<RequestId, Long> unanswered(long session) {
@@ -75,6 +86,18 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
         .anyMatch(it -> it < steadyNanos && world.now() - it < PEER_TIMEOUT_MILLIS * MILLI);
   }
 
+  /** When the last such request reached its timeout; the client's time counts from then. */
+  private long lastTimeoutNanos(long session, ClientHost host) {
+    long steadyNanos = calm.steadySince(host);
+    return Stream.concat(
+            unanswered(session).values().stream(),
+            timedOut.getOrDefault(session, List.of()).stream())
+        .filter(it -> it < steadyNanos)
+        .mapToLong(it -> it + PEER_TIMEOUT_MILLIS * MILLI)
+        .max()
+        .orElse(Long.MIN_VALUE);
+  }
+
   @Override
   public void ended(Stake stake, Entry entry) {
     Long sinceNanos = unwantedSinceNanos.remove(stake);
@@ -84,9 +107,13 @@ final class ReleaseCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   private void overdue(Stake stake, ClientHost host) {
+    long timeoutNanos = lastTimeoutNanos(stake.session.id(), host);
     if (awaitsTimeout(stake.session.id(), host)) {
       world.coverage().exempt("abandoned: a request from before the fault's end is unanswered");
       unwantedSinceNanos.put(stake, world.now());
+    } else if (timeoutNanos > world.now() - LATE_MILLIS * MILLI) {
+      world.coverage().exempt("abandoned: a request from before the fault's end just timed out");
+      unwantedSinceNanos.put(stake, timeoutNanos);
     } else {
       world.violate(
           "abandoned",
