@@ -66,6 +66,9 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
    */
   private final Set<Stake> forgotten = new HashSet<>();
 
+  /** By session, the number below which its client has declared that it will retry no request. */
+  private final Map<Long, Long> acknowledgedBelow = new HashMap<>();
+
   private final List<String> touched = new ArrayList<>();
   private boolean configured;
   private long settingsIndex;
@@ -182,7 +185,14 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   private boolean isOwn(Stake stake, long session, @Nullable RequestId id) {
     return stake.session.id() == session
         && stake.asked.id().equals(id)
-        && !forgotten.contains(stake);
+        && !forgotten.contains(stake)
+        && !(stake.isHold() && isAcknowledged(session, stake.asked.id()));
+  }
+
+  /** The service drops such a response, although a delayed attempt may still arrive. */
+  private boolean isAcknowledged(long session, RequestId id) {
+    return id instanceof RequestId.Sequence it
+        && it.number() < acknowledgedBelow.getOrDefault(session, 0L);
   }
 
   private void checkOpening(Command.OpenSession opening, Entry entry) {
@@ -305,15 +315,17 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   @Override
   public void sent(ClientNetwork.Exchange exchange) {
-    if (hasShares() && exchange.request().op().isGrowing()) {
+    Request request = exchange.request();
+    acknowledgedBelow.merge(request.session(), Responses.acknowledgedBy(request), Math::max);
+    if (hasShares() && request.op().isGrowing()) {
       long oldest = cluster.ledger().appliedIndex();
       for (ServicePeer peer : cluster.peers()) {
         if (peer.isReadyLeader()) {
           oldest = Math.min(oldest, peer.core().appliedIndex());
         }
       }
-      askedAtIndex.putIfAbsent(identity(exchange.request()), oldest);
-      retriedAtIndex.put(identity(exchange.request()), oldest);
+      askedAtIndex.putIfAbsent(identity(request), oldest);
+      retriedAtIndex.put(identity(request), oldest);
     }
   }
 
