@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>What is under way counts as if it were granted, so that a burst gets no more than the same
  * requests one by one. But a refusal says that the request had no effect, and an earlier attempt at
  * it may be among what is under way. So a refusal waits until the log is applied as far as it
- * reaches now, and is decided by the state alone. An attempt that took effect is never refused: the
- * log has its answer.
+ * reaches now, and is decided by the state alone. Until its id is acknowledged, an attempt that
+ * took effect is never refused: the log has its answer.
  */
 final class StateShares {
   private final PeerContext context;

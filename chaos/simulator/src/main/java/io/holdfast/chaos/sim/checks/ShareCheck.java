@@ -185,14 +185,14 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
   private boolean isOwn(Stake stake, long session, @Nullable RequestId id) {
     return stake.session.id() == session
         && stake.asked.id().equals(id)
-        && !forgotten.contains(stake)
-        && !(stake.isHold() && isAcknowledged(session, stake.asked.id()));
+        && !forgotten.contains(stake);
   }
 
   /** The service drops such a response, although a delayed attempt may still arrive. */
-  private boolean isAcknowledged(long session, RequestId id) {
-    return id instanceof RequestId.Sequence it
-        && it.number() < acknowledgedBelow.getOrDefault(session, 0L);
+  private boolean isAcknowledged(Stake stake) {
+    return stake.isHold()
+        && stake.asked.id() instanceof RequestId.Sequence it
+        && it.number() < acknowledgedBelow.getOrDefault(stake.session.id(), 0L);
   }
 
   private void checkOpening(Command.OpenSession opening, Entry entry) {
@@ -383,7 +383,7 @@ public final class ShareCheck implements Ledger.Listener, ClientNetwork.Tap {
     Predicate<Stake> counts =
         it ->
             (limit == Limit.HOLDERS_PER_LOCK || !it.isHold())
-                && !isOwn(it, request.session(), request.requestId());
+                && (!isOwn(it, request.session(), request.requestId()) || isAcknowledged(it));
     return locks.stream()
         .mapToLong(lock -> 1 + usage.count(counts.and(it -> it.lock.equals(lock))))
         .max()
