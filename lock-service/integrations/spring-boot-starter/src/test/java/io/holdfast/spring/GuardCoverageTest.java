@@ -50,6 +50,7 @@ import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.retry.annotation.Backoff;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -168,6 +169,35 @@ class GuardCoverageTest {
                     jobs.transactional(write);
                   });
               assertThat(jdbc.queryForList("select id from writes")).hasSize(3);
+            });
+  }
+
+  static class Orders {
+    @Transactional
+    @HoldfastLock("joined")
+    public void joinTheCallersTransaction() {}
+
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    @HoldfastLock("own")
+    public void startATransaction() {}
+  }
+
+  @Test
+  void onlyAMethodWithItsOwnTransactionReleasesBeforeTheCallerCommits() {
+    runner
+        .withUserConfiguration(Transactions.class, Orders.class)
+        .run(
+            context -> {
+              Orders orders = context.getBean(Orders.class);
+              new TransactionTemplate(manager)
+                  .executeWithoutResult(
+                      status -> {
+                        orders.joinTheCallersTransaction();
+                        orders.startATransaction();
+                        assertThat(isHeld(context, "joined")).isTrue();
+                        assertThat(isHeld(context, "own")).isFalse();
+                      });
+              assertThat(isHeld(context, "joined")).isFalse();
             });
   }
 
