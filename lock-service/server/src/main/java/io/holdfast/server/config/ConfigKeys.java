@@ -118,8 +118,7 @@ public final class ConfigKeys {
           "client.event-loops",
           integer(1, 64),
           1,
-          "Number of threads that serve client connections. One handles about"
-              + " 100,000 requests per second.");
+          "Number of threads that serve client connections.");
   public static final ConfigKey<Integer> CLIENT_IDLE_TIMEOUT_MILLIS =
       defaulted(
           "client.idle-timeout-millis",

@@ -40,7 +40,7 @@ public final class ConfigPage {
       ```
       the configuration has 2 problems:
         peer1.conf line 7: unknown key raft.hartbeat-millis; did you mean raft.heartbeat-millis?
-        environment variable HOLDFAST_PEER_ID: peer.id = "one" is not valid: expected a whole number from 1 to 65535
+        environment variable HOLDFAST_PEER_ID: peer.id = "one" is not valid: expected a whole number from 1 to 65534
       ```
 
       The variables %s belong to other commands, and a peer ignores them.
