@@ -12,5 +12,5 @@ if [ -z "$report" ]; then
   report=$(echo "$work"/runs/*/report.html)
 fi
 chromium --headless --no-sandbox --disable-gpu --hide-scrollbars --force-device-scale-factor=1 \
-  --window-size=1240,642 --user-data-dir="$work/profile" --screenshot="$images/report.webp" \
+  --window-size=1240,676 --user-data-dir="$work/profile" --screenshot="$images/report.webp" \
   "file://$(realpath "$report")"
