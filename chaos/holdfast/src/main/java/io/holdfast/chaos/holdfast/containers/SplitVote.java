@@ -34,7 +34,12 @@ import java.util.random.RandomGenerator;
 final class SplitVote {
   private static final String NAME = "split-vote";
   private static final String TIMEOUT_KEY = "raft.election-timeout-min-millis";
+  private static final String TIMEOUT_MAX_KEY = "raft.election-timeout-max-millis";
   private static final long TIMEOUT_MILLIS_MIN = 8_000;
+
+  /** Followers campaign quickly for this long after their leader's connection has closed. */
+  private static final long QUICK_CAMPAIGNS_MILLIS = 1_300;
+
   private static final long START_MILLIS_MAX = 60_000;
   private static final long CANDIDACY_MILLIS_MAX = 60_000;
   private static final long STEP_MILLIS_MAX = 5_000;
@@ -67,14 +72,17 @@ final class SplitVote {
     if (cluster.peers().size() != 3) {
       return Optional.of("it needs 3 peers");
     }
-    if (Long.parseLong(HoldfastContainers.of(cluster).configured(TIMEOUT_KEY).orElse("0"))
-        < TIMEOUT_MILLIS_MIN) {
+    if (millis(cluster, TIMEOUT_KEY) < TIMEOUT_MILLIS_MIN) {
       return Optional.of(
           "a candidacy must outlast the restart of a peer; use --peer-set "
               + TIMEOUT_KEY
               + "=10000 --peer-set raft.election-timeout-max-millis=12000");
     }
     return cluster.noLoopDisksWhy();
+  }
+
+  private static long millis(ContainerCluster cluster, String key) {
+    return Long.parseLong(HoldfastContainers.of(cluster).configured(key).orElse("0"));
   }
 
   private static Made attack(ContainerCluster cluster, RandomGenerator choices)
@@ -101,11 +109,15 @@ final class SplitVote {
     long term = before + 1;
     cut(first, second);
     cluster.kill(decider);
+    // The decider's election timer must expire last. Otherwise it enters the new term early and
+    // refuses a follower's pre-vote.
+    long spread = millis(cluster, TIMEOUT_MAX_KEY) - millis(cluster, TIMEOUT_KEY);
+    TimeUnit.MILLISECONDS.sleep(QUICK_CAMPAIGNS_MILLIS + spread);
+    freezeDisk(first);
+    freezeDisk(second);
     cluster.start(decider);
     await(decider, START_MILLIS_MAX, "responds after its restart", status -> true);
-    for (int peer : cluster.peers()) {
-      cluster.containers(peer).atDisk("fsfreeze -f /data");
-    }
+    freezeDisk(decider);
     await(
         first,
         CANDIDACY_MILLIS_MAX,
@@ -132,6 +144,10 @@ final class SplitVote {
     TimeUnit.MILLISECONDS.sleep(STEP_MILLIS_MAX);
     return "peer %s led term %s by the vote of peer %s, which peer %s asked for its vote in the same term"
         .formatted(first, term, decider, second);
+  }
+
+  private void freezeDisk(int peer) throws IOException, InterruptedException {
+    cluster.containers(peer).atDisk("fsfreeze -f /data");
   }
 
   private void cut(int one, int other) throws IOException, InterruptedException {
