@@ -40,7 +40,9 @@ public enum Feature {
   /** A member can move to another address. */
   MEMBER_MOVES(6),
   /** A request can overtake waiting multi-locks, so waiting behind one closes no cycle. */
-  OVERTAKING(7);
+  OVERTAKING(7),
+  /** An acquire can name a period, and a lock records the periods that succeeded. */
+  PERIODS(8);
 
   private final int level;
 
