@@ -84,7 +84,7 @@ public sealed interface Event extends ServerMessage {
    * A waiting acquire was granted.
    *
    * @param ended whether the hold has ended since
-   * @param cached as in {@link Reply.Granted}
+   * @param cached as in {@link Reply.Granted}, like {@code attempt}
    */
   record Granted(
       long session,
@@ -93,8 +93,21 @@ public sealed interface Event extends ServerMessage {
       long token,
       long index,
       boolean ended,
-      boolean cached)
+      boolean cached,
+      @Nullable Attempt attempt)
       implements Event {
+    /** The grant of a hold without a period. */
+    public Granted(
+        long session,
+        RequestId requestId,
+        String lock,
+        long token,
+        long index,
+        boolean ended,
+        boolean cached) {
+      this(session, requestId, lock, token, index, ended, cached, null);
+    }
+
     /** The grant of a hold that is not cached. */
     public Granted(
         long session, RequestId requestId, String lock, long token, long index, boolean ended) {
@@ -140,10 +153,23 @@ public sealed interface Event extends ServerMessage {
    *
    * @param lock the lock (of an all-or-nothing acquire: the first of them)
    * @param holders who holds it now; empty if the event names no holders
+   * @param skip the final answer to an acquire with a period; null for others, and if the wait was
+   *     withdrawn or its session has ended
    */
   record WaitEnded(
-      long session, RequestId requestId, String lock, WaitEnd reason, List<Holder> holders)
+      long session,
+      RequestId requestId,
+      String lock,
+      WaitEnd reason,
+      List<Holder> holders,
+      @Nullable Skip skip)
       implements Event {
+    /** The end of a wait without a period. */
+    public WaitEnded(
+        long session, RequestId requestId, String lock, WaitEnd reason, List<Holder> holders) {
+      this(session, requestId, lock, reason, holders, null);
+    }
+
     public WaitEnded {
       holders = List.copyOf(holders);
     }

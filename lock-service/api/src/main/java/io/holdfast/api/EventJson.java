@@ -19,6 +19,7 @@ final class EventJson {
         json.writeNumberField("index", granted.index());
         ReplyJson.held(json, granted.ended() ? false : null);
         RequestJson.flag(json, "cached", granted.cached());
+        PeriodJson.write(json, granted.attempt());
       }
       case GRANTED_ALL -> {
         Event.GrantedAll granted = (Event.GrantedAll) event;
@@ -37,6 +38,7 @@ final class EventJson {
         if (!ended.holders().isEmpty()) {
           ReplyJson.holders(json, ended.holders());
         }
+        PeriodJson.nestedSkip(json, ended.skip());
       }
       case REVOKED -> {
         Event.Revoked revoked = (Event.Revoked) event;
@@ -106,7 +108,8 @@ final class EventJson {
               ReplyJson.positive(fields, "token"),
               ReplyJson.index(fields),
               !fields.optionalBoolean("held", true),
-              fields.optionalBoolean("cached", false));
+              fields.optionalBoolean("cached", false),
+              PeriodJson.takeAttempt(fields));
       case GRANTED_ALL ->
           new Event.GrantedAll(
               ReplyJson.session(fields),
@@ -120,7 +123,8 @@ final class EventJson {
               fields.requiredRequestId("requestId"),
               fields.requiredLock("lock"),
               fields.requiredOneOf("reason", WireNames.WAIT_ENDS),
-              ReplyJson.takeHolders(fields.optionalObjects("holders", Limits.HOLDERS_LISTED_MAX)));
+              ReplyJson.takeHolders(fields.optionalObjects("holders", Limits.HOLDERS_LISTED_MAX)),
+              PeriodJson.takeNestedSkip(fields));
       case REVOKED ->
           new Event.Revoked(
               ReplyJson.session(fields),

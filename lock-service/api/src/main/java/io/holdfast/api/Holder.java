@@ -10,6 +10,8 @@ package io.holdfast.api;
  * @param client how its client describes itself, shortened; empty in the log and from older peers
  * @param cached whether its client keeps the hold between uses; the service does not know whether
  *     it is in use
+ * @param keptMillisLeft how long a kept lock stays taken, by the timer of the answering peer; 0 for
+ *     other holders, in the log and from older peers
  */
 public record Holder(
     long session,
@@ -20,7 +22,22 @@ public record Holder(
     boolean kept,
     long heldMillis,
     String client,
-    boolean cached) {
+    boolean cached,
+    long keptMillisLeft) {
+  /** A holder without the end of its keep. */
+  public Holder(
+      long session,
+      String owner,
+      FencingToken token,
+      AcquireMode mode,
+      long grantedAt,
+      boolean kept,
+      long heldMillis,
+      String client,
+      boolean cached) {
+    this(session, owner, token, mode, grantedAt, kept, heldMillis, client, cached, 0);
+  }
+
   /** A holder that is not cached. */
   public Holder(
       long session,
@@ -47,6 +64,11 @@ public record Holder(
 
   /** The same holder with the time for which it has held the lock, and its client. */
   public Holder seen(long millis, String by) {
-    return new Holder(session, owner, token, mode, grantedAt, kept, millis, by, cached);
+    return seen(millis, by, keptMillisLeft);
+  }
+
+  /** The same with the time for which the lock stays kept. */
+  public Holder seen(long millis, String by, long leftMillis) {
+    return new Holder(session, owner, token, mode, grantedAt, kept, millis, by, cached, leftMillis);
   }
 }

@@ -64,7 +64,11 @@ public enum Op {
   /** Hands leadership to another voter. */
   TRANSFER("transfer", Kind.MEMBERSHIP, Permission.ADMIN, false, false),
   /** Changes the addresses of a member. */
-  MOVE_MEMBER("moveMember", Kind.MEMBERSHIP, Permission.ADMIN, false, false);
+  MOVE_MEMBER("moveMember", Kind.MEMBERSHIP, Permission.ADMIN, false, false),
+  /** Lists the locks that have a record of periods, by prefix. */
+  LIST_JOBS("listJobs", Kind.QUERY, Permission.READ, false, false),
+  /** Removes a lock's record of periods; an administrator's tool. */
+  RESET_JOB("resetJob", Kind.COMMAND, Permission.ADMIN, false, false);
 
   private static final Map<String, Op> BY_NAME = new HashMap<>();
 

@@ -137,6 +137,7 @@ public sealed interface Reply {
    * @param held false if the hold has ended since, true if a repeated grant still stands; null for
    *     a new grant, and from a peer below level 4
    * @param cached whether the client may keep the hold until an {@link Event.Recall}
+   * @param attempt null if the acquire named no period
    */
   record Granted(
       String lock,
@@ -145,8 +146,21 @@ public sealed interface Reply {
       long index,
       boolean repeated,
       @Nullable Boolean held,
-      boolean cached)
+      boolean cached,
+      @Nullable Attempt attempt)
       implements Reply {
+    /** The grant of a hold without a period. */
+    public Granted(
+        String lock,
+        long token,
+        long session,
+        long index,
+        boolean repeated,
+        @Nullable Boolean held,
+        boolean cached) {
+      this(lock, token, session, index, repeated, held, cached, null);
+    }
+
     /** The grant of a hold that is not cached. */
     public Granted(
         String lock,
@@ -241,6 +255,42 @@ public sealed interface Reply {
     }
   }
 
+  /** Answers an acquire with a period that is not granted, in the place of {@link Busy}. */
+  record Skipped(String lock, Skip skip, long session, boolean repeated) implements Reply {
+    @Override
+    public ReplyKind kind() {
+      return ReplyKind.SKIPPED;
+    }
+  }
+
+  /**
+   * Answers {@link Request.ListJobs}.
+   *
+   * @param more whether there are jobs behind the last row
+   */
+  record JobPage(List<JobRow> jobs, boolean more, long index) implements Reply {
+    public JobPage {
+      jobs = List.copyOf(jobs);
+    }
+
+    @Override
+    public ReplyKind kind() {
+      return ReplyKind.JOBS;
+    }
+  }
+
+  /**
+   * Answers {@link Request.ResetJob}.
+   *
+   * @param removed null if the lock had no record
+   */
+  record JobReset(String lock, @Nullable JobRecord removed, boolean repeated) implements Reply {
+    @Override
+    public ReplyKind kind() {
+      return ReplyKind.JOB_RESET;
+    }
+  }
+
   /** Answers {@link Request.Release}. */
   record Released(String lock, boolean repeated) implements Reply {
     /** An answer of the first time. */
@@ -262,10 +312,23 @@ public sealed interface Reply {
    *     empty unless the outcome is {@link CancelOutcome#GRANTED}
    * @param index log index of the grants; 0 without grants, and from a peer below level 4
    * @param held whether all these holds still stand; null where the index is 0
+   * @param attempt of the grant, if the acquire named a period; otherwise null
+   * @param skip how the acquire had ended, if it named a period; otherwise null
    */
   record WaitCancelled(
-      CancelOutcome outcome, List<Grant> grants, long index, @Nullable Boolean held)
+      CancelOutcome outcome,
+      List<Grant> grants,
+      long index,
+      @Nullable Boolean held,
+      @Nullable Attempt attempt,
+      @Nullable Skip skip)
       implements Reply {
+    /** The answer for an acquire without a period. */
+    public WaitCancelled(
+        CancelOutcome outcome, List<Grant> grants, long index, @Nullable Boolean held) {
+      this(outcome, grants, index, held, null, null);
+    }
+
     /** An answer that says nothing more of its grants. */
     public WaitCancelled(CancelOutcome outcome, List<Grant> grants) {
       this(outcome, grants, 0, null);

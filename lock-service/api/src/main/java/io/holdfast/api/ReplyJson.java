@@ -57,6 +57,8 @@ final class ReplyJson {
         }
         RequestJson.optional(json, "index", cancelled.index());
         held(json, cancelled.held());
+        PeriodJson.write(json, cancelled.attempt());
+        PeriodJson.nestedSkip(json, cancelled.skip());
       }
       case PUBLISHED -> json.writeStringField("lock", ((Reply.Published) reply).lock());
       case CHECKED -> {
@@ -90,6 +92,17 @@ final class ReplyJson {
       }
       case MEMBERS -> ClusterJson.writeMembers(json, (Reply.MemberList) reply);
       case TRANSFERRED -> json.writeStringField("peer", ((Reply.Transferred) reply).peer());
+      case SKIPPED -> {
+        Reply.Skipped skipped = (Reply.Skipped) reply;
+        json.writeStringField("lock", skipped.lock());
+        PeriodJson.skip(json, skipped.skip());
+        json.writeNumberField("session", skipped.session());
+      }
+      case JOBS -> PeriodJson.write(json, (Reply.JobPage) reply);
+      case JOB_RESET -> {
+        json.writeStringField("lock", ((Reply.JobReset) reply).lock());
+        PeriodJson.job(json, ((Reply.JobReset) reply).removed());
+      }
       case FAILED -> throw new IllegalStateException("written above");
     }
     if (reply.repeated()) {
@@ -156,6 +169,7 @@ final class ReplyJson {
     json.writeNumberField("index", granted.index());
     held(json, granted.held());
     RequestJson.flag(json, "cached", granted.cached());
+    PeriodJson.write(json, granted.attempt());
   }
 
   private static void grantedAll(JsonGenerator json, Reply.GrantedAll granted) throws IOException {
@@ -248,6 +262,7 @@ final class ReplyJson {
     if (holder.kept()) {
       json.writeBooleanField("kept", true);
     }
+    RequestJson.optional(json, "keptMillisLeft", holder.keptMillisLeft());
     RequestJson.flag(json, "cached", holder.cached());
   }
 
@@ -279,16 +294,20 @@ final class ReplyJson {
     limit(json, state.limit());
     json.writeNumberField("token", state.token());
     holders(json, state.holders());
+    waiters(json, state.waiters());
+    json.writeNumberField("waiting", state.waiting());
+    RequestJson.optional(json, "value", state.value());
+    json.writeNumberField("index", state.index());
+  }
+
+  static void waiters(JsonGenerator json, List<Waiter> waiters) throws IOException {
     json.writeArrayFieldStart("waiters");
-    for (Waiter waiter : state.waiters()) {
+    for (Waiter waiter : waiters) {
       json.writeStartObject();
       waiter(json, waiter);
       json.writeEndObject();
     }
     json.writeEndArray();
-    json.writeNumberField("waiting", state.waiting());
-    RequestJson.optional(json, "value", state.value());
-    json.writeNumberField("index", state.index());
   }
 
   private static void limit(JsonGenerator json, int limit) throws IOException {
@@ -356,7 +375,8 @@ final class ReplyJson {
               index(fields),
               repeated(fields),
               takeHeld(fields),
-              fields.optionalBoolean("cached", false));
+              fields.optionalBoolean("cached", false),
+              PeriodJson.takeAttempt(fields));
       case GRANTED_ALL ->
           new Reply.GrantedAll(
               takeGrants(fields.requiredObjects("grants", Limits.LOCKS_PER_ACQUIRE_MAX)),
@@ -382,7 +402,21 @@ final class ReplyJson {
               fields.requiredOneOf("outcome", WireNames.CANCEL_OUTCOMES),
               takeGrants(fields.optionalObjects("grants", Limits.LOCKS_PER_ACQUIRE_MAX)),
               optional(fields, "index"),
-              takeHeld(fields));
+              takeHeld(fields),
+              PeriodJson.takeAttempt(fields),
+              PeriodJson.takeNestedSkip(fields));
+      case SKIPPED ->
+          new Reply.Skipped(
+              fields.requiredLock("lock"),
+              PeriodJson.takeSkip(fields),
+              session(fields),
+              repeated(fields));
+      case JOBS -> PeriodJson.takePage(fields);
+      case JOB_RESET ->
+          new Reply.JobReset(
+              fields.requiredLock("lock"),
+              fields.has("lastAttempt") ? PeriodJson.takeJob(fields) : null,
+              repeated(fields));
       case PUBLISHED -> new Reply.Published(fields.requiredLock("lock"), repeated(fields));
       case CHECKED ->
           new Reply.Checked(
@@ -448,17 +482,19 @@ final class ReplyJson {
         fields.optionalInt("enabledLevel", 0, Integer.MAX_VALUE, 0));
   }
 
+  static List<Waiter> takeWaiters(JsonFields fields) {
+    return fields.requiredObjects("waiters", Limits.HOLDERS_LISTED_MAX).stream()
+        .map(ReplyJson::takeWaiter)
+        .toList();
+  }
+
   private static Reply takeLockState(JsonFields fields) {
-    List<Waiter> waiters =
-        fields.requiredObjects("waiters", Limits.HOLDERS_LISTED_MAX).stream()
-            .map(ReplyJson::takeWaiter)
-            .toList();
     return new Reply.LockState(
         fields.requiredLock("lock"),
         fields.optionalInt("limit", 1, Limits.PERMITS_MAX, 0),
         token(fields),
         takeHolders(fields.requiredObjects("holders", Limits.HOLDERS_LISTED_MAX)),
-        waiters,
+        takeWaiters(fields),
         count(fields, "waiting"),
         fields.optionalText("value", Limits.VALUE_BYTES_MAX),
         index(fields));
@@ -490,8 +526,7 @@ final class ReplyJson {
     return objects.stream().map(ReplyJson::takeHolder).toList();
   }
 
-  private static <T> @Nullable T takeOptional(
-      @Nullable JsonFields fields, Function<JsonFields, T> taker) {
+  static <T> @Nullable T takeOptional(@Nullable JsonFields fields, Function<JsonFields, T> taker) {
     return fields == null ? null : taker.apply(fields);
   }
 
@@ -505,7 +540,8 @@ final class ReplyJson {
         holder.optionalBoolean("kept", false),
         optional(holder, "heldMillis"),
         client(holder),
-        holder.optionalBoolean("cached", false));
+        holder.optionalBoolean("cached", false),
+        optional(holder, "keptMillisLeft"));
   }
 
   static Waiter takeWaiter(JsonFields waiter) {

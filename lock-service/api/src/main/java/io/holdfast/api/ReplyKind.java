@@ -53,7 +53,13 @@ public enum ReplyKind {
   /** {@link Reply.Transferred}. */
   TRANSFERRED("transferred"),
   /** {@link Reply.Failed}; has an {@code error} field instead of {@code result}. */
-  FAILED("failed");
+  FAILED("failed"),
+  /** {@link Reply.Skipped}. */
+  SKIPPED("skipped"),
+  /** {@link Reply.JobPage}. */
+  JOBS("jobs"),
+  /** {@link Reply.JobReset}. */
+  JOB_RESET("jobReset");
 
   private final String wireName;
 

@@ -51,6 +51,11 @@ public sealed interface Request {
     return null;
   }
 
+  /** The period that it asks for; null if it names none. */
+  default @Nullable PeriodRequest period() {
+    return null;
+  }
+
   /** Whether it accepts an answer from the peer's own, possibly old, state. */
   default boolean stale() {
     return false;
@@ -161,6 +166,8 @@ public sealed interface Request {
    * @param cached whether the client keeps the hold between uses, until an {@link Event.Recall}
    * @param using the session's cached holds that the waiter is using. They count as its holds in
    *     deadlock detection while this request waits
+   * @param period the period that the lock is wanted for, or null; only for an exclusive hold that
+   *     is not cached
    */
   record Acquire(
       long session,
@@ -175,10 +182,43 @@ public sealed interface Request {
       @Nullable String waiter,
       @Nullable String traceparent,
       boolean cached,
-      List<Grant> using)
+      List<Grant> using,
+      @Nullable PeriodRequest period)
       implements Request {
     public Acquire {
       using = List.copyOf(using);
+    }
+
+    /** An acquire that names no period. */
+    public Acquire(
+        long session,
+        long ttlMillis,
+        @Nullable RequestId requestId,
+        long acknowledgedBelow,
+        String lock,
+        String owner,
+        AcquireMode mode,
+        long waitMillis,
+        long holdMillis,
+        @Nullable String waiter,
+        @Nullable String traceparent,
+        boolean cached,
+        List<Grant> using) {
+      this(
+          session,
+          ttlMillis,
+          requestId,
+          acknowledgedBelow,
+          lock,
+          owner,
+          mode,
+          waitMillis,
+          holdMillis,
+          waiter,
+          traceparent,
+          cached,
+          using,
+          null);
     }
 
     /** An acquire that involves no cached hold. */
@@ -237,7 +277,8 @@ public sealed interface Request {
           newWaiter,
           newTrace,
           cached,
-          using);
+          using,
+          period);
     }
 
     @Override
@@ -253,7 +294,10 @@ public sealed interface Request {
           waitMillis,
           holdMillis,
           waiter,
-          traceparent);
+          traceparent,
+          false,
+          List.of(),
+          period);
     }
 
     @Override
@@ -276,7 +320,8 @@ public sealed interface Request {
           waiter,
           traceparent,
           cached,
-          using);
+          using,
+          period);
     }
   }
 
@@ -384,6 +429,8 @@ public sealed interface Request {
    * @param acknowledgedBelow as in {@link Acquire}
    * @param owner ignored, except by peers of the first release, which need that of the acquire
    * @param keepMillis how long the lock stays taken after its holder is done; 0 frees it now
+   * @param outcome of the run, if the hold has a period, and otherwise ignored; null counts as
+   *     {@link RunOutcome#FAILED}
    */
   record Release(
       long session,
@@ -392,8 +439,21 @@ public sealed interface Request {
       String lock,
       String owner,
       long token,
-      long keepMillis)
+      long keepMillis,
+      @Nullable RunOutcome outcome)
       implements Request {
+    /** A release that reports no outcome. */
+    public Release(
+        long session,
+        @Nullable RequestId requestId,
+        long acknowledgedBelow,
+        String lock,
+        String owner,
+        long token,
+        long keepMillis) {
+      this(session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, null);
+    }
+
     /** A release that frees the lock at once. */
     public Release(
         long session, @Nullable RequestId requestId, String lock, String owner, long token) {
@@ -407,7 +467,7 @@ public sealed interface Request {
 
     @Override
     public Request identified(RequestId id, long acknowledged) {
-      return new Release(session, id, acknowledged, lock, owner, token, keepMillis);
+      return new Release(session, id, acknowledged, lock, owner, token, keepMillis, outcome);
     }
   }
 
@@ -581,6 +641,35 @@ public sealed interface Request {
     @Override
     public Request identified(RequestId id, long acknowledged) {
       return new Resize(lock, limit, id);
+    }
+  }
+
+  /**
+   * Lists the locks that have a record of periods, in the order of their names.
+   *
+   * @param prefix as in {@link ListLocks}, like the parameters that follow
+   */
+  record ListJobs(String prefix, String after, int max, boolean stale) implements Request {
+    @Override
+    public Op op() {
+      return Op.LIST_JOBS;
+    }
+  }
+
+  /**
+   * Removes a lock's record of periods, so that any period can be granted again.
+   *
+   * @param requestId makes a retry take effect once
+   */
+  record ResetJob(String lock, @Nullable RequestId requestId) implements Request {
+    @Override
+    public Op op() {
+      return Op.RESET_JOB;
+    }
+
+    @Override
+    public Request identified(RequestId id, long acknowledged) {
+      return new ResetJob(lock, id);
     }
   }
 

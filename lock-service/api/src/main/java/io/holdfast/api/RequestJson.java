@@ -37,6 +37,15 @@ final class RequestJson {
       }
       case FORCE_RELEASE -> forceRelease(json, (Request.ForceRelease) request);
       case RESIZE -> resize(json, (Request.Resize) request);
+      case LIST_JOBS -> {
+        Request.ListJobs list = (Request.ListJobs) request;
+        listLocks(
+            json, new Request.ListLocks(list.prefix(), list.after(), list.max(), list.stale()));
+      }
+      case RESET_JOB -> {
+        json.writeStringField("lock", ((Request.ResetJob) request).lock());
+        requestId(json, request.requestId());
+      }
       case FORGET -> json.writeStringField("lock", ((Request.Forget) request).lock());
       case MEMBERS -> {
         // Has no fields.
@@ -96,6 +105,7 @@ final class RequestJson {
     optional(json, "traceparent", acquire.traceparent());
     flag(json, "cached", acquire.cached());
     using(json, acquire.using());
+    PeriodJson.write(json, acquire.period());
   }
 
   private static void using(JsonGenerator json, List<Grant> holds) throws IOException {
@@ -135,6 +145,9 @@ final class RequestJson {
     json.writeStringField("owner", release.owner());
     json.writeNumberField("token", release.token());
     optional(json, "keepMillis", release.keepMillis());
+    if (release.outcome() != null) {
+      json.writeStringField("outcome", release.outcome().wireName());
+    }
   }
 
   private static void cancelWait(JsonGenerator json, Request.CancelWait cancel) throws IOException {
@@ -281,7 +294,8 @@ final class RequestJson {
               fields.requiredLock("lock"),
               owner(fields),
               token(fields),
-              fields.optionalLong("keepMillis", 0, Limits.KEEP_MILLIS_MAX, 0));
+              fields.optionalLong("keepMillis", 0, Limits.KEEP_MILLIS_MAX, 0),
+              PeriodJson.takeReported(fields));
       case CANCEL_WAIT ->
           new Request.CancelWait(session(fields), fields.requiredRequestId("requestId"));
       case PUBLISH ->
@@ -310,6 +324,13 @@ final class RequestJson {
               fields.requiredLock("lock"),
               fields.requiredInt("limit", 1, Limits.PERMITS_MAX),
               requestId(fields));
+      case LIST_JOBS ->
+          new Request.ListJobs(
+              fields.optionalName("prefix", Limits.LOCK_NAME_BYTES_MAX, ""),
+              fields.optionalName("after", Limits.LOCK_NAME_BYTES_MAX, ""),
+              max(fields),
+              stale(fields));
+      case RESET_JOB -> new Request.ResetJob(fields.requiredLock("lock"), requestId(fields));
       case FORGET -> new Request.Forget(fields.requiredLock("lock"));
       case MEMBERS -> new Request.Members();
       case ADD_MEMBER ->
@@ -358,7 +379,14 @@ final class RequestJson {
             waiter(fields),
             traceparent(fields),
             stream && fields.optionalBoolean("cached", false),
-            stream ? using(fields) : List.of());
+            stream ? using(fields) : List.of(),
+            PeriodJson.takeRequest(fields));
+    if (acquire.period() != null && (acquire.cached() || !acquire.mode().lockMode().isAlone())) {
+      throw fields.wrong(
+          acquire.cached() ? "cached" : "mode",
+          null,
+          "cannot be combined with a period, which is held exclusively; remove it");
+    }
     if (acquire.cached()
         && (session == 0 || acquire.holdMillis() != 0 || acquire.mode().limit() != 0)) {
       throw fields.wrong(

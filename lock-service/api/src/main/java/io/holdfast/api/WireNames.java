@@ -1,5 +1,6 @@
 package io.holdfast.api;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -18,6 +19,13 @@ final class WireNames {
       map(Event.Revocation.values(), Event.Revocation::wireName);
   static final Map<String, SessionEnd> SESSION_ENDS = map(SessionEnd.values());
   static final Map<String, Event.Change> CHANGES = map(Event.Change.values());
+  static final Map<String, Skip.Reason> SKIP_REASONS = map(Skip.Reason.values());
+  static final Map<String, RunOutcome> RUN_OUTCOMES = map(RunOutcome.values());
+  static final Map<String, RunOutcome> REPORTED =
+      map(
+          Arrays.stream(RunOutcome.values())
+              .filter(RunOutcome::isReported)
+              .toArray(RunOutcome[]::new));
 
   private WireNames() {}
 

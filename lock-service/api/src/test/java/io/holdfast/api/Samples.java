@@ -1,9 +1,26 @@
 package io.holdfast.api;
 
+import java.time.ZoneId;
 import java.util.List;
 
 /** One of everything, at least. */
 final class Samples {
+  private static final long PERIOD = 1_780_362_000_000L;
+  private static final Attempt ATTEMPT = new Attempt(PERIOD, 2);
+  private static final Run RUN =
+      new Run(
+          PERIOD,
+          "Europe/Berlin",
+          2,
+          7,
+          "4711@host-7",
+          "main",
+          PERIOD + 40,
+          PERIOD + 900,
+          RunOutcome.SUCCEEDED);
+  private static final Skip DONE = new Skip(Skip.Reason.DONE, PERIOD, RUN);
+  private static final JobRecord JOB = new JobRecord(RUN, RUN, PERIOD + 172_800_000);
+
   private static final LeaderHint LEADER = new LeaderHint("p2", "host-2:7070");
   private static final List<Holder> HOLDERS =
       List.of(
@@ -75,6 +92,17 @@ final class Samples {
           new Request.Forget("orders/42"),
           new Request.Resize("pools/db", 8, null),
           new Request.Resize("pools/db", 8, RequestId.of("r")),
+          acquireOf(new PeriodRequest(PERIOD, null, PERIOD + 1_000, 1)),
+          acquireOf(
+              new PeriodRequest(
+                  PERIOD,
+                  new PeriodCalendar(86_400_000, 10_800_000, ZoneId.of("Europe/Berlin")),
+                  0,
+                  0)),
+          new Request.Release(
+              7, RequestId.of(3), 0, "jobs/report", "main", 7, 0, RunOutcome.GIVEN_BACK),
+          new Request.ListJobs("jobs/", "jobs/a", 10, true),
+          new Request.ResetJob("jobs/report", RequestId.of("r")),
           new Request.Members(),
           new Request.AddMember("peer-4", "host-4:7800", "host-4:7070"),
           new Request.PromoteMember("4"),
@@ -169,6 +197,21 @@ final class Samples {
               "disk failed"),
           new Reply.ForceReleased("orders/42", 2, false),
           new Reply.ForceReleased("orders/42", 2, true),
+          new Reply.Granted("jobs/report", 7, 3, 9, false, null, false, ATTEMPT),
+          new Reply.Skipped("jobs/report", DONE, 3, true),
+          new Reply.Skipped("jobs/report", new Skip(Skip.Reason.RUNNING, PERIOD, null), 3, false),
+          new Reply.WaitCancelled(Reply.CancelOutcome.ENDED, List.of(), 0, null, null, DONE),
+          new Reply.WaitCancelled(
+              Reply.CancelOutcome.GRANTED,
+              List.of(new Grant("jobs/report", 7)),
+              9,
+              true,
+              ATTEMPT,
+              null),
+          new Reply.JobPage(
+              List.of(new JobRow("jobs/report", JOB, true, null, List.of(), 0)), true, 9),
+          new Reply.JobReset("jobs/report", JOB, true),
+          new Reply.JobReset("jobs/report", null, false),
           new Reply.Resized("pools/db", 8, 0, 0, false),
           new Reply.Resized("pools/db", 2, 8, 1, true),
           new Reply.MemberList(
@@ -210,7 +253,28 @@ final class Samples {
               1, 1_001, Event.Change.GRANTED, "orders/42", 5, "main", 42, null, true),
           new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, true),
           new Event.GrantedAll(5, RequestId.of(9), List.of(new Grant("a", 2)), 1_002, true),
+          new Event.Granted(3, RequestId.of(1), "jobs/report", 7, 9, false, false, ATTEMPT),
+          new Event.WaitEnded(
+              3, RequestId.of(1), "jobs/report", WaitEnd.CANCELLED, List.of(), DONE),
           new Event.GoingAway());
 
   private Samples() {}
+
+  private static Request acquireOf(PeriodRequest period) {
+    return new Request.Acquire(
+        7,
+        0,
+        RequestId.of(2),
+        0,
+        "jobs/report",
+        "main",
+        AcquireMode.exclusive(),
+        0,
+        0,
+        null,
+        null,
+        false,
+        List.of(),
+        period);
+  }
 }

@@ -86,6 +86,11 @@ final class Calls {
     return cache;
   }
 
+  /** The wall clock, in milliseconds since the epoch. Any thread. */
+  long wallMillis() {
+    return runtime.wallClockMillis();
+  }
+
   /** Runs a task inside the core. */
   void inside(Runnable task) {
     runtime.execute(task);

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.api.Skip;
+import io.holdfast.client.internal.Acquisition;
 import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.Completion;
@@ -26,6 +28,7 @@ final class Competition<L> {
   private final Wish wish;
   private final Function<List<Lease>, L> join;
   private final Consumer<L> giveBack;
+  private volatile @Nullable Acquisition acquisition;
 
   Competition(
       DistributedLock.Context context,
@@ -46,6 +49,12 @@ final class Competition<L> {
     return cores.isEmpty()
         ? Optional.empty()
         : Optional.of(join.apply(cores.stream().map(this::lease).toList()));
+  }
+
+  /** Why the period was not granted, once the result is empty; null if the service has not said. */
+  @Nullable Skip skip() {
+    Acquisition known = acquisition;
+    return known == null ? null : known.skip();
   }
 
   private Lease lease(Holding core) {
@@ -121,9 +130,13 @@ final class Competition<L> {
      */
     Runnable proceed(Completion<List<? extends Holding>> completion) {
       Wish traced = wish.tracedBy(observed.traceparent());
-      return arrival == null
-          ? context.calls().core().acquire(context.session(), traced, waiter, completion)::withdraw
-          : context.calls().cache().acquire(arrival, traced, waiter, completion);
+      if (arrival != null) {
+        return context.calls().cache().acquire(arrival, traced, waiter, completion);
+      }
+      Acquisition begun =
+          context.calls().core().acquire(context.session(), traced, waiter, completion);
+      acquisition = begun;
+      return begun::withdraw;
     }
   }
 

@@ -211,7 +211,7 @@ public final class DistributedLock implements PlainLockSource {
 
   /**
    * The same lock, which stays taken for a time after its work has succeeded, even if this process
-   * ends. With {@link #runIfFree}, a job that several hosts start runs once per period. If the work
+   * ends. That limits how often work runs; for a scheduled job, use {@link #oncePer}. If the work
    * throws or its future fails, the lock is free at once, so that a retry can run.
    *
    * <p>It applies to {@link #run}, {@link #call}, {@link #callAsync} and {@link #runIfFree}, unless
@@ -228,6 +228,23 @@ public final class DistributedLock implements PlainLockSource {
   /** The same lock, whose {@link #keepFor} also applies after work that failed. */
   public DistributedLock keepAfterFailure() {
     return with(terms, keep.alsoAfterFailure());
+  }
+
+  /**
+   * The same lock for a job that runs once per period. Acquires without a period, such as a run by
+   * hand, still exclude the job, and leave its record alone.
+   *
+   * @throws IllegalStateException if the lock is shared, a semaphore or cached, or has a {@link
+   *     #keepFor}
+   */
+  public PeriodLock oncePer(JobPeriod period) {
+    if (!terms.mode().lockMode().isAlone() || terms.cached() || !keep.time().isZero()) {
+      throw new IllegalStateException(
+          "a period of lock '"
+              + name
+              + "' needs an exclusive hold; remove shared(), semaphore(...), cached() and keepFor(...)");
+    }
+    return new PeriodLock(context, name, terms, Objects.requireNonNull(period, "period"), 0);
   }
 
   /**

@@ -249,6 +249,19 @@ public final class HoldfastClient implements AutoCloseable {
   }
 
   /**
+   * Removes a job's record, so that any of its periods can be granted again. Needs the admin
+   * permission, and is audited.
+   *
+   * @return whether there was a record
+   * @throws InvalidRequestException if a period is running, or a peer of the cluster is too old
+   */
+  public boolean resetJob(String lock) throws InterruptedException {
+    DistributedLock.requireName(lock);
+    Reply reply = calls.<Reply>await(completion -> calls.core().resetJob(lock, completion));
+    return ((Reply.JobReset) reply).removed() != null;
+  }
+
+  /**
    * Forgets a lock without holders and waiters. An administrator's tool, rarely needed, because the
    * service forgets idle locks when it needs room. Its next token is above all that it ever
    * granted.

@@ -1,8 +1,10 @@
 package io.holdfast.client;
 
+import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.Holding;
@@ -10,7 +12,9 @@ import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.LeaseCore;
 import io.holdfast.client.internal.LocalLease;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +81,23 @@ public final class Lease implements AutoCloseable {
   /** The TTL of that session, which the service may have raised or lowered to its bounds. */
   public Duration sessionTtl() {
     return Duration.ofNanos(core.session().ttlNanos());
+  }
+
+  /**
+   * The beginning of the period that the lock was granted for; empty if the acquire named none. Use
+   * it as a unique key in the job's transaction.
+   */
+  public Optional<Instant> period() {
+    return Optional.ofNullable(core.attempt()).map(it -> Instant.ofEpochMilli(it.periodMillis()));
+  }
+
+  /**
+   * The number of this attempt at its {@link #period}, from 1; 0 without a period. Above 1, an
+   * earlier attempt may have done some or all of the work.
+   */
+  public int attempt() {
+    Attempt attempt = core.attempt();
+    return attempt == null ? 0 : attempt.number();
   }
 
   /** Whether the lock is certainly held now. Never waits. */
@@ -178,7 +199,8 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Releases the lock and waits until the service has done it. An interrupt does not end the wait.
-   * Does nothing if the lease was released before.
+   * Does nothing if the lease was released before. An attempt at a {@link #period} counts as
+   * failed; see {@link #succeed}.
    *
    * @throws LeaseLostException if the lease was lost before: then your work may have overlapped
    *     with that of another holder
@@ -218,6 +240,62 @@ public final class Lease implements AutoCloseable {
     }
     return calls.<Reply, Void>async(
         completion -> release(millis, completion), reply -> done(), this::exception);
+  }
+
+  /**
+   * Releases the lock and records the success of its {@link #period}, which is then never granted
+   * again. Retries until the service answers or the session is lost, and returns only if the
+   * success is recorded. An interrupt does not end the wait. Without a period, this is {@link
+   * #release()}.
+   *
+   * @throws LeaseLostException if the lease was lost or released before: the success is not
+   *     recorded, and the period may run again
+   * @throws OutcomeUnknownException if the success may be unrecorded: the session was lost before
+   *     the answer came, or other leases still {@linkplain #share share} the hold
+   */
+  public void succeed() {
+    endRun(RunOutcome.SUCCEEDED);
+  }
+
+  /** As {@link #succeed}, without waiting. */
+  public CompletableFuture<Void> succeedAsync() {
+    return endRunAsync(RunOutcome.SUCCEEDED);
+  }
+
+  /**
+   * Releases the lock after none of the work of its {@link #period} was done. A standby gets the
+   * period, and the attempt does not count against {@link PeriodLock#maxAttempts}. Otherwise as
+   * {@link #release()}.
+   */
+  public void giveBack() {
+    endRun(RunOutcome.GIVEN_BACK);
+  }
+
+  /** As {@link #giveBack}, without waiting. */
+  public CompletableFuture<Void> giveBackAsync() {
+    return endRunAsync(RunOutcome.GIVEN_BACK);
+  }
+
+  private void endRun(RunOutcome outcome) {
+    if (core.attempt() == null) {
+      release();
+    } else {
+      RunEnd end = new RunEnd(this, outcome);
+      Reply unused = calls.<Reply>awaitUninterruptibly(end::send, end::exception);
+    }
+  }
+
+  private CompletableFuture<Void> endRunAsync(RunOutcome outcome) {
+    if (core.attempt() == null) {
+      return releaseAsync();
+    }
+    RunEnd end = new RunEnd(this, outcome);
+    return calls.<Reply, Void>async(end::send, reply -> done(), end::exception);
+  }
+
+  /** The hold of a lease with a period. */
+  LeaseCore hold() {
+    return (LeaseCore) core;
   }
 
   /** Begins to release. The future is for the client itself. */
@@ -276,7 +354,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Inside the core. Each user of a shared hold counts once, even if it releases several times. */
-  private void release(long keepMillis, Completion<Reply> completion) {
+  void release(long keepMillis, Completion<Reply> completion) {
     if (released) {
       core.releasedAgain();
       completion.succeeded(new Reply.Released(core.lock()));
@@ -367,7 +445,7 @@ public final class Lease implements AutoCloseable {
         || failure.detail().error() == ErrorCode.NOT_HOLDER;
   }
 
-  private HoldfastException exception(CallFailure failure) {
+  HoldfastException exception(CallFailure failure) {
     return isGone(failure) ? lost() : Failures.exception(failure);
   }
 
@@ -376,9 +454,12 @@ public final class Lease implements AutoCloseable {
   }
 
   LeaseLostException lost() {
+    return new LeaseLostException(core.lock(), core.token(), whyLost());
+  }
+
+  String whyLost() {
     LeaseCore.Loss loss = core.loss();
-    return new LeaseLostException(
-        core.lock(), core.token(), loss == null ? "it is not held" : describe(LossReason.of(loss)));
+    return loss == null ? "it is not held" : describe(LossReason.of(loss));
   }
 
   private static String describe(LossReason reason) {
@@ -393,7 +474,13 @@ public final class Lease implements AutoCloseable {
   }
 
   void releaseUnheard() {
-    calls.inside(() -> release(0, Ignored.INSTANCE));
+    calls.inside(
+        () -> {
+          if (core.attempt() != null) {
+            hold().report(RunOutcome.GIVEN_BACK);
+          }
+          release(0, Ignored.INSTANCE);
+        });
   }
 
   @Override

@@ -153,6 +153,7 @@ final class LockedWork {
    * Starts the work as a callback of the grant.
    *
    * @param acquire starts an acquire that completes the given future and is withdrawn with it
+   * @param leases none for an answer that grants nothing
    */
   static <L, T extends @Nullable Object> CompletableFuture<T> callAsync(
       Consumer<CompletableFuture<L>> acquire,
@@ -198,9 +199,14 @@ final class LockedWork {
             .thenCompose(
                 value -> RETURNED.succeeds(value).thenApply(all -> new Ended<>(value, all)))
             .whenComplete(
-                (ended, failure) ->
+                (ended, failure) -> {
+                  if (leases.isEmpty()) {
+                    complete(result, ended, failure, null);
+                  } else {
                     new FinalRelease(leases, keep.after(failure == null && ended.succeeded()))
-                        .then(lost -> complete(result, ended, failure, lost)));
+                        .then(lost -> complete(result, ended, failure, lost));
+                  }
+                });
   }
 
   /**

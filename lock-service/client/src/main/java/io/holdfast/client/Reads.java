@@ -4,6 +4,7 @@ import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,26 @@ public final class Reads {
     Reply.LockPage page =
         ask(new Request.ListLocks(prefix, after, max, stale), Reply.LockPage.class);
     return new Page<>(page.locks().stream().map(LockSummary::of).toList(), page.more());
+  }
+
+  /** The record of a job's periods; empty if its lock has granted none. */
+  public Optional<JobInfo> job(String name) throws InterruptedException {
+    return jobs(DistributedLock.requireName(name), "", 1).rows().stream()
+        .filter(job -> job.name().equals(name))
+        .findFirst();
+  }
+
+  /**
+   * A page of the jobs whose names begin with a prefix, in the order of names.
+   *
+   * @param after the page begins behind this name; empty for the first
+   * @param max most rows, 1 to 1,000
+   */
+  public Page<JobInfo> jobs(String prefix, String after, int max) throws InterruptedException {
+    requireMax(max);
+    requirePrefix(prefix);
+    Reply.JobPage page = ask(new Request.ListJobs(prefix, after, max, stale), Reply.JobPage.class);
+    return new Page<>(page.jobs().stream().map(JobInfo::of).toList(), page.more());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An acquire of one lock or of several, in one form.
@@ -11,7 +12,7 @@ import java.util.List;
  * @param waitMillis how long it may wait
  * @param holdMillis the longest hold; 0 without end
  * @param fingerprint of the command, see {@link Fingerprint}
- * @param cached as in {@link Command.Acquire}, like {@code using}
+ * @param cached as in {@link Command.Acquire}, like {@code using} and {@code period}
  */
 record AcquireRequest(
     Requester requester,
@@ -21,7 +22,8 @@ record AcquireRequest(
     long holdMillis,
     int fingerprint,
     boolean cached,
-    List<HoldRef> using) {
+    List<HoldRef> using,
+    @Nullable PeriodClaim period) {
   int size() {
     return items.size();
   }

@@ -4,14 +4,15 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.Skip;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Acquire and AcquireAll. The order of the checks is part of the replicated behaviour: first the
- * request itself, then the kind of its locks, then whether it can be granted, and last whether it
- * may wait. One acquire is one hold: two of them always compete.
+ * request itself, then the kind of its locks, then its period, then whether it can be granted, and
+ * last whether it may wait. One acquire is one hold: two of them always compete.
  */
 final class Acquiring {
   private final ApplyStep step;
@@ -29,6 +30,9 @@ final class Acquiring {
     }
     @Nullable LockRecord[] locks = find(acquire);
     refusal = refusalOfKind(acquire, locks);
+    if (refusal == null) {
+      refusal = refusalOfPeriod(acquire, locks[0]);
+    }
     if (refusal != null) {
       return refusal;
     }
@@ -112,6 +116,14 @@ final class Acquiring {
     return null;
   }
 
+  /** A request that has to wait is checked again whenever the record changes. */
+  private static @Nullable CommandResult refusalOfPeriod(
+      AcquireRequest acquire, @Nullable LockRecord lock) {
+    Job job = lock == null ? null : lock.job;
+    Skip skip = job == null || acquire.period() == null ? null : job.refusal(acquire.period());
+    return skip == null ? null : new CommandResult.Skipped(acquire.lock(0), skip);
+  }
+
   /**
    * The first lock that is not available, because of its holders or earlier requests; -1 if all
    * are.
@@ -147,6 +159,9 @@ final class Acquiring {
   private static CommandResult busy(AcquireRequest acquire, @Nullable LockRecord lock) {
     if (lock == null) {
       throw new IllegalStateException("a lock that does not exist is busy: " + acquire);
+    }
+    if (acquire.period() != null) {
+      return new CommandResult.Skipped(lock.name, Job.taken(lock, acquire.period()));
     }
     return new CommandResult.Busy(
         lock.name, lock.holders(CommandResult.HOLDERS_MAX), lock.holdCount, lock.waiterCount);
@@ -189,6 +204,9 @@ final class Acquiring {
     String owner = acquire.requester().owner();
     long bytes = Weight.ofWait(owner, locks.length) + locks.length * Weight.ofHold(owner);
     bytes += Weight.ofUsing(acquire.using());
+    if (acquire.period() != null && (locks[0] == null || locks[0].job == null)) {
+      bytes += Weight.ofJob(acquire.requester(), acquire.period());
+    }
     for (int at = 0; refusal == null && at < locks.length; at++) {
       LockRecord lock = locks[at];
       if (lock == null) {

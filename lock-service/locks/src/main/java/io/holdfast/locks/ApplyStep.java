@@ -4,6 +4,8 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Skip;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Answers.Answer;
 import io.holdfast.locks.LockEvent.FreeCause;
@@ -23,6 +25,7 @@ final class ApplyStep {
   private final Deque<LockRecord> toHandOver = new ArrayDeque<>();
   private State state;
   private long index;
+  private long wallMillis;
 
   ApplyStep(State state, EventLog events) {
     this.state = state;
@@ -37,7 +40,11 @@ final class ApplyStep {
     return state;
   }
 
-  void begin(long entryIndex) {
+  /**
+   * @param entryWallMillis the leader's wall clock in the entry, or 0
+   */
+  void begin(long entryIndex, long entryWallMillis) {
+    wallMillis = entryWallMillis;
     index = entryIndex;
   }
 
@@ -93,14 +100,15 @@ final class ApplyStep {
         mode,
         acquire.requester(),
         acquire.holdMillis(),
-        new Cause(request, false, acquire.cached()));
+        new Cause(request, false, acquire.cached(), acquire.period()));
   }
 
   /**
    * The request that a grant answers, whether it had to wait, and whether it asked for a cached
-   * hold.
+   * hold or a period.
    */
-  private record Cause(LockEvent.RequestRef request, boolean waited, boolean cached) {}
+  private record Cause(
+      LockEvent.RequestRef request, boolean waited, boolean cached, @Nullable PeriodClaim period) {}
 
   private Hold grant(
       LockRecord lock, AcquireMode mode, Requester requester, long holdMillis, Cause cause) {
@@ -122,11 +130,42 @@ final class ApplyStep {
     if (holdMillis > 0) {
       emit(new LockEvent.HoldTimed(index, hold.timed()));
     }
+    if (cause.period() != null) {
+      record(lock, Job.started(hold, cause.period(), wallMillis));
+    }
     return hold;
+  }
+
+  /** Ends the run of the hold, if it has a period. The caller then frees or keeps the hold. */
+  void endRun(Hold hold, RunOutcome outcome) {
+    Job job = hold.lock.job;
+    if (job != null && job.running() != null) {
+      state.change(hold.lock);
+      record(hold.lock, job.ended(outcome, wallMillis));
+    }
+  }
+
+  /**
+   * Changes the record of a lock that is held, and answers the waiters that it now refuses. So
+   * whoever stays in the queue may be granted.
+   */
+  private void record(LockRecord lock, Job job) {
+    state.setJob(lock, job);
+    QueueEntry entry = lock.firstWaiter;
+    while (entry != null) {
+      Wait wait = entry.wait;
+      entry = entry.next;
+      Skip skip = wait.period == null ? null : job.refusal(wait.period);
+      if (skip != null) {
+        unlink(wait);
+        endWait(wait, WaitEnd.CANCELLED, skip);
+      }
+    }
   }
 
   /** Ends the hold; the caller then gives the lock to the next waiters. */
   void free(Hold hold, FreeCause cause) {
+    endRun(hold, RunOutcome.LOST);
     LockRecord lock = hold.lock;
     state.change(lock);
     state.change(hold.session);
@@ -191,10 +230,17 @@ final class ApplyStep {
    * Reports that the wait with its current request id is over, and remembers that as its answer.
    */
   void endWait(Wait wait, WaitEnd reason) {
+    PeriodClaim period = reason == WaitEnd.TIMEOUT ? wait.period : null;
+    endWait(wait, reason, period == null ? null : Job.taken(wait.entries[0].lock, period));
+  }
+
+  private void endWait(Wait wait, WaitEnd reason, @Nullable Skip skip) {
     emit(
         new LockEvent.WaitEnded(
-            index, wait.ref(), wait.requester.owner(), wait.lockNames(), reason));
-    if (reason != WaitEnd.SESSION_ENDED) {
+            index, wait.ref(), wait.requester.owner(), wait.lockNames(), reason, skip));
+    if (skip != null) {
+      answer(wait, new CommandResult.Skipped(wait.entries[0].lock.name, skip));
+    } else if (reason != WaitEnd.SESSION_ENDED) {
       answer(wait, new CommandResult.WaitCancelled(wait.request, reason));
     }
   }
@@ -276,7 +322,7 @@ final class ApplyStep {
     unlink(wait);
     List<Hold> holds = new ArrayList<>(wait.entries.length);
     for (QueueEntry entry : wait.entries) {
-      Cause cause = new Cause(request, true, wait.cached);
+      Cause cause = new Cause(request, true, wait.cached, wait.period);
       holds.add(grant(entry.lock, entry.mode, wait.requester, wait.holdMillis, cause));
       if (entry.lock != handedOver) {
         toHandOver.add(entry.lock);

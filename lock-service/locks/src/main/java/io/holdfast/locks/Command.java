@@ -7,6 +7,7 @@ import io.holdfast.api.Limits;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Names;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.raft.wire.Numbered;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +41,8 @@ public sealed interface Command {
     ACTIVATE(14),
     RECORD_TIME(15),
     RESIZE(16),
-    OVERTAKE(17);
+    OVERTAKE(17),
+    RESET_JOB(18);
 
     private final int number;
 
@@ -195,6 +197,7 @@ public sealed interface Command {
    *     behind it when it is granted
    * @param using the session's cached holds that count as holds of the actor while this request
    *     waits
+   * @param period null if it names none
    */
   record Acquire(
       Request request,
@@ -205,7 +208,8 @@ public sealed interface Command {
       long holdMillis,
       @Nullable String actor,
       boolean cached,
-      List<HoldRef> using)
+      List<HoldRef> using,
+      @Nullable PeriodClaim period)
       implements Command {
     public Acquire {
       requireOwner(owner);
@@ -217,6 +221,22 @@ public sealed interface Command {
         throw new IllegalArgumentException(
             "cached cannot be combined with holdMillis or a semaphore");
       }
+      if (period != null && (cached || !mode.lockMode().isAlone())) {
+        throw new IllegalArgumentException("period needs an exclusive hold that is not cached");
+      }
+    }
+
+    public Acquire(
+        Request request,
+        LockName lock,
+        String owner,
+        AcquireMode mode,
+        long waitMillis,
+        long holdMillis,
+        @Nullable String actor,
+        boolean cached,
+        List<HoldRef> using) {
+      this(request, lock, owner, mode, waitMillis, holdMillis, actor, cached, using, null);
     }
 
     public Acquire(
@@ -332,8 +352,15 @@ public sealed interface Command {
    * @param keepMillis how long the lock stays taken after its holder is done, even if the session
    *     ends; 0 frees it now. At most {@link Limits#KEEP_MILLIS_MAX}; below {@link
    *     Feature#RECORDED_TIMERS}, at most the configured ceiling of a TTL
+   * @param outcome of the run, if the hold has a period; null counts as a failure
    */
-  record Release(Request request, LockName lock, String owner, FencingToken token, long keepMillis)
+  record Release(
+      Request request,
+      LockName lock,
+      String owner,
+      FencingToken token,
+      long keepMillis,
+      @Nullable RunOutcome outcome)
       implements Command {
     public Release {
       requireOwner(owner);
@@ -341,6 +368,14 @@ public sealed interface Command {
         throw new IllegalArgumentException(
             "keepMillis is " + keepMillis + "; it must not be negative");
       }
+      if (outcome != null && !outcome.isReported()) {
+        throw new IllegalArgumentException("outcome is " + outcome + ", which no release reports");
+      }
+    }
+
+    public Release(
+        Request request, LockName lock, String owner, FencingToken token, long keepMillis) {
+      this(request, lock, owner, token, keepMillis, null);
     }
 
     public Release(Request request, LockName lock, String owner, FencingToken token) {
@@ -531,6 +566,18 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.FORGET;
+    }
+  }
+
+  /** Removes a lock's record of periods, unless one runs. The same nonce takes effect once. */
+  record ResetJob(String nonce, LockName lock) implements Command {
+    public ResetJob {
+      Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.RESET_JOB;
     }
   }
 

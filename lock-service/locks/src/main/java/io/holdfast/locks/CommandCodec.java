@@ -22,6 +22,9 @@ import java.util.List;
  * <p>The version is 1 for what the first release understands, and one more for each {@link
  * Command.Activate feature level}. A new field is written only where it is used, so that everything
  * else stays readable for older peers.
+ *
+ * <p>From {@link Feature#PERIODS} on, the leader puts its wall clock in front of a command. It
+ * dates the runs of jobs for people, and decides nothing.
  */
 public final class CommandCodec {
   /** The highest feature level that this version of the code understands. */
@@ -32,10 +35,18 @@ public final class CommandCodec {
 
   private static final Command.Kind[] KINDS = Command.Kind.values();
 
+  /** In the place of a command's number, which is never 0. */
+  private static final int DATED = 0;
+
   private CommandCodec() {}
 
   /** The feature level that must be in force before the command may stand in the log. */
   public static int levelOf(Command command) {
+    if ((command instanceof Command.Acquire asking && asking.period() != null)
+        || (command instanceof Command.Release reporting && reporting.outcome() != null)
+        || command instanceof Command.ResetJob) {
+      return Feature.PERIODS.level();
+    }
     if (command instanceof Command.OpenSession open && !open.address().isEmpty()) {
       return Feature.ADDRESSES.level();
     }
@@ -68,7 +79,7 @@ public final class CommandCodec {
               ((Command.Configure) command)
                   .settings().stream()
                       .anyMatch(setting -> setting.limit().number() >= Limit.FORMER_COUNT);
-          case END_HOLDS, ACTIVATE, RECORD_TIME, RESIZE, OVERTAKE -> true;
+          case END_HOLDS, ACTIVATE, RECORD_TIME, RESIZE, OVERTAKE, RESET_JOB -> true;
           case OPEN_SESSION,
               CLOSE_SESSION,
               EXPIRE_SESSIONS,
@@ -83,8 +94,19 @@ public final class CommandCodec {
   }
 
   public static byte[] encode(Command command) {
+    return encode(command, 0);
+  }
+
+  /**
+   * @param wallMillis the leader's wall clock; 0 writes none
+   */
+  public static byte[] encode(Command command, long wallMillis) {
     int level = levelOf(command);
-    WireWriter out = new WireWriter(96).u8(1 + level).oneOf(command.kind());
+    WireWriter out = new WireWriter(104);
+    if (wallMillis > 0) {
+      out.u8(1 + Feature.PERIODS.level()).u8(DATED).number(wallMillis);
+    }
+    out.u8(1 + level).oneOf(command.kind());
     switch (command.kind()) {
       case OPEN_SESSION -> openSession(out, (Command.OpenSession) command);
       case CLOSE_SESSION -> out.number(((Command.CloseSession) command).session());
@@ -102,6 +124,9 @@ public final class CommandCodec {
         if (Feature.CACHING.isIn(level)) {
           Fields.using(out.flag(acquire.cached()), acquire.using());
         }
+        if (Feature.PERIODS.isIn(level)) {
+          PeriodCodec.claim(out, acquire.period());
+        }
       }
       case ACQUIRE_ALL -> {
         AcquireAll acquire = (AcquireAll) command;
@@ -118,6 +143,9 @@ public final class CommandCodec {
         hold(out, release.request(), release.lock(), release.owner(), release.token());
         if (Feature.SEPARATE_HOLDS.isIn(level)) {
           out.number(release.keepMillis());
+        }
+        if (release.outcome() != null) {
+          PeriodCodec.outcome(out, release.outcome());
         }
       }
       case CANCEL_WAIT -> cancelWait(out, (Command.CancelWait) command);
@@ -137,6 +165,10 @@ public final class CommandCodec {
       case RESIZE -> {
         Command.Resize resize = (Command.Resize) command;
         out.text(resize.nonce()).text(resize.lock().value()).number(resize.limit());
+      }
+      case RESET_JOB -> {
+        Command.ResetJob reset = (Command.ResetJob) command;
+        out.text(reset.nonce()).text(reset.lock().value());
       }
       case FORGET -> out.text(((Command.Forget) command).lock().value());
       case CONFIGURE -> configure(out, (Command.Configure) command);
@@ -202,6 +234,7 @@ public final class CommandCodec {
           "the command has " + bytes.length + " bytes; at most " + BYTES_MAX + " are allowed");
     }
     WireReader in = new WireReader(bytes);
+    wallMillis(bytes, in);
     int version = in.u8("version");
     if (version > 1 + LEVEL_MAX) {
       throw new UnknownVersionException("a command in the log", version - 1);
@@ -215,6 +248,23 @@ public final class CommandCodec {
       throw new WireException("the command is not of version " + version);
     }
     return command;
+  }
+
+  /** The leader's wall clock in front of a command that {@link #decode} accepts; 0 without one. */
+  public static long wallMillis(byte[] bytes) {
+    return wallMillis(bytes, new WireReader(bytes));
+  }
+
+  private static long wallMillis(byte[] bytes, WireReader in) {
+    if (bytes.length < 2 || bytes[0] != 1 + Feature.PERIODS.level() || bytes[1] != DATED) {
+      return 0;
+    }
+    in.int16("dated");
+    long millis = in.number("wallMillis");
+    if (millis == 0) {
+      throw new WireException("a command is dated 0");
+    }
+    return millis;
   }
 
   private static Command decodeBody(Command.Kind kind, int level, WireReader in) {
@@ -245,7 +295,8 @@ public final class CommandCodec {
                 in.number("holdMillis"),
                 Fields.actor(in),
                 Feature.CACHING.isIn(level) && in.flag("cached"),
-                using(level, in));
+                using(level, in),
+                Feature.PERIODS.isIn(level) ? PeriodCodec.claim(in) : null);
       }
       case ACQUIRE_ALL -> acquireAll(level, in);
       case RELEASE ->
@@ -254,7 +305,8 @@ public final class CommandCodec {
               Fields.lock(in),
               Fields.owner(in),
               Fields.token(in),
-              !Feature.SEPARATE_HOLDS.isIn(level) ? 0 : in.number("keepMillis"));
+              !Feature.SEPARATE_HOLDS.isIn(level) ? 0 : in.number("keepMillis"),
+              Feature.PERIODS.isIn(level) ? PeriodCodec.outcome(in) : null);
       case CANCEL_WAIT ->
           new Command.CancelWait(
               in.number("session"),
@@ -275,6 +327,8 @@ public final class CommandCodec {
               Fields.lock(in),
               in.number("limit", Integer.MAX_VALUE));
       case OVERTAKE -> new Command.Overtake(in.number("session"), Fields.requestId(in));
+      case RESET_JOB ->
+          new Command.ResetJob(in.text("nonce", Command.NONCE_BYTES_MAX), Fields.lock(in));
       case FORGET -> new Command.Forget(Fields.lock(in));
       case CONFIGURE -> configure(in);
       case RAISE_TOKEN_FLOOR -> new Command.RaiseTokenFloor(in.number("by"));

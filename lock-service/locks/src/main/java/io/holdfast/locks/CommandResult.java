@@ -1,13 +1,17 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Attempt;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
+import io.holdfast.api.JobRecord;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
+import io.holdfast.api.Skip;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.raft.wire.Numbered;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command. Every result is definite: a refusal means that the entry changed
@@ -45,6 +49,8 @@ public sealed interface CommandResult {
     REPEATED(17),
     TIME_RECORDED(18),
     RESIZED(19),
+    SKIPPED(20),
+    JOB_RESET(21),
     /** A {@link Refusal}, which has a number of its own. */
     REFUSED(0);
 
@@ -90,7 +96,8 @@ public sealed interface CommandResult {
     PARTLY_HELD(43),
     DEADLOCK(44),
     IN_USE(45),
-    MALFORMED(46);
+    MALFORMED(46),
+    HAS_JOB(47);
 
     private final int number;
 
@@ -132,8 +139,17 @@ public sealed interface CommandResult {
     }
   }
 
-  /** The lock is held, granted by the entry at {@code index}. */
-  record Granted(LockName lock, FencingToken token, long index) implements CommandResult {
+  /**
+   * The lock is held, granted by the entry at {@code index}.
+   *
+   * @param attempt null if the request named no period
+   */
+  record Granted(LockName lock, FencingToken token, long index, @Nullable Attempt attempt)
+      implements CommandResult {
+    public Granted(LockName lock, FencingToken token, long index) {
+      this(lock, token, index, null);
+    }
+
     @Override
     public Kind kind() {
       return Kind.GRANTED;
@@ -183,6 +199,22 @@ public sealed interface CommandResult {
     @Override
     public Kind kind() {
       return Kind.BUSY;
+    }
+  }
+
+  /** The request named a period, and was not granted it. */
+  record Skipped(LockName lock, Skip skip) implements CommandResult {
+    @Override
+    public Kind kind() {
+      return Kind.SKIPPED;
+    }
+  }
+
+  /** The lock has no record of periods any more; {@code removed} is null if it had none. */
+  record JobReset(LockName lock, @Nullable JobRecord removed) implements CommandResult {
+    @Override
+    public Kind kind() {
+      return Kind.JOB_RESET;
     }
   }
 
@@ -419,11 +451,19 @@ public sealed interface CommandResult {
   /** {@code owner} of {@code session} waits for the next of the cycle because of {@code lock}. */
   record WaitLink(long session, String owner, LockName lock) {}
 
-  /** The lock cannot be forgotten while it is held or waited for. */
+  /** The lock cannot be forgotten while it is held or waited for, nor reset while a period runs. */
   record InUse(LockName lock, int holders, int waiters) implements Refusal {
     @Override
     public Why why() {
       return Why.IN_USE;
+    }
+  }
+
+  /** The lock cannot be forgotten while it has a record of periods. */
+  record HasJob(LockName lock) implements Refusal {
+    @Override
+    public Why why() {
+      return Why.HAS_JOB;
     }
   }
 

@@ -49,7 +49,8 @@ final class CycleWait {
       return null;
     }
     Requester requester = new Requester(session, "", actor);
-    return new AcquireRequest(requester, items, true, Command.WAIT_FOR_EVER, 0, 0, false, using);
+    return new AcquireRequest(
+        requester, items, true, Command.WAIT_FOR_EVER, 0, 0, false, using, null);
   }
 
   private static boolean isStuck(State state, AcquireRequest acquire, long timedOutMillis) {

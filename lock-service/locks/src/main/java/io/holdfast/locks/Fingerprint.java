@@ -44,7 +44,8 @@ enum Fingerprint {
     } else if (command instanceof Command.AcquireAll acquire) {
       return LINEAR.of(acquire.former()) == remembered;
     } else if (command instanceof Command.Release release) {
-      return new CommandResult.Released(release.lock(), release.token()).equals(answer);
+      return release.outcome() == null
+          && new CommandResult.Released(release.lock(), release.token()).equals(answer);
     } else if (command instanceof Command.Publish publish) {
       return new CommandResult.Published(publish.lock(), publish.token()).equals(answer);
     }
@@ -53,11 +54,15 @@ enum Fingerprint {
 
   int of(Command command) {
     if (command instanceof Command.Acquire acquire) {
-      return mix(mix(mix(1, acquire.owner()), acquire.lock()), acquire.mode());
+      int plain = mix(mix(mix(1, acquire.owner()), acquire.lock()), acquire.mode());
+      return acquire.period() == null
+          ? plain
+          : mix(plain, Long.toString(acquire.period().periodMillis()));
     } else if (command instanceof Command.AcquireAll acquire) {
       return mix(mix(2, acquire.owner()), acquire.items());
     } else if (command instanceof Command.Release release) {
-      return mix(mix(mix(3, release.owner()), release.lock()), release.token());
+      int plain = mix(mix(mix(3, release.owner()), release.lock()), release.token());
+      return release.outcome() == null ? plain : mix(plain, release.outcome().wireName());
     } else if (command instanceof Command.Publish publish) {
       return mix(
           mix(mix(mix(4, publish.owner()), publish.lock()), publish.token()), publish.value());

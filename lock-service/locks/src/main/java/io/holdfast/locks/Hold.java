@@ -84,6 +84,7 @@ final class Hold {
   }
 
   CommandResult.Granted answer() {
-    return new CommandResult.Granted(lock.name, new FencingToken(token), grantedAt);
+    return new CommandResult.Granted(
+        lock.name, new FencingToken(token), grantedAt, Job.attemptOf(this));
   }
 }

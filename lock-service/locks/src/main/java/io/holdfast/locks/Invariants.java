@@ -1,6 +1,8 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.FencingToken;
+import io.holdfast.api.Run;
+import io.holdfast.api.RunOutcome;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -17,6 +19,7 @@ final class Invariants {
   private int holds;
   private int entries;
   private int kept;
+  private int jobs;
   private long bytes;
   private final Map<Account, Usage> usages = new LinkedHashMap<>();
 
@@ -39,6 +42,7 @@ final class Invariants {
     }
     require(locks == state.locks.size(), "the sorted names do not match the lock index: ", locks);
     require(holds == state.holdCount, "holds are miscounted: ", holds);
+    require(jobs == state.jobs.size(), "jobs are miscounted: ", jobs);
     checkIdleList();
     checkHoldsByAge();
     checkSessions();
@@ -101,6 +105,9 @@ final class Invariants {
     checkHolders(lock);
     checkQueue(lock);
     checkUsage(lock);
+    if (lock.job != null) {
+      checkJob(lock, lock.job);
+    }
     require(
         state.awaited.contains(lock) == lock.waiterCount > 0,
         "the set of locks with waiters is inconsistent for ",
@@ -110,6 +117,33 @@ final class Invariants {
         "the idle list is inconsistent for lock ",
         lock.name);
     idle += lock.isEvictable() ? 1 : 0;
+  }
+
+  private void checkJob(LockRecord lock, Job job) {
+    jobs++;
+    bytes += Weight.of(job);
+    Run last = job.record().lastAttempt();
+    Run success = job.record().lastSuccess();
+    require(
+        success == null
+            || success.equals(last)
+            || (success.outcome() == RunOutcome.SUCCEEDED
+                && success.periodMillis() < last.periodMillis()),
+        "a period was granted after its success, or after a later one: lock ",
+        lock.name);
+    Hold hold = lock.firstHold;
+    require(
+        (job.running() != null)
+            == (hold != null && hold.token == last.token() && !hold.session.isKeeper()),
+        "the running attempt is not the holder of lock ",
+        lock.name);
+    for (QueueEntry entry = lock.firstWaiter; entry != null; entry = entry.next) {
+      PeriodClaim period = entry.wait.period;
+      require(
+          period == null || job.refusal(period) == null,
+          "a waiter cannot be granted its period: lock ",
+          lock.name);
+    }
   }
 
   private void checkHolders(LockRecord lock) {

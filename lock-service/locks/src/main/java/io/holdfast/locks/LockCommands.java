@@ -4,6 +4,7 @@ import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Answers.Answer;
 import io.holdfast.locks.LockEvent.FreeCause;
@@ -39,7 +40,8 @@ final class LockCommands {
                     acquire.holdMillis(),
                     fingerprint,
                     acquire.cached(),
-                    acquire.using()),
+                    acquire.using(),
+                    acquire.period()),
                 acquire.request().id(),
                 acquire.mayWait()));
   }
@@ -58,7 +60,8 @@ final class LockCommands {
                     acquire.holdMillis(),
                     fingerprint,
                     false,
-                    acquire.using()),
+                    acquire.using(),
+                    null),
                 acquire.request().id(),
                 acquire.mayWait()));
   }
@@ -86,11 +89,12 @@ final class LockCommands {
       step.state().forgetLost(session, release.lock(), release.token());
       return notHolder(release.lock(), release.token());
     }
+    CommandResult refusal = refusalOfKeeping(release.keepMillis());
+    if (refusal != null) {
+      return refusal;
+    }
+    step.endRun(hold, release.outcome() == null ? RunOutcome.FAILED : release.outcome());
     if (release.keepMillis() > 0) {
-      CommandResult refusal = refusalOfKeeping(release.keepMillis());
-      if (refusal != null) {
-        return refusal;
-      }
       step.keep(hold, release.keepMillis());
       return new CommandResult.Released(release.lock(), release.token());
     }
@@ -207,10 +211,32 @@ final class LockCommands {
       if (!lock.isIdle()) {
         return new CommandResult.InUse(name, lock.holdCount, lock.waiterCount);
       }
+      if (lock.job != null) {
+        return new CommandResult.HasJob(name);
+      }
       step.state().removeLock(lock);
       step.emit(new LockEvent.LockForgotten(step.index(), name, lock.lastToken));
     }
     return new CommandResult.Forgotten(name, step.state().tokenFloor);
+  }
+
+  CommandResult resetJob(Command.ResetJob reset) {
+    return once(reset.nonce(), () -> removeJob(reset.lock()));
+  }
+
+  private CommandResult removeJob(LockName name) {
+    LockRecord lock = step.state().locks.get(name);
+    Job job = lock == null ? null : lock.job;
+    if (lock == null || job == null) {
+      return new CommandResult.JobReset(name, null);
+    }
+    if (job.running() != null) {
+      return new CommandResult.InUse(name, lock.holdCount, lock.waiterCount);
+    }
+    step.state().change(lock);
+    step.state().setJob(lock, null);
+    lock.changedAt = step.index();
+    return new CommandResult.JobReset(name, job.record());
   }
 
   private interface Run {

@@ -4,9 +4,11 @@ import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.SessionEnd;
+import io.holdfast.api.Skip;
 import io.holdfast.api.WaitEnd;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something that happened in an apply step; {@code index} is the entry's. Every peer that applies
@@ -88,10 +90,24 @@ public sealed interface LockEvent {
     }
   }
 
-  /** A wait ended without a grant; {@code locks} in the order of names. */
+  /**
+   * A wait ended without a grant; {@code locks} in the order of names.
+   *
+   * @param skip its answer if it named a period, unless it was withdrawn or its session has ended
+   */
   record WaitEnded(
-      long index, RequestRef request, String owner, List<LockName> locks, WaitEnd reason)
+      long index,
+      RequestRef request,
+      String owner,
+      List<LockName> locks,
+      WaitEnd reason,
+      @Nullable Skip skip)
       implements LockEvent {
+    public WaitEnded(
+        long index, RequestRef request, String owner, List<LockName> locks, WaitEnd reason) {
+      this(index, request, owner, locks, reason, null);
+    }
+
     public WaitEnded {
       locks = List.copyOf(locks);
     }

@@ -1,9 +1,12 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.JobRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,15 +27,33 @@ final class LockRanking {
   }
 
   LockList named(String prefix, String after, int max) {
+    return first(page(state.locks::from, prefix, after, max), max, false);
+  }
+
+  /** Up to one more than {@code max}, which shows that there are more. */
+  List<JobView> jobs(String prefix, String after, int max) {
+    return page(state.jobs::from, prefix, after, max).stream()
+        .map(
+            lock ->
+                new JobView(
+                    lock.view(JobRow.WAITERS_MAX), Objects.requireNonNull(lock.job).record()))
+        .toList();
+  }
+
+  private static List<LockRecord> page(
+      BiFunction<String, Boolean, Iterable<LockRecord>> from,
+      String prefix,
+      String after,
+      int max) {
     List<LockRecord> found = new ArrayList<>();
     boolean isFurther = after.compareTo(prefix) >= 0;
-    for (LockRecord lock : state.locks.from(isFurther ? after : prefix, !isFurther)) {
+    for (LockRecord lock : from.apply(isFurther ? after : prefix, !isFurther)) {
       if (found.size() > max || !lock.name.value().startsWith(prefix)) {
         break;
       }
       found.add(lock);
     }
-    return first(found, max, false);
+    return found;
   }
 
   /** Locks with a queue. If there are too many, the newest of them are left out. */

@@ -28,6 +28,9 @@ final class LockRecord {
   /** Whether {@link Resizing} set the limit, rather than the first acquire. */
   boolean resized;
 
+  /** Null until a period is granted. Only {@link JobTable} sets it. */
+  @Nullable Job job;
+
   long lastToken;
   long changedAt;
   @Nullable Hold firstHold;
@@ -71,9 +74,9 @@ final class LockRecord {
     return holdCount == 0 && waiterCount == 0;
   }
 
-  /** Whether it may be forgotten to make room. That would undo a resize. */
+  /** Whether it may be forgotten to make room. That would undo a resize, or reopen a period. */
   boolean isEvictable() {
-    return isIdle() && !resized;
+    return isIdle() && !resized && job == null;
   }
 
   /** Whether an acquire may name this limit. */

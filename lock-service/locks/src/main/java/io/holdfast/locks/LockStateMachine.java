@@ -56,11 +56,15 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     } catch (IllegalArgumentException malformed) {
       return malformed(String.valueOf(malformed.getMessage()));
     }
-    int level = CommandCodec.levelOf(decoded);
+    long wallMillis = CommandCodec.wallMillis(command);
+    int level =
+        wallMillis == 0
+            ? CommandCodec.levelOf(decoded)
+            : Math.max(CommandCodec.levelOf(decoded), Feature.PERIODS.level());
     if (level > state.level && !(decoded instanceof Command.Activate)) {
       return malformed("the command needs feature level " + level + ", which is not enabled");
     }
-    return apply(id, decoded);
+    return apply(id, decoded, wallMillis);
   }
 
   private static CommandResult malformed(String problem) {
@@ -72,7 +76,11 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
 
   /** Applies a decoded command; the same as applying its encoding. */
   public CommandResult apply(EntryId id, Command command) {
-    step.begin(id.index());
+    return apply(id, command, 0);
+  }
+
+  private CommandResult apply(EntryId id, Command command, long wallMillis) {
+    step.begin(id.index(), wallMillis);
     CommandResult result = run(id, command);
     state.finishStep();
     return result;
@@ -91,6 +99,7 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
       case PUBLISH -> lockCommands.publish((Command.Publish) command);
       case FORCE_RELEASE -> lockCommands.forceRelease((Command.ForceRelease) command);
       case RESIZE -> lockCommands.resize((Command.Resize) command);
+      case RESET_JOB -> lockCommands.resetJob((Command.ResetJob) command);
       case FORGET -> lockCommands.forget(((Command.Forget) command).lock());
       case CONFIGURE -> adminCommands.configure((Command.Configure) command);
       case RAISE_TOKEN_FLOOR ->
@@ -152,6 +161,34 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   public LockList longestHeld(String prefix, int max) {
     requireMax(max);
     return new LockRanking(state).longestHeld(prefix, max);
+  }
+
+  /**
+   * Locks with a record of periods in the order of names, and one more than {@code max} if there
+   * are more.
+   *
+   * @param prefix as in {@link #locks}, like the parameters that follow
+   */
+  public List<JobView> jobs(String prefix, String after, int max) {
+    requireMax(max);
+    return new LockRanking(state).jobs(prefix, after, max);
+  }
+
+  /** The number of locks with a record of periods. */
+  public int jobCount() {
+    return state.jobs.size();
+  }
+
+  /** How many of them are overdue at this time, counted up to 20,000. */
+  public int overdueJobs(long wallMillis) {
+    return state.jobs.overdueAt(wallMillis);
+  }
+
+  /** How the client of a kept hold described itself; empty if that is not known. */
+  public String keptBy(HoldRef ref) {
+    LockRecord lock = state.locks.get(ref.lock());
+    Hold hold = lock == null ? null : lock.holdOf(ref.token());
+    return hold != null && hold.session.isKeeper() ? hold.session.metadata : "";
   }
 
   private static void requireMax(int max) {
@@ -373,6 +410,12 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   public boolean knowsOpening(String principal, String nonce) {
     SessionRecord.NonceKey key = new SessionRecord.NonceKey(principal, nonce);
     return state.byNonce.get(key) != null || state.ended.get(key) != null;
+  }
+
+  /** The live session that was opened with this nonce. */
+  public Optional<Long> sessionOpenedBy(String principal, String nonce) {
+    SessionRecord live = state.byNonce.get(new SessionRecord.NonceKey(principal, nonce));
+    return Optional.ofNullable(live).map(session -> session.id);
   }
 
   /** Why the session ended, while it is remembered; also empty if it lives. */

@@ -117,7 +117,7 @@ final class OwnerChoice {
       Requester requester, Asked asked, @Nullable LockRecord[] locks) {
     AcquireRequest acquire =
         new AcquireRequest(
-            requester, asked.items(), true, Command.WAIT_FOR_EVER, 0, 0, false, List.of());
+            requester, asked.items(), true, Command.WAIT_FOR_EVER, 0, 0, false, List.of(), null);
     return new DeadlockSearch(0).refusal(acquire, locks) != null;
   }
 }

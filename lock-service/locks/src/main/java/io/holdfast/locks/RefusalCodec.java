@@ -65,6 +65,7 @@ final class RefusalCodec {
         CommandResult.InUse inUse = (CommandResult.InUse) refusal;
         out.text(inUse.lock().value()).number(inUse.holders()).number(inUse.waiters());
       }
+      case HAS_JOB -> out.text(((CommandResult.HasJob) refusal).lock().value());
       case MALFORMED -> out.text(((CommandResult.Malformed) refusal).problem());
     }
   }
@@ -97,6 +98,7 @@ final class RefusalCodec {
       case DEADLOCK -> new CommandResult.Deadlock(ResultCodec.cycle(in));
       case IN_USE ->
           new CommandResult.InUse(Fields.lock(in), ResultCodec.count(in), ResultCodec.count(in));
+      case HAS_JOB -> new CommandResult.HasJob(Fields.lock(in));
       case MALFORMED ->
           new CommandResult.Malformed(in.text("problem", ResultCodec.PROBLEM_BYTES_MAX));
     };

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Attempt;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
 import io.holdfast.api.SessionEnd;
@@ -12,6 +13,7 @@ import io.holdfast.raft.wire.WireReader;
 import io.holdfast.raft.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Results as bytes: a number for the result, its fields in order. Canonical like {@link
@@ -29,6 +31,9 @@ final class ResultCodec {
   /** Marks a cached hold, in the same place. */
   private static final int CACHED = 4;
 
+  /** In the place of a result's number: an attempt follows, and then its grant. */
+  private static final int GRANTED_PERIOD = 22;
+
   private static final SessionEnd[] SESSION_ENDS = {SessionEnd.EXPIRED, SessionEnd.CLOSED};
   private static final WaitEnd[] WAIT_ENDS = {
     WaitEnd.CANCELLED, WaitEnd.TIMEOUT, WaitEnd.SESSION_ENDED, WaitEnd.REPLACED
@@ -43,7 +48,11 @@ final class ResultCodec {
       RefusalCodec.write(out, refusal);
       return;
     }
-    out.oneOf(result.kind());
+    if (result instanceof Granted granted && granted.attempt() != null) {
+      PeriodCodec.attempt(out.u8(GRANTED_PERIOD), granted.attempt());
+    } else {
+      out.oneOf(result.kind());
+    }
     switch (result.kind()) {
       case GRANTED -> granted(out, (Granted) result);
       case RELEASED -> {
@@ -98,6 +107,14 @@ final class ResultCodec {
       case ACTIVATED -> out.number(((CommandResult.Activated) result).level());
       case HOLDS_ENDED -> out.number(((CommandResult.HoldsEnded) result).count());
       case TIME_RECORDED -> out.number(((CommandResult.TimeRecorded) result).index());
+      case SKIPPED -> {
+        CommandResult.Skipped skipped = (CommandResult.Skipped) result;
+        PeriodCodec.skip(out.text(skipped.lock().value()), skipped.skip());
+      }
+      case JOB_RESET -> {
+        CommandResult.JobReset reset = (CommandResult.JobReset) result;
+        PeriodCodec.record(out.text(reset.lock().value()), reset.removed());
+      }
       case REPEATED -> throw new IllegalStateException("a repeated result cannot be stored");
       case REFUSED -> throw new IllegalStateException("a refusal needs the refusal codec");
     }
@@ -107,8 +124,12 @@ final class ResultCodec {
     if (in.next("result") >= RefusalCodec.FIRST_NUMBER) {
       return RefusalCodec.read(in);
     }
+    if (in.next("result") == GRANTED_PERIOD) {
+      in.u8("result");
+      return granted(PeriodCodec.attempt(in), in);
+    }
     return switch (in.oneOf("result", KINDS)) {
-      case GRANTED -> granted(in);
+      case GRANTED -> granted(null, in);
       case RELEASED -> new CommandResult.Released(Fields.lock(in), Fields.token(in));
       case QUEUED -> new CommandResult.Queued(in.number("position", Integer.MAX_VALUE));
       case BUSY -> new CommandResult.Busy(Fields.lock(in), holders(in), count(in), count(in));
@@ -129,6 +150,8 @@ final class ResultCodec {
       case ACTIVATED -> new CommandResult.Activated(count(in));
       case HOLDS_ENDED -> new CommandResult.HoldsEnded(count(in));
       case TIME_RECORDED -> new CommandResult.TimeRecorded(in.number("index"));
+      case SKIPPED -> new CommandResult.Skipped(Fields.lock(in), PeriodCodec.skip(in));
+      case JOB_RESET -> new CommandResult.JobReset(Fields.lock(in), PeriodCodec.record(in));
       case REPEATED -> throw new WireException("a repeated result cannot be stored");
       case REFUSED -> throw new WireException("a refusal has no reason");
     };
@@ -139,15 +162,15 @@ final class ResultCodec {
     out.number(granted.index());
   }
 
-  private static Granted granted(WireReader in) {
-    return new Granted(Fields.lock(in), Fields.token(in), in.number("index"));
+  private static Granted granted(@Nullable Attempt attempt, WireReader in) {
+    return new Granted(Fields.lock(in), Fields.token(in), in.number("index"), attempt);
   }
 
   private static List<Granted> grants(WireReader in) {
     int count = in.number("grants", (int) Limit.LOCKS_PER_REQUEST.max());
     List<Granted> grants = new ArrayList<>(count);
     for (int at = 0; at < count; at++) {
-      grants.add(granted(in));
+      grants.add(granted(null, in));
     }
     return grants;
   }

@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.RequestId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,9 +67,11 @@ final class SessionRecord {
   /**
    * A substitute for the holder of a lock that stays taken after its holder is done, because the
    * real session may have ended. It is in no table and has only this hold.
+   *
+   * @param client how the holder described itself; empty below {@link Feature#PERIODS}
    */
-  static SessionRecord keeper(long id) {
-    return new SessionRecord(id, 0, NO_NONCE, "");
+  static SessionRecord keeper(long id, String client) {
+    return new SessionRecord(id, 0, NO_NONCE, client);
   }
 
   boolean isKeeper() {

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The snapshot as bytes: magic and version, then frames of a type, a length and fields, in this
  * order: one header; the sessions that ended, oldest first; the administrative answers, oldest
- * first; live sessions by id, with their answers and waits; locks by name, with their holders; and
- * an end frame with the number of sessions and locks and the CRC-32C of all bytes before it.
+ * first; live sessions by id, with their answers and waits; locks by name, with their holders and
+ * jobs; and an end frame with the number of sessions and locks and the CRC-32C of all bytes before
+ * it.
  *
  * <p>Everything that can be derived is left out: queues are the waits of the sessions in the order
  * of their log positions, the idle order is that of (changedAt, name).
@@ -99,6 +100,9 @@ final class SnapshotFormat {
         Fields.using(out.flag(wait.cached), wait.using);
         out.flag(wait.trying);
       }
+      if (Feature.PERIODS.isIn(level)) {
+        PeriodCodec.claim(out, wait.period);
+      }
     }
     if (Feature.ADDRESSES.isIn(level)) {
       out.text(session.address());
@@ -142,12 +146,18 @@ final class SnapshotFormat {
         Fields.actor(out.number(hold.endsAfterMillis), hold.actor);
         out.flag(hold.session.isKeeper());
       }
+      if (Feature.PERIODS.isIn(level) && hold.session.isKeeper()) {
+        out.text(hold.session.metadata);
+      }
       if (Feature.RECORDED_TIMERS.isIn(level) && hold.start != null) {
         time.write(out, hold.start);
       }
       if (Feature.CACHING.isIn(level)) {
         out.flag(hold.cached);
       }
+    }
+    if (Feature.PERIODS.isIn(level)) {
+      PeriodCodec.job(out, lock.job);
     }
     return frame(LOCK, out);
   }

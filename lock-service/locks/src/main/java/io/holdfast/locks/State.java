@@ -30,6 +30,7 @@ final class State {
 
   final SessionTable sessions = new SessionTable();
   final LockTable locks = new LockTable();
+  final JobTable jobs = new JobTable();
   final EndedSessions ended = new EndedSessions();
   final AdminAnswers adminAnswers = new AdminAnswers();
   final RecordedTime time = new RecordedTime();
@@ -62,7 +63,7 @@ final class State {
   /** By client; never iterated. */
   final Map<String, Account> accounts = new LinkedHashMap<>();
 
-  /** {@link Weight} of locks, sessions, holds, waits and remembered answers. */
+  /** {@link Weight} of locks, jobs, sessions, holds, waits and remembered answers. */
   long bytes;
 
   /** A new lock's tokens start above it. */
@@ -237,6 +238,11 @@ final class State {
     bytes -= Weight.of(lock);
   }
 
+  void setJob(LockRecord lock, @Nullable Job job) {
+    bytes += Weight.of(job) - Weight.of(lock.job);
+    jobs.put(lock, job);
+  }
+
   /** The number of idle locks to forget to make room for this many new ones. */
   int locksToForget(int newLocks) {
     long above = (long) locks.size() + newLocks - limits.get(Limit.LOCKS);
@@ -299,10 +305,13 @@ final class State {
   void keep(Hold hold, long millis) {
     hold.session.removeHold(hold);
     publish(hold, null);
-    SessionRecord keeper = SessionRecord.keeper(hold.session.id);
+    long before = Weight.of(hold);
+    String client = Feature.PERIODS.isIn(level) ? ShortText.of(hold.session.metadata) : "";
+    SessionRecord keeper = SessionRecord.keeper(hold.session.id, client);
     keeper.account = hold.session.account;
     SessionRecord holder = hold.session;
     hold.session = keeper;
+    weigh(keeper, Weight.of(hold) - before);
     holdEnded(holder, hold);
     hold.actor = null;
     countCached(hold, -1);

@@ -222,13 +222,15 @@ final class StateBuilder {
     boolean caches = Feature.CACHING.isIn(state.level);
     boolean cached = caches && in.flag("cached");
     List<HoldRef> using = caches ? Fields.using(in) : List.of();
+    boolean trying = caches && in.flag("trying");
+    PeriodClaim period = Feature.PERIODS.isIn(state.level) ? PeriodCodec.claim(in) : null;
     return new ReadWait(
         new AcquireRequest(
-            requester, items, all, waitMillis, holdMillis, fingerprint, cached, using),
+            requester, items, all, waitMillis, holdMillis, fingerprint, cached, using, period),
         request,
         queuedAt,
         start,
-        caches && in.flag("trying"));
+        trying);
   }
 
   private String requireOwner(String owner) {
@@ -251,6 +253,9 @@ final class StateBuilder {
     for (int at = 0; at < holds; at++) {
       hold(in, lock);
     }
+    if (Feature.PERIODS.isIn(state.level)) {
+      state.setJob(lock, PeriodCodec.job(in));
+    }
     if (holds == 0) {
       idle.add(lock);
     }
@@ -271,7 +276,10 @@ final class StateBuilder {
     long endsAfterMillis = former ? 0 : in.number("endsAfterMillis");
     String actor = former ? owner : Fields.actor(in);
     boolean kept = !former && in.flag("kept");
-    SessionRecord session = kept ? SessionRecord.keeper(sessionId) : state.sessions.get(sessionId);
+    String keptBy =
+        kept && Feature.PERIODS.isIn(state.level) ? PeriodCodec.shortText(in, "client") : "";
+    SessionRecord session =
+        kept ? SessionRecord.keeper(sessionId, keptBy) : state.sessions.get(sessionId);
     if (session == null || (kept && (endsAfterMillis == 0 || actor != null || value != null))) {
       throw new WireException("lock " + lock.name + " is held by session " + sessionId);
     }

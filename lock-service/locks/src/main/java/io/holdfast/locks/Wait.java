@@ -5,6 +5,7 @@ import io.holdfast.api.RequestId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A request that waits: one entry in the queue of each of its locks, in the order of names. */
 final class Wait {
@@ -18,6 +19,7 @@ final class Wait {
   final long holdMillis;
   final RecordedTime.Start start;
   final boolean cached;
+  final @Nullable PeriodClaim period;
 
   /** Cached holds that count as holds of its actor until this wait ends. */
   final List<HoldRef> using;
@@ -40,6 +42,7 @@ final class Wait {
     this.queuedAt = queuedAt;
     this.start = start;
     this.cached = acquire.cached();
+    this.period = acquire.period();
     this.using = acquire.using();
     this.entries = new QueueEntry[locks.length];
     for (int at = 0; at < locks.length; at++) {

@@ -2,6 +2,7 @@ package io.holdfast.locks;
 
 import io.holdfast.api.Holder;
 import io.holdfast.api.LostHold;
+import io.holdfast.api.Run;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ final class Weight {
   private static final int ANSWER = 160;
   private static final int LISTED = 120;
   private static final int TEXT = 40;
+  private static final int JOB = 160;
+  private static final int RUN = 80;
 
   private Weight() {}
 
@@ -47,7 +50,8 @@ final class Weight {
   }
 
   static long of(Hold hold) {
-    return ofHold(hold.owner) + of(hold.value);
+    String keptBy = hold.session.isKeeper() ? hold.session.metadata : "";
+    return ofHold(hold.owner) + of(hold.value) + (keptBy.isEmpty() ? 0 : text(keptBy));
   }
 
   static long ofHold(String owner) {
@@ -59,7 +63,31 @@ final class Weight {
   }
 
   static long of(Wait wait) {
-    return ofWait(wait.requester.owner(), wait.entries.length) + ofUsing(wait.using);
+    return ofWait(wait.requester.owner(), wait.entries.length)
+        + ofUsing(wait.using)
+        + (wait.period == null ? 0 : RUN + text(wait.period.zone()));
+  }
+
+  static long of(@Nullable Job job) {
+    return job == null ? 0 : JOB + of(job.record().lastAttempt()) + of(job.record().lastSuccess());
+  }
+
+  /** What a record weighs once this requester has succeeded. */
+  static long ofJob(Requester requester, PeriodClaim claim) {
+    return JOB
+        + 2
+            * ofRun(
+                claim.zone(),
+                ShortText.of(requester.session().metadata),
+                ShortText.of(requester.owner()));
+  }
+
+  private static long of(@Nullable Run run) {
+    return run == null ? 0 : ofRun(run.zone(), run.client(), run.owner());
+  }
+
+  private static long ofRun(String zone, String client, String owner) {
+    return RUN + text(zone) + text(client) + text(owner);
   }
 
   static long ofUsing(List<HoldRef> using) {
@@ -81,6 +109,9 @@ final class Weight {
     }
     if (answer instanceof CommandResult.NotHolder not) {
       return ANSWER + holders(not.holders());
+    }
+    if (answer instanceof CommandResult.Skipped skipped) {
+      return ANSWER + of(skipped.skip().run());
     }
     if (answer instanceof CommandResult.GrantedAll all) {
       return ANSWER + (long) LISTED * all.grants().size();

@@ -19,6 +19,7 @@ import io.holdfast.server.transport.PeerTls;
 import io.holdfast.server.transport.TransportSettings;
 import io.holdfast.service.Authority;
 import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.PeriodSettings;
 import io.holdfast.service.Traces;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -132,6 +133,11 @@ final class PeerConfiguration {
                 config.get(ConfigKeys.LIMIT_REQUESTS_PER_CONNECTION),
                 io.holdfast.api.Limits.FRAME_BYTES_MAX))
         .withOwnerAsWaiter(config.get(ConfigKeys.SESSION_OWNER_AS_WAITER))
+        .withPeriods(
+            new PeriodSettings(
+                System::currentTimeMillis,
+                config.get(ConfigKeys.PERIOD_AHEAD_MAX_MILLIS),
+                new SupersededLog()::superseded))
         .withLimits(replicatedLimits());
   }
 

@@ -17,6 +17,7 @@ import io.holdfast.locks.LockEvent.RequestRef;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.LockValue;
+import io.holdfast.locks.PeriodClaim;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -161,7 +162,8 @@ final class Commands {
             ask.holdMillis(),
             ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter(),
             ask.cached(),
-            holds(ask.using()));
+            holds(ask.using()),
+            ask.period() == null ? null : PeriodClaim.of(ask.period()));
       }
       case ACQUIRE_ALL -> {
         Request.AcquireAll ask = (Request.AcquireAll) request;
@@ -183,7 +185,8 @@ final class Commands {
             LockName.of(ask.lock()),
             ask.owner(),
             new FencingToken(ask.token()),
-            ask.keepMillis());
+            ask.keepMillis(),
+            ask.outcome());
       }
       case CANCEL_WAIT ->
           new Command.CancelWait(
@@ -209,6 +212,11 @@ final class Commands {
         String nonce = digest("resize/" + ask.limit() + "/" + own);
         yield new Command.Resize(nonce, LockName.of(ask.lock()), ask.limit());
       }
+      case RESET_JOB -> {
+        Request.ResetJob ask = (Request.ResetJob) request;
+        String own = call.principal() + "/" + ask.lock() + "/" + nonce(ask.requestId());
+        yield new Command.ResetJob(digest("reset/" + own), LockName.of(ask.lock()));
+      }
       case FORGET -> new Command.Forget(LockName.of(((Request.Forget) request).lock()));
       case HELLO,
           KEEP_ALIVE,
@@ -216,6 +224,7 @@ final class Commands {
           CHECK,
           GET_LOCK,
           LIST_LOCKS,
+          LIST_JOBS,
           GET_SESSION,
           LIST_SESSIONS,
           WATCH,
@@ -255,7 +264,7 @@ final class Commands {
     throw refused(
         "requestId",
         String.valueOf(id),
-        "a forced release or a resize needs a string requestId that is unique"
+        "a forced release, a resize or a reset needs a string requestId that is unique"
             + " among all clients");
   }
 

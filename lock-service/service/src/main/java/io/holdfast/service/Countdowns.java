@@ -131,6 +131,15 @@ final class Countdowns<K> {
     return timers.isEmpty() ? 0 : context.nowNanos() - timers.values().iterator().next().startNanos;
   }
 
+  /** How long the timer has yet to run; 0 if it is over, or unknown. */
+  long leftMillis(K key) {
+    Timer<K> timer = timers.get(key);
+    return timer == null
+        ? 0
+        : Math.max(
+            0, timer.millis - TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - timer.startNanos));
+  }
+
   boolean isStarting() {
     return !starting.isEmpty();
   }

@@ -265,8 +265,12 @@ final class Forwarder {
           new ProtocolCodec.MessageSink() {
             @Override
             public void answer(long id, Reply decoded) {
-              if (decoded instanceof Reply.Failed failed
-                  && failed.error() == ErrorCode.UNKNOWN_FIELD
+              boolean hasUnknownField =
+                  decoded instanceof Reply.Failed failed
+                      && failed.error() == ErrorCode.UNKNOWN_FIELD;
+              if (hasUnknownField && PeriodGate.concerns(call.request())) {
+                sink.finish(call, PeriodGate.notInForce(), answer.appliedIndex());
+              } else if (hasUnknownField
                   && Commands.forFormerLeader(call.request()) != call.request()) {
                 formerLeader = from;
                 call.setMayHaveEffect(false);

@@ -8,7 +8,6 @@ import io.holdfast.api.Request;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Command;
-import io.holdfast.locks.CommandCodec;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockEvent;
 import io.holdfast.locks.LockEvent.RequestRef;
@@ -52,6 +51,7 @@ final class LeaderRequests {
   private final LockTimes lockTimes;
   private final CommonSettings common;
   private final FirstRelease firstRelease;
+  private final PeriodGate periods;
   private final AcquiresInFlight acquires = new AcquiresInFlight();
 
   private record KeepAlive(Call call, Runnable then) {}
@@ -64,6 +64,7 @@ final class LeaderRequests {
     this.replies = replies;
     this.deferred = new DeferredAcquires(context);
     this.firstRelease = new FirstRelease(context);
+    this.periods = new PeriodGate(context);
     this.lockTimes = new LockTimes(context);
     this.keepAlives =
         new BatchWindow<>(
@@ -115,6 +116,7 @@ final class LeaderRequests {
   void event(LockEvent event) {
     deadlines.event(event);
     lockTimes.event(event);
+    periods.event(event);
     if (event instanceof LockEvent.WaitEnded ended
         && (ended.reason() == WaitEnd.TIMEOUT || ended.reason() == WaitEnd.CANCELLED)) {
       closeIfOpenedFor(ended.request());
@@ -231,6 +233,11 @@ final class LeaderRequests {
         writeForUnknownSession(call, session);
         return;
       }
+    }
+    Reply.Failed refusal = PeriodGate.concerns(call.request()) ? periods.refusal(call) : null;
+    if (refusal != null) {
+      finish(call, refusal);
+      return;
     }
     try {
       if (Commands.opensItsSession(call.request())) {
@@ -352,6 +359,7 @@ final class LeaderRequests {
             finish(call, Replies.sessionEnded(opened.session(), "expires"));
             return;
           }
+          periods.applied(result);
           Reply reply = replies.of(call.request(), session, result);
           if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.DEADLOCK) {
             reply = failed.withCycleWait(context.machine().cycleWaitMillis(meant));
@@ -373,7 +381,10 @@ final class LeaderRequests {
     boolean isUsedId =
         result instanceof CommandResult.RequestTooOld
             || result instanceof CommandResult.RequestIdReused;
-    return !isUsedId && (reply.kind() == ReplyKind.BUSY || reply.kind() == ReplyKind.FAILED);
+    return !isUsedId
+        && (reply.kind() == ReplyKind.BUSY
+            || reply.kind() == ReplyKind.SKIPPED
+            || reply.kind() == ReplyKind.FAILED);
   }
 
   /**
@@ -419,7 +430,7 @@ final class LeaderRequests {
     context
         .node()
         .propose(
-            CommandCodec.encode(command),
+            context.encode(command),
             new ProposalCallback<>() {
               @Override
               public void applied(EntryId id, CommandResult result) {
@@ -491,7 +502,7 @@ final class LeaderRequests {
     context
         .node()
         .propose(
-            CommandCodec.encode(command),
+            context.encode(command),
             new ProposalCallback<>() {
               @Override
               public void applied(EntryId id, CommandResult result) {

@@ -1,6 +1,9 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Feature;
 import io.holdfast.api.LeaderHint;
+import io.holdfast.locks.Command;
+import io.holdfast.locks.CommandCodec;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.MachineCounts;
@@ -80,6 +83,16 @@ final class PeerContext {
     return nowNanos;
   }
 
+  /** The wall clock, on which no safety may depend. */
+  long wallMillis() {
+    return settings.periods().wallMillis().getAsLong();
+  }
+
+  /** The command as this peer proposes it. */
+  byte[] encode(Command command) {
+    return CommandCodec.encode(command, Feature.PERIODS.isIn(machine.level()) ? wallMillis() : 0);
+  }
+
   void setNow(long value) {
     nowNanos = value;
   }
@@ -127,6 +140,8 @@ final class PeerContext {
     metrics.set(PeerGauge.STATE_BYTES, counts.bytes());
     if (Math.abs(nowNanos - contentionScanNanos) >= CONTENTION_SCAN_NANOS) {
       contentionScanNanos = nowNanos;
+      metrics.set(PeerGauge.JOBS, machine.jobCount());
+      metrics.set(PeerGauge.JOBS_OVERDUE, machine.overdueJobs(wallMillis()));
       OptionalLong oldest = machine.oldestContendedGrant();
       metrics.set(
           PeerGauge.CONTENDED_HOLD_MILLIS,

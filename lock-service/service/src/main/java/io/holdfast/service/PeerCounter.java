@@ -27,6 +27,10 @@ public enum PeerCounter {
   EVENTS_PUSHED("events.pushed", "Events pushed to clients"),
   WATCHES_RESET("watches.reset", "Watches that lost events because their client was too slow"),
   FORWARDED_FORBIDDEN("forwarded.forbidden", "Forwarded requests refused for lack of permission"),
+  PERIODS_SUPERSEDED(
+      "periods.superseded", "Acquires answered as leader that a later period had superseded"),
+  PERIODS_AHEAD(
+      "periods.ahead", "Acquires refused as leader because their period lay too far ahead"),
   LEADER_CHANGES("leader.changes", "Changes of the known leader or term"),
   SNAPSHOTS_RESTORED("snapshots.restored", "Snapshots installed from another peer");
 

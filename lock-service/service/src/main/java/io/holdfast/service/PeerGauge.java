@@ -12,6 +12,9 @@ public enum PeerGauge {
   SESSIONS("sessions", "Sessions in the replicated state"),
   SESSIONS_WATCHED("sessions.watched", "Sessions whose TTL this peer tracks as leader"),
   LOCKS("locks", "Locks in the replicated state"),
+  JOBS("jobs", "Locks with a record of periods"),
+  JOBS_OVERDUE(
+      "jobs.overdue", "Jobs for which a whole period has ended without a success (at most 20,000)"),
   HOLDS_CACHED("holds.cached", "Holds that their clients keep between uses"),
   STATE_BYTES("state.bytes", "Estimated heap use of the replicated state (errs high)"),
   WAITS_WATCHED("waits.watched", "Waits whose timeout this peer tracks as leader"),

@@ -81,10 +81,10 @@ public final class PeerService implements EventLoop {
   public PeerService(
       PeerId self, PeerServiceSettings settings, LockStateMachine machine, RandomGenerator random) {
     this.context = new PeerContext(self, settings, machine, random);
-    Replies replies = new Replies(context);
-    this.calls = new PendingCalls(context, turns, replies, this::route, this::replied);
-    this.queries = new Queries(machine, replies);
     this.timers = new Timers(context);
+    Replies replies = new Replies(context, timers.kept());
+    this.calls = new PendingCalls(context, turns, replies, this::route, this::replied);
+    this.queries = new Queries(machine, replies, context::wallMillis);
     this.leaderRequests = new LeaderRequests(context, calls, queries, replies, timers);
     this.forwarder = new Forwarder(context, calls, this::takeInTurn);
     this.calls.bind(forwarder);

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
  * @param traces learns how traced requests were served
  * @param ownerAsWaiter whether this peer, as leader, takes the owner of an acquire for a missing
  *     waiter in the deadlock search
+ * @param periods the wall clock, and how far periods may lie ahead of it
  */
 public record PeerServiceSettings(
     Times times,
@@ -29,7 +30,8 @@ public record PeerServiceSettings(
     Authority authority,
     int sharePercent,
     Traces traces,
-    boolean ownerAsWaiter) {
+    boolean ownerAsWaiter,
+    PeriodSettings periods) {
   public static final PeerServiceSettings DEFAULT =
       new PeerServiceSettings(
           Times.DEFAULT,
@@ -41,7 +43,8 @@ public record PeerServiceSettings(
           Authority.ANYBODY,
           100,
           Traces.NONE,
-          false);
+          false,
+          PeriodSettings.NO_CLOCK);
 
   public PeerServiceSettings {
     limits = Collections.unmodifiableMap(new TreeMap<>(limits));
@@ -59,7 +62,18 @@ public record PeerServiceSettings(
       Authority authority,
       int sharePercent,
       Traces traces) {
-    this(times, batching, bounds, window, told, limits, authority, sharePercent, traces, false);
+    this(
+        times,
+        batching,
+        bounds,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        false,
+        PeriodSettings.NO_CLOCK);
   }
 
   /**
@@ -219,12 +233,23 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter);
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withBatching(Batching value) {
     return new PeerServiceSettings(
-        times, value, bounds, window, told, limits, authority, sharePercent, traces, ownerAsWaiter);
+        times,
+        value,
+        bounds,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withBounds(Bounds value) {
@@ -238,7 +263,8 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter);
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withWindow(Window value) {
@@ -252,7 +278,8 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter);
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withTold(Told value) {
@@ -266,7 +293,8 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter);
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withLimits(Map<Limit, Long> value) {
@@ -280,12 +308,23 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        ownerAsWaiter);
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withAuthority(Authority value, int percent) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, told, limits, value, percent, traces, ownerAsWaiter);
+        times,
+        batching,
+        bounds,
+        window,
+        told,
+        limits,
+        value,
+        percent,
+        traces,
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withTraces(Traces value) {
@@ -299,12 +338,38 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         value,
-        ownerAsWaiter);
+        ownerAsWaiter,
+        periods);
   }
 
   public PeerServiceSettings withOwnerAsWaiter(boolean value) {
     return new PeerServiceSettings(
-        times, batching, bounds, window, told, limits, authority, sharePercent, traces, value);
+        times,
+        batching,
+        bounds,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        value,
+        periods);
+  }
+
+  public PeerServiceSettings withPeriods(PeriodSettings value) {
+    return new PeerServiceSettings(
+        times,
+        batching,
+        bounds,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter,
+        value);
   }
 
   /**

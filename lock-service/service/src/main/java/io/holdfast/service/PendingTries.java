@@ -68,7 +68,13 @@ final class PendingTries {
     if (event instanceof LockEvent.WaitGranted granted) {
       triesOf(granted.request()).forEach(pending -> answer(pending, granted.answer()));
     } else if (event instanceof LockEvent.WaitEnded ended) {
-      triesOf(ended.request()).forEach(pending -> ended(pending, ended.reason()));
+      for (Try pending : triesOf(ended.request())) {
+        if (ended.skip() == null) {
+          ended(pending, ended.reason());
+        } else {
+          answer(pending, new CommandResult.Skipped(ended.locks().get(0), ended.skip()));
+        }
+      }
     }
   }
 

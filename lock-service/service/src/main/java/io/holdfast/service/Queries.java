@@ -3,11 +3,14 @@ package io.holdfast.service;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
+import io.holdfast.api.JobRow;
 import io.holdfast.api.LockRow;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.api.Run;
 import io.holdfast.api.SessionRow;
 import io.holdfast.api.Waiter;
+import io.holdfast.locks.JobView;
 import io.holdfast.locks.LockList;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
@@ -18,17 +21,24 @@ import io.holdfast.locks.WaitView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Answers reads from the local state. The caller must know that it is new enough. */
 final class Queries {
   /** A page of the longest names and owners still fits into one frame. */
   private static final int PAGE_CHARACTERS_MAX = 200_000;
 
+  /** What the names and numbers of a run or a waiter count for, of which a job's row has many. */
+  private static final int PART_CHARACTERS = 64;
+
   private final LockStateMachine machine;
   private final Replies replies;
+  private final LongSupplier wallMillis;
 
-  Queries(LockStateMachine machine, Replies replies) {
+  Queries(LockStateMachine machine, Replies replies, LongSupplier wallMillis) {
+    this.wallMillis = wallMillis;
     this.machine = machine;
     this.replies = replies;
   }
@@ -43,6 +53,7 @@ final class Queries {
         case CHECK -> check((Request.Check) request);
         case GET_LOCK -> lock((Request.GetLock) request, appliedIndex);
         case LIST_LOCKS -> locks((Request.ListLocks) request, appliedIndex);
+        case LIST_JOBS -> jobs((Request.ListJobs) request, appliedIndex);
         case GET_SESSION -> session((Request.GetSession) request, appliedIndex);
         case LIST_SESSIONS -> sessions((Request.ListSessions) request, appliedIndex);
         case HELLO,
@@ -60,6 +71,7 @@ final class Queries {
             FORCE_RELEASE,
             FORGET,
             RESIZE,
+            RESET_JOB,
             MEMBERS,
             ADD_MEMBER,
             PROMOTE_MEMBER,
@@ -98,7 +110,7 @@ final class Queries {
     return new Reply.Checked(
         current,
         lock.map(LockView::lastToken).orElse(0L),
-        lock.map(view -> replies.holders(view.holders())).orElse(List.of()));
+        lock.map(view -> replies.holders(view.name(), view.holders())).orElse(List.of()));
   }
 
   private Reply lock(Request.GetLock ask, long appliedIndex) {
@@ -115,7 +127,7 @@ final class Queries {
         view.name().value(),
         view.semaphoreLimit(),
         view.lastToken(),
-        replies.holders(view.holders()),
+        replies.holders(view.name(), view.holders()),
         view.waiters().stream().map(replies::waiter).toList(),
         view.waiterCount(),
         view.value().map(LockValue::asUtf8).orElse(null),
@@ -149,8 +161,49 @@ final class Queries {
         view.lastToken(),
         view.holderCount(),
         view.waiterCount(),
-        view.holders().isEmpty() ? null : replies.holder(view.holders().get(0)),
+        view.holders().isEmpty() ? null : replies.holder(view.name(), view.holders().get(0)),
         view.waiters().isEmpty() ? null : replies.waiter(view.waiters().get(0)));
+  }
+
+  private Reply jobs(Request.ListJobs ask, long appliedIndex) {
+    List<JobRow> rows = new ArrayList<>();
+    int characters = 0;
+    for (JobView view : machine.jobs(ask.prefix(), ask.after(), ask.max())) {
+      JobRow row = row(view);
+      characters += characters(row);
+      if (rows.size() == ask.max() || characters > PAGE_CHARACTERS_MAX) {
+        return new Reply.JobPage(rows, true, appliedIndex);
+      }
+      rows.add(row);
+    }
+    return new Reply.JobPage(rows, false, appliedIndex);
+  }
+
+  private JobRow row(JobView view) {
+    LockView lock = view.lock();
+    return new JobRow(
+        lock.name().value(),
+        view.record(),
+        view.record().isOverdue(wallMillis.getAsLong()),
+        row(lock).holder(),
+        lock.waiters().stream().map(replies::waiter).toList(),
+        lock.waiterCount());
+  }
+
+  private static int characters(JobRow row) {
+    return row.lock().length()
+        + characters(row.job().lastAttempt())
+        + characters(row.job().lastSuccess())
+        + (row.holder() == null
+            ? 0
+            : PART_CHARACTERS + characters(row.holder().owner(), row.holder().client()))
+        + row.waiters().stream()
+            .mapToInt(it -> PART_CHARACTERS + characters(it.owner(), it.client()))
+            .sum();
+  }
+
+  private static int characters(@Nullable Run run) {
+    return run == null ? 0 : PART_CHARACTERS + characters(run.owner(), run.client());
   }
 
   private static int characters(LockRow row) {
@@ -176,7 +229,10 @@ final class Queries {
     return new Reply.SessionState(
         row(session.get()),
         machine.newestHolds(ask.id(), LockView.LISTED_MAX).stream()
-            .map(held -> new Reply.HeldLock(held.lock().value(), replies.holder(held.holder())))
+            .map(
+                held ->
+                    new Reply.HeldLock(
+                        held.lock().value(), replies.holder(held.lock(), held.holder())))
             .toList(),
         machine.waits(ask.id()).stream()
             .flatMap(wait -> awaited(ask.id(), wait))

@@ -3,6 +3,7 @@ package io.holdfast.service;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.api.Skip;
 import java.util.List;
 
 /**
@@ -25,6 +26,14 @@ final class Redaction {
     }
     if (reply instanceof Reply.Busy busy && !mayRead(principal, busy.lock())) {
       return new Reply.Busy(busy.lock(), List.of(), busy.session(), busy.repeated());
+    }
+    if (reply instanceof Reply.Skipped it && !mayRead(principal, it.lock())) {
+      return new Reply.Skipped(it.lock(), anonymous(it.skip()), it.session(), it.repeated());
+    }
+    if (reply instanceof Reply.WaitCancelled it && it.skip() != null) {
+      // The request names no lock, so nothing shows that the principal may read it.
+      return new Reply.WaitCancelled(
+          it.outcome(), it.grants(), it.index(), it.held(), null, anonymous(it.skip()));
     }
     if (reply instanceof Reply.Failed failed) {
       if (failed.error() == ErrorCode.NOT_HOLDER && !mayRead(principal, lockOf(call.request()))) {
@@ -49,6 +58,10 @@ final class Redaction {
       }
     }
     return reply;
+  }
+
+  static Skip anonymous(Skip skip) {
+    return skip.run() == null ? skip : skip.by(skip.run().anonymous());
   }
 
   /** The name of a lock may itself look like the words before it, so every reading counts. */

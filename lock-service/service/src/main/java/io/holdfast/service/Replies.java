@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
@@ -8,10 +9,15 @@ import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.Run;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.api.SessionEnd;
+import io.holdfast.api.Skip;
 import io.holdfast.api.Waiter;
 import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockName;
+import io.holdfast.locks.ShortText;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +27,11 @@ import org.jspecify.annotations.Nullable;
  * remembers and what the clients call themselves.
  */
 final class Replies {
-  /** Of how a client describes itself, so many characters stand beside each hold and wait. */
-  private static final int CLIENT_CHARACTERS_MAX = 120;
-
   private final PeerContext context;
+  private final Countdowns<HoldRef> keeps;
 
-  Replies(PeerContext context) {
+  Replies(PeerContext context, Countdowns<HoldRef> keeps) {
+    this.keeps = keeps;
     this.context = context;
   }
 
@@ -38,6 +43,14 @@ final class Replies {
   Reply of(Request request, long session, CommandResult result) {
     if (request.op() == Op.CANCEL_WAIT) {
       return ofCancel(result);
+    }
+    if (request.op() == Op.RESET_JOB && result instanceof CommandResult.InUse use) {
+      return refused(
+          ErrorCode.IN_USE,
+          "lock",
+          use.lock(),
+          "a period of %s is running; wait for its end, or force-release the lock first",
+          use.lock());
     }
     if (result instanceof CommandResult.SessionExpired expired) {
       if (request.op() == Op.OPEN_SESSION) {
@@ -58,7 +71,8 @@ final class Replies {
             granted.index(),
             false,
             null,
-            mayCache(granted));
+            mayCache(granted),
+            granted.attempt());
       }
       case GRANTED_ALL -> {
         CommandResult.GrantedAll all = (CommandResult.GrantedAll) result;
@@ -72,7 +86,7 @@ final class Replies {
               isTrying(request, session));
       case BUSY -> {
         CommandResult.Busy busy = (CommandResult.Busy) result;
-        yield new Reply.Busy(busy.lock().value(), holders(busy.holders()), session);
+        yield new Reply.Busy(busy.lock().value(), holders(busy.lock(), busy.holders()), session);
       }
       case WAIT_CANCELLED -> {
         String lock = lockOf(request);
@@ -98,6 +112,15 @@ final class Replies {
         CommandResult.Resized done = (CommandResult.Resized) result;
         yield new Reply.Resized(
             done.lock().value(), done.limit(), done.previousLimit(), done.cancelledWaits(), false);
+      }
+      case SKIPPED -> {
+        CommandResult.Skipped skipped = (CommandResult.Skipped) result;
+        String lock = skipped.lock().value();
+        yield new Reply.Skipped(lock, withHolder(lock, skipped.skip()), session, false);
+      }
+      case JOB_RESET -> {
+        CommandResult.JobReset reset = (CommandResult.JobReset) result;
+        yield new Reply.JobReset(reset.lock().value(), reset.removed(), false);
       }
       case REPEATED ->
           repeated(request, of(request, session, ((CommandResult.Repeated) result).answer()));
@@ -130,7 +153,8 @@ final class Replies {
             granted.index(),
             true,
             stand(grantsOf(granted)),
-            granted.cached());
+            granted.cached(),
+            granted.attempt());
       }
       case GRANTED_ALL -> {
         Reply.GrantedAll all = (Reply.GrantedAll) reply;
@@ -151,6 +175,14 @@ final class Replies {
         Reply.Resized done = (Reply.Resized) reply;
         yield new Reply.Resized(
             done.lock(), done.limit(), done.previousLimit(), done.cancelledWaits(), true);
+      }
+      case SKIPPED -> {
+        Reply.Skipped skipped = (Reply.Skipped) reply;
+        yield new Reply.Skipped(skipped.lock(), skipped.skip(), skipped.session(), true);
+      }
+      case JOB_RESET -> {
+        Reply.JobReset reset = (Reply.JobReset) reply;
+        yield new Reply.JobReset(reset.lock(), reset.removed(), true);
       }
       case FAILED -> {
         Reply.Failed failed = (Reply.Failed) reply;
@@ -195,13 +227,21 @@ final class Replies {
   Reply asOfNow(Reply reply) {
     if (reply instanceof Reply.Granted one && haveEnded(grantsOf(one), one.index())) {
       return new Reply.Granted(
-          one.lock(), one.token(), one.session(), one.index(), one.repeated(), false);
+          one.lock(),
+          one.token(),
+          one.session(),
+          one.index(),
+          one.repeated(),
+          false,
+          false,
+          one.attempt());
     }
     if (reply instanceof Reply.GrantedAll all && haveEnded(all.grants(), all.index())) {
       return new Reply.GrantedAll(all.grants(), all.session(), all.index(), all.repeated(), false);
     }
     if (reply instanceof Reply.WaitCancelled late && haveEnded(late.grants(), late.index())) {
-      return new Reply.WaitCancelled(late.outcome(), late.grants(), late.index(), false);
+      return new Reply.WaitCancelled(
+          late.outcome(), late.grants(), late.index(), false, late.attempt(), null);
     }
     return reply;
   }
@@ -214,16 +254,21 @@ final class Replies {
     return List.of(new Grant(granted.lock(), granted.token()));
   }
 
-  private Reply grantedBeforeCancel(List<Grant> grants, long index) {
-    return new Reply.WaitCancelled(Reply.CancelOutcome.GRANTED, grants, index, stand(grants));
+  private Reply grantedBeforeCancel(List<Grant> grants, long index, @Nullable Attempt attempt) {
+    return new Reply.WaitCancelled(
+        Reply.CancelOutcome.GRANTED, grants, index, stand(grants), attempt, null);
   }
 
   private Reply ofCancel(CommandResult result) {
     if (result instanceof CommandResult.Granted granted) {
-      return grantedBeforeCancel(List.of(grant(granted)), granted.index());
+      return grantedBeforeCancel(List.of(grant(granted)), granted.index(), granted.attempt());
     }
     if (result instanceof CommandResult.GrantedAll all) {
-      return grantedBeforeCancel(grants(all), indexOf(all));
+      return grantedBeforeCancel(grants(all), indexOf(all), null);
+    }
+    if (result instanceof CommandResult.Skipped skipped) {
+      Skip skip = withHolder(skipped.lock().value(), skipped.skip());
+      return new Reply.WaitCancelled(Reply.CancelOutcome.ENDED, List.of(), 0, null, null, skip);
     }
     if (result instanceof CommandResult.WaitCancelled cancelled
         && cancelled.reason() == io.holdfast.api.WaitEnd.CANCELLED) {
@@ -280,6 +325,15 @@ final class Replies {
             use.lock(),
             use.holders(),
             use.waiters());
+      }
+      case HAS_JOB -> {
+        LockName lock = ((CommandResult.HasJob) refusal).lock();
+        yield refused(
+            ErrorCode.IN_USE,
+            "lock",
+            lock,
+            "%s has a record of periods, without which they could run again; reset the job first",
+            lock);
       }
       case REQUEST_TOO_OLD -> requestTooOld((CommandResult.RequestTooOld) refusal);
       case REQUEST_ID_REUSED -> {
@@ -427,25 +481,47 @@ final class Replies {
   }
 
   /** With the times that this peer remembers, and the clients. */
-  List<Holder> holders(List<Holder> holders) {
-    return holders.stream().map(this::holder).toList();
+  List<Holder> holders(LockName lock, List<Holder> holders) {
+    return holders.stream().map(holder -> holder(lock, holder)).toList();
   }
 
-  Holder holder(Holder holder) {
-    return holder.seen(context.millisSince(holder.grantedAt()), clientOf(holder.session()));
-  }
-
-  /** Nothing if the session has ended, as with a lock that is only kept. */
-  private String clientOf(long session) {
-    return context.machine().session(session).map(view -> shortened(view.metadata())).orElse("");
-  }
-
-  private static String shortened(String text) {
-    if (text.length() <= CLIENT_CHARACTERS_MAX) {
-      return text;
+  Holder holder(LockName lock, Holder holder) {
+    long heldMillis = context.millisSince(holder.grantedAt());
+    String client = clientOf(holder.session());
+    if (!holder.kept()) {
+      return holder.seen(heldMillis, client);
     }
-    boolean halves = Character.isHighSurrogate(text.charAt(CLIENT_CHARACTERS_MAX - 1));
-    return text.substring(0, CLIENT_CHARACTERS_MAX - (halves ? 1 : 0)) + "...";
+    HoldRef hold = new HoldRef(lock, holder.token());
+    return holder.seen(
+        heldMillis,
+        client.isEmpty() ? context.machine().keptBy(hold) : client,
+        keeps.leftMillis(hold));
+  }
+
+  /** Nothing if the session has ended. */
+  private String clientOf(long session) {
+    return context.machine().session(session).map(view -> ShortText.of(view.metadata())).orElse("");
+  }
+
+  /** Names a holder that has no period, and so is in no record, as if it were a run. */
+  Skip withHolder(String lock, Skip skip) {
+    List<Holder> holders = skip.run() == null ? holdersOf(lock) : List.of();
+    if (holders.isEmpty()) {
+      return skip;
+    }
+    Holder holder = holders.get(0);
+    long started = Math.max(0, context.wallMillis() - holder.heldMillis());
+    return skip.by(
+        new Run(
+            0,
+            "",
+            0,
+            holder.token().value(),
+            holder.client(),
+            holder.owner(),
+            started,
+            0,
+            RunOutcome.RUNNING));
   }
 
   /** Who holds the lock now; the first of them, as with a request that finds it busy. */
@@ -454,7 +530,7 @@ final class Replies {
         .machine()
         .lock(LockName.of(lock))
         .map(view -> view.holders().stream().limit(CommandResult.HOLDERS_MAX).toList())
-        .map(this::holders)
+        .map(first -> holders(LockName.of(lock), first))
         .orElse(List.of());
   }
 

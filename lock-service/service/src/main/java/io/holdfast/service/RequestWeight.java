@@ -13,6 +13,9 @@ public final class RequestWeight {
     if (request instanceof Request.ListLocks list) {
       return 1 + list.max() / ROWS_PER_REQUEST;
     }
+    if (request instanceof Request.ListJobs list) {
+      return 1 + list.max() / ROWS_PER_REQUEST;
+    }
     return request instanceof Request.ListSessions list ? 1 + list.max() / ROWS_PER_REQUEST : 1;
   }
 }

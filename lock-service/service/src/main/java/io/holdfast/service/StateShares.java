@@ -157,6 +157,7 @@ final class StateShares {
           FORCE_RELEASE,
           FORGET,
           RESIZE,
+          RESET_JOB,
           CONFIGURE,
           RAISE_TOKEN_FLOOR,
           END_HOLDS,

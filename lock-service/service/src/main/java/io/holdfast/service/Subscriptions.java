@@ -6,6 +6,7 @@ import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.SessionEnd;
+import io.holdfast.api.Skip;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.HoldView;
@@ -178,7 +179,11 @@ final class Subscriptions {
       case WAIT_ENDED -> {
         LockEvent.WaitEnded end = (LockEvent.WaitEnded) event;
         String lock = end.locks().stream().findFirst().map(LockName::value).orElse("");
-        ended(end.request(), waitEnded(end.request(), lock, end.reason()));
+        ended(
+            end.request(),
+            end.skip() == null
+                ? waitEnded(end.request(), lock, end.reason())
+                : skipped(end.request(), lock, end.skip()));
       }
       case FREED -> freed((LockEvent.Freed) event);
       case QUEUED -> queued((LockEvent.Queued) event);
@@ -340,7 +345,11 @@ final class Subscriptions {
           granted.token().value(),
           granted.index(),
           !replies.stand(List.of(Replies.grant(granted))),
-          replies.mayCache(granted));
+          replies.mayCache(granted),
+          granted.attempt());
+    }
+    if (answer instanceof CommandResult.Skipped skipped) {
+      return skipped(request, skipped.lock().value(), skipped.skip());
     }
     if (answer instanceof CommandResult.GrantedAll all) {
       List<Grant> grants = Replies.grants(all);
@@ -359,14 +368,29 @@ final class Subscriptions {
         reason == WaitEnd.TIMEOUT ? holdersFor(request.session(), lock) : List.of());
   }
 
+  /** Its reason is one that every client knows, because an old one may share the session. */
+  private Event skipped(RequestRef request, String lock, Skip skip) {
+    Skip named = replies.withHolder(lock, skip);
+    return new Event.WaitEnded(
+        request.session(),
+        request.id(),
+        lock,
+        skip.reason() == Skip.Reason.RUNNING ? WaitEnd.TIMEOUT : WaitEnd.CANCELLED,
+        List.of(),
+        mayRead(request.session(), lock) ? named : Redaction.anonymous(named));
+  }
+
   /** The holders that were in the way, if the session's principal may know them. */
   private List<Holder> holdersFor(long session, String lock) {
+    return mayRead(session, lock) ? replies.holdersOf(lock) : List.of();
+  }
+
+  private boolean mayRead(long session, String lock) {
     return context
         .machine()
         .session(session)
         .filter(view -> !lock.isEmpty() && redaction.mayRead(view.principal(), lock))
-        .map(view -> replies.holdersOf(lock))
-        .orElse(List.of());
+        .isPresent();
   }
 
   private static <T> void drop(Map<ClientChannel, Set<T>> of, ClientChannel channel, T item) {

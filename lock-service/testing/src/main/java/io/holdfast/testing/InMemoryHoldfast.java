@@ -5,6 +5,7 @@ import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -37,18 +38,27 @@ public final class InMemoryHoldfast implements AutoCloseable {
   private static final long ELECTION_NANOS_MAX = 60_000_000_000L;
 
   private final SimWorld world = new SimWorld(1, false);
-  private final MemoryPeer peer = new MemoryPeer(world);
+  private final MemoryPeer peer = new MemoryPeer(world, this::peerWallMillis);
   private final Map<HoldfastClient, MemoryNetwork> networks = new ConcurrentHashMap<>();
   private final long startNanos;
+  private final long wallAheadMillis;
   private final Turns turns;
   private final TimeSource.@Nullable Manual manual;
 
   /** An empty service at time zero; {@link #advance} moves its clock. */
   public InMemoryHoldfast() {
-    this(true);
+    this(true, null);
   }
 
-  private InMemoryHoldfast(boolean isManual) {
+  /**
+   * The same with a wall clock that begins at this instant, for tests of periods. The service and
+   * its clients share that clock.
+   */
+  public InMemoryHoldfast(Instant start) {
+    this(true, start);
+  }
+
+  private InMemoryHoldfast(boolean isManual, @Nullable Instant start) {
     peer.start();
     while (!peer.serves() && world.now() < ELECTION_NANOS_MAX) {
       world.stepOnce(ELECTION_NANOS_MAX);
@@ -58,8 +68,10 @@ public final class InMemoryHoldfast implements AutoCloseable {
           "the in-memory peer did not become leader: " + world.violation());
     }
     startNanos = world.now();
+    wallAheadMillis =
+        (start == null ? Instant.now() : start).toEpochMilli() - startNanos / 1_000_000;
     manual = isManual ? new TimeSource.Manual(startNanos) : null;
-    turns = new Turns(world, isManual ? manual : TimeSource.realFrom(startNanos));
+    turns = new Turns(world, isManual ? manual : TimeSource.realFrom(startNanos), wallAheadMillis);
     turns.catchUp();
   }
 
@@ -68,7 +80,7 @@ public final class InMemoryHoldfast implements AutoCloseable {
    * clients run callbacks on their own threads, as in production. Close it after use.
    */
   public static InMemoryHoldfast inRealTime() {
-    InMemoryHoldfast holdfast = new InMemoryHoldfast(false);
+    InMemoryHoldfast holdfast = new InMemoryHoldfast(false, null);
     Thread thread = new Thread(holdfast.turns::keepTurning, "holdfast-in-memory");
     thread.setDaemon(true);
     thread.start();
@@ -118,6 +130,15 @@ public final class InMemoryHoldfast implements AutoCloseable {
   /** Time since the beginning. */
   public Duration now() {
     return Duration.ofNanos(turns.nanoTime() - startNanos);
+  }
+
+  /** What the wall clock shows. It began at the present time, unless the test gave another. */
+  public Instant instant() {
+    return Instant.ofEpochMilli(turns.wallClockMillis());
+  }
+
+  private long peerWallMillis() {
+    return wallAheadMillis + world.now() / 1_000_000;
   }
 
   /** Breaks a client's connection and refuses new ones until {@link #heal}. */

@@ -23,7 +23,9 @@ import io.holdfast.raft.sim.SimStorage;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.PeerService;
 import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.PeriodSettings;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,12 +53,14 @@ final class MemoryPeer extends SimPeer {
           .withTimes(PeerServiceSettings.Times.DEFAULT.withAttendedStepMillis(ATTENDED_MILLIS))
           .withBatching(PeerServiceSettings.Batching.NONE);
 
+  private final LongSupplier wallMillis;
   private @Nullable PeerService service;
   private @Nullable LockStateMachine machine;
   private @Nullable RaftNode<CommandResult> node;
 
-  MemoryPeer(SimWorld world) {
+  MemoryPeer(SimWorld world, LongSupplier wallMillis) {
     super(world, noNetwork(world), Watcher.NONE, parts(world));
+    this.wallMillis = wallMillis;
   }
 
   private static PeerNetwork noNetwork(SimWorld world) {
@@ -91,7 +95,9 @@ final class MemoryPeer extends SimPeer {
   protected Program install(Machine on) {
     LockStateMachine locks = new LockStateMachine();
     machine = locks;
-    PeerService serving = new PeerService(id(), SERVICE, locks, on.random());
+    PeerService serving =
+        new PeerService(
+            id(), SERVICE.withPeriods(PeriodSettings.byClock(wallMillis)), locks, on.random());
     RaftNode<CommandResult> joined = on.node(locks, serving.listener());
     serving.bind(joined);
     service = serving;
@@ -122,7 +128,8 @@ final class MemoryPeer extends SimPeer {
     leading.execute(
         () ->
             leading.propose(
-                CommandCodec.encode(new Command.ExpireSessions(term, List.of(session))),
+                CommandCodec.encode(
+                    new Command.ExpireSessions(term, List.of(session)), wallMillis.getAsLong()),
                 new ProposalCallback<>() {
                   @Override
                   public void applied(EntryId id, CommandResult result) {}

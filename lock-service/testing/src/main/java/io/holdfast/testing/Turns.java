@@ -17,6 +17,7 @@ import java.util.random.RandomGenerator;
 final class Turns implements ClientRuntime {
   private final SimWorld world;
   private final TimeSource time;
+  private final long wallAheadMillis;
   private final RandomGenerator random;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition planned = lock.newCondition();
@@ -24,7 +25,11 @@ final class Turns implements ClientRuntime {
   private boolean running;
   private boolean closed;
 
-  Turns(SimWorld world, TimeSource time) {
+  /**
+   * @param wallAheadMillis how far the wall clock is ahead of that time
+   */
+  Turns(SimWorld world, TimeSource time, long wallAheadMillis) {
+    this.wallAheadMillis = wallAheadMillis;
     this.world = world;
     this.time = time;
     this.random = world.random().of("clients", 0);
@@ -33,6 +38,11 @@ final class Turns implements ClientRuntime {
   @Override
   public long nanoTime() {
     return time.nanos();
+  }
+
+  @Override
+  public long wallClockMillis() {
+    return wallAheadMillis + time.nanos() / 1_000_000;
   }
 
   @Override

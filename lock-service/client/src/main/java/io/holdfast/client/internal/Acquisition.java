@@ -4,9 +4,12 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Limits;
+import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Skip;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.client.internal.GrantReport.Standing;
 import io.holdfast.client.spi.ClientRuntime;
@@ -33,13 +36,25 @@ public final class Acquisition {
    * @param all whether it is all-or-nothing, and exclusive
    * @param waitMillis as in {@link Request.Acquire}, but without a bound
    * @param traceparent the trace that it belongs to, or null
+   * @param period the period that the lock is wanted for, or null
    */
   public record Wish(
       List<String> locks,
       boolean all,
       HoldTerms terms,
       long waitMillis,
-      @Nullable String traceparent) {
+      @Nullable String traceparent,
+      @Nullable PeriodRequest period) {
+    /** A wish without a period. */
+    public Wish(
+        List<String> locks,
+        boolean all,
+        HoldTerms terms,
+        long waitMillis,
+        @Nullable String traceparent) {
+      this(locks, all, terms, waitMillis, traceparent, null);
+    }
+
     /** A wish that is not traced. */
     public Wish(List<String> locks, boolean all, HoldTerms terms, long waitMillis) {
       this(locks, all, terms, waitMillis, null);
@@ -47,7 +62,7 @@ public final class Acquisition {
 
     /** The same as a part of this trace. */
     public Wish tracedBy(@Nullable String trace) {
-      return trace == null ? this : new Wish(locks, all, terms, waitMillis, trace);
+      return trace == null ? this : new Wish(locks, all, terms, waitMillis, trace, period);
     }
 
     public Wish {
@@ -108,6 +123,7 @@ public final class Acquisition {
   private long queuedNanos;
   private boolean ownHoldReported;
   private @Nullable Cancellable deadline;
+  private volatile @Nullable Skip skip;
 
   /**
    * @param sessions gives the session that will hold the lock, and after a loss perhaps a new one
@@ -137,6 +153,14 @@ public final class Acquisition {
       deadline = runtime.schedule(nanos, this::timeIsOver);
     }
     session.whenOpen(new Opened());
+  }
+
+  /**
+   * Why the period was not granted, once the caller has got no lease; null if the service has not
+   * said. Any thread.
+   */
+  public @Nullable Skip skip() {
+    return skip;
   }
 
   private void enter(AcquirePhase next) {
@@ -255,7 +279,8 @@ public final class Acquisition {
         named,
         trace,
         caches && terms.cached(),
-        using);
+        using,
+        wish.period());
   }
 
   private final class Answers implements Completion<Reply> {
@@ -267,13 +292,15 @@ public final class Acquisition {
       if (reply instanceof Reply.Granted one) {
         List<Grant> grants = List.of(new Grant(one.lock(), one.token()));
         GrantReport report = GrantReport.ofAnswer(grants, one.index(), one.held(), repeated);
-        granted(report.cached(one.cached()));
+        granted(report.cached(one.cached()).of(one.attempt()));
       } else if (reply instanceof Reply.GrantedAll all) {
         granted(GrantReport.ofAnswer(all.grants(), all.index(), all.held(), repeated));
       } else if (reply instanceof Reply.WaitCancelled cancelled) {
         cancelled(cancelled);
       } else if (reply instanceof Reply.Queued) {
         queued();
+      } else if (reply instanceof Reply.Skipped skipped) {
+        skipped(skipped.skip());
       } else if (reply instanceof Reply.Busy) {
         notGranted();
       } else {
@@ -409,7 +436,8 @@ public final class Acquisition {
     boolean isOver = holdMillis != 0 && spentNanos >= holdMillis * 1_000_000;
     if (!hasCaller() || !stands || isOver || anyHasEnded(grants)) {
       for (Grant grant : grants) {
-        session.release(grant, owner, waiter, 0, Ignored.INSTANCE);
+        RunOutcome outcome = report.attempt() == null ? null : RunOutcome.GIVEN_BACK;
+        session.release(grant, owner, waiter, new Release.Terms(0, outcome), Ignored.INSTANCE);
       }
       askUnderNewName();
       return;
@@ -422,6 +450,7 @@ public final class Acquisition {
     if (report.cached() && !recalled.contains(grants.get(0))) {
       leases.get(0).markCached();
     }
+    leases.get(0).setAttempt(report.attempt());
     leases.forEach(LeaseCore::begin);
     if (missedEvents) {
       session.compareHolds();
@@ -519,8 +548,12 @@ public final class Acquisition {
   }
 
   /** The service ended the wait. */
-  void waitEnded(WaitEnd reason) {
+  void waitEnded(WaitEnd reason, @Nullable Skip why) {
     if (!phase.isPending() && reason != WaitEnd.SESSION_ENDED) {
+      return;
+    }
+    if (why != null) {
+      skipped(why);
       return;
     }
     switch (reason) {
@@ -538,6 +571,11 @@ public final class Acquisition {
     if (phase != AcquirePhase.CANCELLING) {
       session.sequence().repeat(sequence);
     }
+  }
+
+  private void skipped(Skip why) {
+    skip = why;
+    notGranted();
   }
 
   private void notGranted() {
@@ -680,9 +718,15 @@ public final class Acquisition {
   }
 
   private void cancelled(Reply.WaitCancelled found) {
+    if (found.skip() != null) {
+      skipped(found.skip());
+      return;
+    }
     switch (found.outcome()) {
       case GRANTED ->
-          granted(GrantReport.ofAnswer(found.grants(), found.index(), found.held(), true));
+          granted(
+              GrantReport.ofAnswer(found.grants(), found.index(), found.held(), true)
+                  .of(found.attempt()));
       case WITHDRAWN -> notGranted();
       case ENDED -> lookForGrants();
     }

@@ -117,7 +117,8 @@ public final class ClientCore implements Link.Owner {
     boolean effect =
         request instanceof Request.ForceRelease
             || request instanceof Request.Forget
-            || request instanceof Request.Resize;
+            || request instanceof Request.Resize
+            || request instanceof Request.ResetJob;
     link.submit(
         new Call(
             () -> request, effect, runtime.nanoTime(), settings.requestTimeoutNanos(), completion));
@@ -131,6 +132,11 @@ public final class ClientCore implements Link.Owner {
   /** Sets the limit of a semaphore. It takes effect once, even if it is sent several times. */
   public void resize(String lock, int limit, Completion<Reply> completion) {
     call(new Request.Resize(lock, limit, randomId("resize-")), completion);
+  }
+
+  /** Removes a lock's record of periods. It takes effect once, even if it is sent several times. */
+  public void resetJob(String lock, Completion<Reply> completion) {
+    call(new Request.ResetJob(lock, randomId("reset-")), completion);
   }
 
   private RequestId randomId(String prefix) {

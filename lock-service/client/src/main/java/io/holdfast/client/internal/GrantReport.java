@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.Attempt;
 import io.holdfast.api.Grant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index log index of the grant; 0 if the peer does not say
  * @param cached whether the service will recall the hold when it is wanted
+ * @param attempt null without a period
  */
-record GrantReport(List<Grant> grants, long index, Standing standing, boolean cached) {
+record GrantReport(
+    List<Grant> grants, long index, Standing standing, boolean cached, @Nullable Attempt attempt) {
   GrantReport(List<Grant> grants, long index, Standing standing) {
-    this(grants, index, standing, false);
+    this(grants, index, standing, false, null);
   }
 
   /** What is known of the holds since the grant. */
@@ -50,6 +53,10 @@ record GrantReport(List<Grant> grants, long index, Standing standing, boolean ca
   }
 
   GrantReport cached(boolean isCached) {
-    return isCached ? new GrantReport(grants, index, standing, true) : this;
+    return isCached ? new GrantReport(grants, index, standing, true, attempt) : this;
+  }
+
+  GrantReport of(@Nullable Attempt other) {
+    return other == null ? this : new GrantReport(grants, index, standing, cached, other);
   }
 }

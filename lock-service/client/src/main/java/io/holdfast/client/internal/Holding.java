@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.Attempt;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.client.internal.LeaseCore.Loss;
@@ -20,6 +21,10 @@ public sealed interface Holding permits LeaseCore, LocalLease {
   long token();
 
   SessionCore session();
+
+  default @Nullable Attempt attempt() {
+    return null;
+  }
 
   boolean isValid();
 

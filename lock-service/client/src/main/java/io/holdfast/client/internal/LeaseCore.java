@@ -1,10 +1,12 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -60,6 +62,10 @@ public final class LeaseCore implements Holding {
   private @Nullable Cancellable holdTimer;
   private int users = 1;
   private long keepMillis;
+  private volatile @Nullable Attempt attempt;
+
+  /** What the release will report of the run; null counts as a failure. */
+  private @Nullable RunOutcome outcome;
 
   /** Whether a caller waits to hear that the lock cannot be kept, and then has the lease back. */
   private boolean takesRefusal;
@@ -103,6 +109,26 @@ public final class LeaseCore implements Holding {
 
   boolean isCached() {
     return cached;
+  }
+
+  void setAttempt(@Nullable Attempt granted) {
+    attempt = granted;
+  }
+
+  /** The period that it was granted for, or null. Any thread. */
+  @Override
+  public @Nullable Attempt attempt() {
+    return attempt;
+  }
+
+  /** Sets what the release by the last user will report of the run. */
+  public void report(RunOutcome how) {
+    outcome = how;
+  }
+
+  /** Whether a release would leave other users. */
+  public boolean isShared() {
+    return users > 1;
   }
 
   /** It is held from now on. */
@@ -348,12 +374,13 @@ public final class LeaseCore implements Holding {
       return;
     }
     state = State.RELEASED;
+    Release.Terms last = new Release.Terms(keepMillis, outcome);
     if (keepMillis == 0) {
       gone();
-      session.release(grant, owner, waiter, 0, completion);
+      session.release(grant, owner, waiter, last, completion);
     } else {
       takesRefusal = keepForMillis > 0;
-      session.release(grant, owner, waiter, keepMillis, new Keeping(completion));
+      session.release(grant, owner, waiter, last, new Keeping(completion));
     }
   }
 

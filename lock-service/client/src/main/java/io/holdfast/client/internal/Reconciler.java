@@ -51,9 +51,12 @@ final class Reconciler {
     return releases.containsKey(hold);
   }
 
-  /** The requests of the pending releases that keep their locks taken. */
-  List<Request> pendingKeeps() {
-    return releases.values().stream().filter(Release::keeps).map(Release::repetition).toList();
+  /** The requests of the pending releases that keep their locks taken, or report an outcome. */
+  List<Request> lastingReleases() {
+    return releases.values().stream()
+        .filter(Release::outlastsSession)
+        .map(Release::repetition)
+        .toList();
   }
 
   void release(Release release) {
@@ -154,7 +157,7 @@ final class Reconciler {
   /** Until it is gone, the service would give the same hold to a new acquire of its owner. */
   private void releaseLeftover(Grant hold, String owner, Runnable ended) {
     release(
-        new Release(session, hold, owner, null, 0, Ignored.INSTANCE),
+        new Release(session, hold, owner, null, Release.Terms.PLAIN, Ignored.INSTANCE),
         () -> {
           session.waits().revoked(hold);
           ended.run();

@@ -6,6 +6,7 @@ import io.holdfast.api.Holder;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +18,22 @@ final class Release implements Completion<Reply> {
   /** For a hold whose owner is unknown. Above feature level 0, the token alone identifies it. */
   private static final String ANY_OWNER = "unknown";
 
+  /**
+   * What a release says besides its hold.
+   *
+   * @param keepMillis how long the lock stays taken
+   * @param outcome of the run, if the hold has a period; or null
+   */
+  record Terms(long keepMillis, @Nullable RunOutcome outcome) {
+    static final Terms PLAIN = new Terms(0, null);
+  }
+
   private final SessionCore session;
   private final Grant grant;
   private final String owner;
   private final @Nullable String waiter;
   private long keepMillis;
+  private final @Nullable RunOutcome outcome;
 
   /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
   private @Nullable String confirmedOwner;
@@ -38,26 +50,26 @@ final class Release implements Completion<Reply> {
 
   /**
    * @param waiter the waiter that the hold counts for, or null
-   * @param keepMillis how long the lock stays taken
    */
   Release(
       SessionCore session,
       Grant grant,
       String owner,
       @Nullable String waiter,
-      long keepMillis,
+      Terms terms,
       Completion<Reply> caller) {
     this.session = session;
     this.grant = grant;
     this.owner = owner;
     this.waiter = waiter;
-    this.keepMillis = keepMillis;
+    this.keepMillis = terms.keepMillis();
+    this.outcome = terms.outcome();
     this.caller = caller;
   }
 
   /** Acknowledges a loss, so that keep-alives stop listing it. */
   static Release ofLost(SessionCore session, Grant grant) {
-    Release release = new Release(session, grant, ANY_OWNER, null, 0, Ignored.INSTANCE);
+    Release release = new Release(session, grant, ANY_OWNER, null, Terms.PLAIN, Ignored.INSTANCE);
     release.confirmedOwner = ANY_OWNER;
     return release;
   }
@@ -81,18 +93,25 @@ final class Release implements Completion<Reply> {
       return;
     }
     sequence = session.sequence().next();
-    session.callUntilAnswered(template(), this);
+    if (outcome == RunOutcome.SUCCEEDED) {
+      // Its caller waits for the answer for as long as the session lives.
+      session.sequence().send(template(), Call.NO_DEADLINE, true, this);
+    } else {
+      session.callUntilAnswered(template(), this);
+    }
   }
 
   private RequestSequence.Template template() {
     String named = confirmedOwner == null ? owner : confirmedOwner;
     long keep = keepMillis;
     return (id, below) ->
-        new Request.Release(session.id(), id, below, grant.lock(), named, grant.token(), keep);
+        new Request.Release(
+            session.id(), id, below, grant.lock(), named, grant.token(), keep, outcome);
   }
 
-  boolean keeps() {
-    return keepMillis > 0;
+  /** Whether the end of the session would have another effect than this release. */
+  boolean outlastsSession() {
+    return keepMillis > 0 || outcome != null;
   }
 
   /** The latest attempt once more, under the same request id. */

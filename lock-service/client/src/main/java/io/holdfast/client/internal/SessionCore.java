@@ -507,17 +507,26 @@ public final class SessionCore {
       @Nullable String waiter,
       long keepMillis,
       Completion<Reply> completion) {
-    holds.release(new Release(this, grant, owner, waiter, keepMillis, completion));
+    release(grant, owner, waiter, new Release.Terms(keepMillis, null), completion);
+  }
+
+  void release(
+      Grant grant,
+      String owner,
+      @Nullable String waiter,
+      Release.Terms terms,
+      Completion<Reply> completion) {
+    holds.release(new Release(this, grant, owner, waiter, terms, completion));
   }
 
   /**
    * Ends the session here at once, and at the service as soon as it can be reached. Pending
-   * releases that keep their locks are answered first, because the end of the session would free
-   * those.
+   * releases that keep their locks or report an outcome are answered first, because the end of the
+   * session would free those, and record their runs as lost.
    */
   public void close(Completion<Reply> completion) {
     boolean wasOpen = state == State.OPEN;
-    Queue<Request> keeps = new ArrayDeque<>(holds.pendingKeeps());
+    Queue<Request> keeps = new ArrayDeque<>(holds.lastingReleases());
     end(Loss.CLOSED, CallFailure.sessionLost("the session was closed"));
     if (!wasOpen) {
       completion.succeeded(new Reply.SessionClosed(Math.max(1, id)));

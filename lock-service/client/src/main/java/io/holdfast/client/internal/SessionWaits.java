@@ -43,7 +43,8 @@ final class SessionWaits {
     List<Grant> grants = List.of(new Grant(granted.lock(), granted.token()));
     GrantReport report =
         GrantReport.ofEvent(grants, granted.index(), granted.ended(), marks)
-            .cached(granted.cached());
+            .cached(granted.cached())
+            .of(granted.attempt());
     tell(granted.requestId(), it -> it.grantedByEvent(report));
   }
 
@@ -69,7 +70,7 @@ final class SessionWaits {
   }
 
   void ended(Event.WaitEnded ended) {
-    tell(ended.requestId(), it -> it.waitEnded(ended.reason()));
+    tell(ended.requestId(), it -> it.waitEnded(ended.reason(), ended.skip()));
   }
 
   private void tell(RequestId id, Consumer<Acquisition> action) {

@@ -13,6 +13,7 @@ import static io.holdfast.server.config.ConfigTypes.wholeNumber;
 import io.holdfast.api.Limits;
 import io.holdfast.locks.Limit;
 import io.holdfast.raft.driver.SnapshotPolicy;
+import io.holdfast.service.PeriodSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -240,6 +241,14 @@ public final class ConfigKeys {
           "Use the `owner` of an acquire for deadlock detection if it has no"
               + " `waiter`. For applications in which each owner of a session is one"
               + " thread. Must be the same on every peer.");
+
+  public static final ConfigKey<Integer> PERIOD_AHEAD_MAX_MILLIS =
+      defaulted(
+          "period.ahead-max-millis",
+          integer(0, Integer.MAX_VALUE),
+          (int) PeriodSettings.AHEAD_MILLIS_DEFAULT,
+          "How far a [period](../periods.md#clocks) may begin after the leader's clock. A later one"
+              + " is refused, because it would supersede all others until its time has come.");
 
   public static final ConfigKey<Integer> LIMIT_BODY_BYTES =
       defaulted(

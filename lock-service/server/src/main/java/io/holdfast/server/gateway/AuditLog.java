@@ -59,6 +59,8 @@ public final class AuditLog {
       line = line.addKeyValue("lock", force.lock());
     } else if (request instanceof Request.Forget forget) {
       line = line.addKeyValue("lock", forget.lock());
+    } else if (request instanceof Request.ResetJob reset) {
+      line = line.addKeyValue("lock", reset.lock());
     } else if (request instanceof Request.Resize resize) {
       line = line.addKeyValue("lock", resize.lock()).addKeyValue("limit", resize.limit());
     } else if (request instanceof Request.CloseSession close) {

@@ -31,6 +31,8 @@ enum Endpoint {
   FORCE_RELEASE(HttpMethod.POST, "/v1/locks/{lock}/force-release", Op.FORCE_RELEASE, "reason"),
   RESIZE(HttpMethod.POST, "/v1/locks/{lock}/resize", Op.RESIZE, "reason"),
   ACQUIRE_ALL(HttpMethod.POST, "/v1/acquire-all", Op.ACQUIRE_ALL),
+  LIST_JOBS(HttpMethod.GET, "/v1/jobs", Op.LIST_JOBS, "prefix", "after", "max", "stale"),
+  RESET_JOB(HttpMethod.POST, "/v1/jobs/{lock}/reset", Op.RESET_JOB, "reason"),
   WATCH(HttpMethod.GET, "/v1/watch", Op.WATCH, "lock", "prefix", "from"),
   CLUSTER(HttpMethod.GET, "/v1/cluster", Op.CLUSTER),
   TRANSFER(HttpMethod.POST, "/v1/cluster/transfer", Op.TRANSFER, "reason"),

@@ -340,7 +340,7 @@ final class HttpCall extends LoopClient {
     int status =
         switch (reply.kind()) {
           case QUEUED -> 202;
-          case BUSY -> 409;
+          case BUSY, SKIPPED -> 409;
           default -> 200;
         };
     end(status, JSON, body);

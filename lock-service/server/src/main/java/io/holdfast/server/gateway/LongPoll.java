@@ -112,7 +112,9 @@ final class LongPoll implements HttpCall.Responder {
                   granted.session(),
                   granted.index(),
                   false,
-                  granted.ended() ? false : null));
+                  granted.ended() ? false : null,
+                  false,
+                  granted.attempt()));
         }
       }
       case GRANTED_ALL -> {
@@ -148,6 +150,9 @@ final class LongPoll implements HttpCall.Responder {
   }
 
   private static Reply end(Event.WaitEnded ended) {
+    if (ended.skip() != null) {
+      return new Reply.Skipped(ended.lock(), ended.skip(), ended.session(), false);
+    }
     return switch (ended.reason()) {
       case TIMEOUT, CANCELLED, REPLACED ->
           new Reply.Busy(ended.lock(), ended.holders(), ended.session());

@@ -2,12 +2,16 @@ package io.holdfast.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.JobRecord;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Run;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
+import io.holdfast.api.JobRow;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.LockRow;
 import io.holdfast.api.LostHold;
@@ -48,6 +52,11 @@ import org.jspecify.annotations.Nullable;
  * What it is asked can be taken from it.
  */
 final class FakePeer implements PeerPort, AutoCloseable {
+  private static final long PERIOD = 1_800_000_000_000L;
+  private static final Run RUN =
+      new Run(PERIOD, "UTC", 1, 7, "host-7", "main", PERIOD, PERIOD + 900, RunOutcome.SUCCEEDED);
+  private static final JobRecord JOB = new JobRecord(RUN, RUN, PERIOD + 7_200_000);
+
   static final LeaderHint LEADER = new LeaderHint("peer-1", "127.0.0.1:7070");
   static final Holder HOLDER =
       new Holder(
@@ -308,6 +317,10 @@ final class FakePeer implements PeerPort, AutoCloseable {
       case RESIZE ->
           new Reply.Resized(
               ((Request.Resize) request).lock(), ((Request.Resize) request).limit(), 3, 1, true);
+      case LIST_JOBS ->
+          new Reply.JobPage(
+              List.of(new JobRow("jobs/a", JOB, true, null, List.of(), 0)), false, 42);
+      case RESET_JOB -> new Reply.JobReset(request.lock(), JOB, true);
       case FORGET -> new Reply.Forgotten(((Request.Forget) request).lock(), 7);
       case MEMBERS, ADD_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, MOVE_MEMBER, REMOVE_MEMBER ->
           new Reply.MemberList(

@@ -1,0 +1,27 @@
+package io.holdfast.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A row of {@link Reply.JobPage}.
+ *
+ * @param overdue by the clock of the answering peer
+ * @param holder who holds the lock now, for a period or for none; or null
+ * @param waiters the head of the queue, at most {@link #WAITERS_MAX}
+ * @param waiting length of the queue
+ */
+public record JobRow(
+    String lock,
+    JobRecord job,
+    boolean overdue,
+    @Nullable Holder holder,
+    List<Waiter> waiters,
+    int waiting) {
+  /** Most waiters that a row names. */
+  public static final int WAITERS_MAX = 8;
+
+  public JobRow {
+    waiters = List.copyOf(waiters);
+  }
+}

@@ -1,0 +1,198 @@
+package io.holdfast.client;
+
+import io.holdfast.api.PeriodRequest;
+import io.holdfast.api.Skip;
+import io.holdfast.client.internal.Acquisition.Wish;
+import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.HoldTerms;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The lock of a job that runs once per period. At most one success is recorded for a period, and
+ * then nobody is granted it again, however late they ask. Cheap to create, without state, safe for
+ * use by many threads.
+ *
+ * <p>A caller that waits is a standby: it gets the period if the holder fails, gives it back or
+ * dies, and is told <em>done</em> as soon as the holder succeeds. A wait of zero only tries.
+ *
+ * <p>A job runs again if it crashes between its effects and its release. To close that gap, write
+ * {@link Lease#period()} as a unique key in the job's transaction.
+ *
+ * <p>Every method throws {@link InvalidRequestException}, and runs nothing, if the period lies far
+ * ahead of the leader's clock or a peer of the cluster is too old.
+ *
+ * @see DistributedLock#oncePer
+ */
+public final class PeriodLock {
+  private final DistributedLock.Context context;
+  private final String name;
+  private final HoldTerms terms;
+  private final JobPeriod period;
+  private final int maxAttempts;
+
+  PeriodLock(
+      DistributedLock.Context context,
+      String name,
+      HoldTerms terms,
+      JobPeriod period,
+      int maxAttempts) {
+    this.context = context;
+    this.name = name;
+    this.terms = terms;
+    this.period = period;
+    this.maxAttempts = maxAttempts;
+  }
+
+  /**
+   * The same lock, whose period is done after so many attempts, even without a success. A limit of
+   * 1 means at most once. There is no limit by default.
+   */
+  public PeriodLock maxAttempts(int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("maxAttempts must be at least 1; it is " + limit);
+    }
+    return new PeriodLock(context, name, terms, period, limit);
+  }
+
+  /** As {@link #run} with a wait of zero. */
+  public <E extends Exception> PeriodResult runIfFree(LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    return run(Duration.ZERO, work);
+  }
+
+  /**
+   * Runs the work on this thread if the period is granted. Records a success if the work returns,
+   * and a failure if it throws. The work may call {@link Lease#giveBack} instead. A skip is logged
+   * at level INFO, or as a warning if the period is superseded.
+   *
+   * <p>Work that only starts a future has ended when it returns; use {@link #runAsync} for it.
+   *
+   * @param wait how long to stand by while the lock is taken; not negative
+   * @throws E as the work threw it
+   * @throws InterruptedException if interrupted while waiting; the work has not run
+   * @throws LeaseLostException if the lease was lost: the success is not recorded
+   * @throws OutcomeUnknownException if the success may be unrecorded, as in {@link Lease#succeed};
+   *     or, before the work, if the acquire got no answer
+   */
+  public <E extends Exception> PeriodResult run(Duration wait, LockedAction<? super Lease, E> work)
+      throws E, InterruptedException {
+    Objects.requireNonNull(work, "work");
+    PeriodResult result = logged(new Ask(terms.onOneThread(), wait).await());
+    if (!result.granted()) {
+      return result;
+    }
+    return LockedWork.<Lease, PeriodResult, E>call(
+        result.lease(),
+        List.of(result.lease()),
+        Keep.NONE,
+        lease -> {
+          work.run(lease);
+          if (!lease.isReleased()) {
+            lease.succeed();
+          }
+          return result;
+        });
+  }
+
+  /**
+   * As {@link #run}, without blocking. The work has succeeded when its future has. Cancelling the
+   * returned future withdraws the wait; work that has begun is not cancelled.
+   *
+   * @param work starts the work and returns its future; runs as a callback of the client
+   */
+  public CompletableFuture<PeriodResult> runAsync(
+      Duration wait, Function<? super Lease, ? extends CompletionStage<?>> work) {
+    Objects.requireNonNull(work, "work");
+    Ask ask = new Ask(terms, wait);
+    return LockedWork.<PeriodResult, PeriodResult>callAsync(
+        granted -> ask.competition.start(found -> logged(ask.result(found)), granted),
+        result -> result.granted() ? List.of(result.lease()) : List.of(),
+        Keep.NONE,
+        result ->
+            result.granted() ? start(result, work) : CompletableFuture.completedStage(result));
+  }
+
+  private static CompletionStage<PeriodResult> start(
+      PeriodResult granted, Function<? super Lease, ? extends CompletionStage<?>> work) {
+    Lease lease = granted.lease();
+    CompletionStage<?> started = work.apply(lease);
+    return Objects.requireNonNull(started, "the work of runAsync returned null instead of a future")
+        .thenCompose(
+            value ->
+                lease.isReleased()
+                    ? CompletableFuture.completedStage(granted)
+                    : lease.succeedAsync().thenApply(recorded -> granted));
+  }
+
+  /**
+   * Asks for the period. End a granted lease with {@link Lease#succeed} or {@link Lease#giveBack};
+   * any other release records a failure. A superseded period is logged as a warning.
+   *
+   * @param wait how long to stand by while the lock is taken; not negative
+   * @throws InterruptedException if interrupted; the wait is withdrawn
+   */
+  public PeriodResult acquire(Duration wait) throws InterruptedException {
+    return new Ask(terms, wait).await();
+  }
+
+  /**
+   * As {@link #acquire}, without blocking. Cancelling the future, or completing it in any other
+   * way, withdraws the wait. If the period was granted in the meantime, the client gives it back.
+   */
+  public CompletableFuture<PeriodResult> acquireAsync(Duration wait) {
+    Ask ask = new Ask(terms, wait);
+    return ask.competition.start(ask::result);
+  }
+
+  private static PeriodResult logged(PeriodResult result) {
+    if (!result.granted() && result.status() != PeriodResult.Status.SUPERSEDED) {
+      ClientLog.log(Level.INFO, "the work was skipped: " + result, null);
+    }
+    return result;
+  }
+
+  /** One acquire. Its period is fixed here, before any waiting. */
+  private final class Ask {
+    private final PeriodRequest request = period.request(context.calls().wallMillis(), maxAttempts);
+    private final Competition<Lease> competition;
+
+    Ask(HoldTerms held, Duration wait) {
+      Wish wish =
+          new Wish(List.of(name), false, held, DistributedLock.waitMillis(wait), null, request);
+      this.competition =
+          new Competition<>(context, wish, leases -> leases.get(0), Lease::releaseUnheard);
+    }
+
+    PeriodResult await() throws InterruptedException {
+      return result(competition.await());
+    }
+
+    PeriodResult result(Optional<Lease> lease) {
+      if (lease.isPresent()) {
+        return new PeriodResult(lease.get());
+      }
+      Skip said = competition.skip();
+      PeriodResult result =
+          new PeriodResult(
+              name,
+              said != null ? said : new Skip(Skip.Reason.RUNNING, request.periodMillis(), null));
+      if (result.status() == PeriodResult.Status.SUPERSEDED) {
+        ClientLog.log(
+            Level.WARNING, result + "; the job started very late, or a clock is wrong", null);
+      }
+      return result;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "PeriodLock[" + name + ", " + period + "]";
+  }
+}

@@ -1,0 +1,140 @@
+package io.holdfast.locks;
+
+import io.holdfast.api.Attempt;
+import io.holdfast.api.JobRecord;
+import io.holdfast.api.Names;
+import io.holdfast.api.Run;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Skip;
+import io.holdfast.raft.wire.WireException;
+import io.holdfast.raft.wire.WireReader;
+import io.holdfast.raft.wire.WireWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Periods and runs as bytes, in commands, results and snapshots. */
+final class PeriodCodec {
+  /** The place in these lists is the number that is stored. */
+  private static final List<RunOutcome> OUTCOMES =
+      List.of(
+          RunOutcome.RUNNING,
+          RunOutcome.SUCCEEDED,
+          RunOutcome.FAILED,
+          RunOutcome.GIVEN_BACK,
+          RunOutcome.LOST);
+
+  private static final List<Skip.Reason> REASONS =
+      List.of(Skip.Reason.RUNNING, Skip.Reason.DONE, Skip.Reason.SUPERSEDED);
+
+  private PeriodCodec() {}
+
+  static void claim(WireWriter out, @Nullable PeriodClaim claim) {
+    out.flag(claim != null);
+    if (claim != null) {
+      out.number(claim.periodMillis()).number(claim.followingEndMillis());
+      out.text(claim.zone()).number(claim.maxAttempts());
+    }
+  }
+
+  static @Nullable PeriodClaim claim(WireReader in) {
+    return in.flag("period")
+        ? new PeriodClaim(
+            in.number("period"),
+            in.number("followingEnd"),
+            in.text("zone", PeriodClaim.ZONE_BYTES_MAX),
+            ResultCodec.count(in))
+        : null;
+  }
+
+  static void outcome(WireWriter out, RunOutcome outcome) {
+    out.number(OUTCOMES.indexOf(outcome));
+  }
+
+  static RunOutcome outcome(WireReader in) {
+    return OUTCOMES.get(in.number("outcome", OUTCOMES.size() - 1));
+  }
+
+  static void attempt(WireWriter out, Attempt attempt) {
+    out.number(attempt.periodMillis()).number(attempt.number());
+  }
+
+  static Attempt attempt(WireReader in) {
+    return new Attempt(in.number("period"), ResultCodec.count(in));
+  }
+
+  static void skip(WireWriter out, Skip skip) {
+    out.number(REASONS.indexOf(skip.reason())).number(skip.periodMillis());
+    run(out, skip.run());
+  }
+
+  static Skip skip(WireReader in) {
+    return new Skip(
+        REASONS.get(in.number("reason", REASONS.size() - 1)), in.number("period"), run(in));
+  }
+
+  /** A last attempt that has succeeded is the last success too, and is written once. */
+  static void record(WireWriter out, @Nullable JobRecord record) {
+    run(out, record == null ? null : record.lastAttempt());
+    if (record != null) {
+      if (record.lastAttempt().outcome() != RunOutcome.SUCCEEDED) {
+        run(out, record.lastSuccess());
+      }
+      out.number(record.overdueMillis());
+    }
+  }
+
+  static @Nullable JobRecord record(WireReader in) {
+    Run last = run(in);
+    if (last == null) {
+      return null;
+    }
+    Run success = last.outcome() == RunOutcome.SUCCEEDED ? last : run(in);
+    return new JobRecord(last, success, in.number("overdue"));
+  }
+
+  static void job(WireWriter out, @Nullable Job job) {
+    record(out, job == null ? null : job.record());
+    if (job != null) {
+      out.number(job.overdueIfSucceeded());
+    }
+  }
+
+  static @Nullable Job job(WireReader in) {
+    JobRecord record = record(in);
+    return record == null ? null : new Job(record, in.number("overdueIfSucceeded"));
+  }
+
+  private static void run(WireWriter out, @Nullable Run run) {
+    out.flag(run != null);
+    if (run != null) {
+      out.number(run.periodMillis()).text(run.zone()).number(run.attempt()).number(run.token());
+      out.text(run.client()).text(run.owner());
+      outcome(out.number(run.startedMillis()).number(run.endedMillis()), run.outcome());
+    }
+  }
+
+  private static @Nullable Run run(WireReader in) {
+    if (!in.flag("run")) {
+      return null;
+    }
+    Run run =
+        new Run(
+            in.number("period"),
+            shortText(in, "zone"),
+            ResultCodec.count(in),
+            in.number("token"),
+            shortText(in, "client"),
+            shortText(in, "owner"),
+            in.number("started"),
+            in.number("ended"),
+            outcome(in));
+    if (run.periodMillis() == 0 || run.attempt() == 0) {
+      throw new WireException("a run has no period or no attempt: " + run);
+    }
+    return run;
+  }
+
+  static String shortText(WireReader in, String field) {
+    return Names.requireText(field, in.text(field, ShortText.BYTES_MAX), 0, ShortText.BYTES_MAX);
+  }
+}

@@ -1,0 +1,27 @@
+package io.holdfast.service;
+
+import io.holdfast.api.Skip;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * What a peer needs for periods. Its functions are called on the peer's event loop, and must return
+ * at once.
+ *
+ * @param wallMillis the wall clock, in milliseconds since the epoch. It dates runs, and refuses
+ *     periods that lie ahead; a wrong one costs progress but never safety
+ * @param aheadMillisMax how far a period may begin after that clock
+ * @param superseded learns on the leader that a request for this lock was superseded
+ */
+public record PeriodSettings(
+    LongSupplier wallMillis, long aheadMillisMax, BiConsumer<String, Skip> superseded) {
+  public static final long AHEAD_MILLIS_DEFAULT = 300_000;
+
+  /** For a peer without a wall clock, which refuses every period. */
+  public static final PeriodSettings NO_CLOCK = byClock(() -> 0);
+
+  /** The defaults with this wall clock. */
+  public static PeriodSettings byClock(LongSupplier wallMillis) {
+    return new PeriodSettings(wallMillis, AHEAD_MILLIS_DEFAULT, (lock, skip) -> {});
+  }
+}
