@@ -136,7 +136,7 @@ final class ApplyStep {
     return hold;
   }
 
-  /** Ends the run of the hold, if it has a period. The caller then frees or keeps the hold. */
+  /** Ends the run of the hold, if it has one. The caller frees or keeps the hold. */
   void endRun(Hold hold, RunOutcome outcome) {
     Job job = hold.lock.job;
     if (job != null && job.running() != null) {
@@ -146,8 +146,8 @@ final class ApplyStep {
   }
 
   /**
-   * Changes the record of a lock that is held, and answers the waiters that it now refuses. So
-   * whoever stays in the queue may be granted.
+   * Changes the record, and answers the waiters that it now refuses. So whoever stays in the queue
+   * may be granted.
    */
   private void record(LockRecord lock, Job job) {
     state.setJob(lock, job);
@@ -165,7 +165,6 @@ final class ApplyStep {
 
   /** Ends the hold; the caller then gives the lock to the next waiters. */
   void free(Hold hold, FreeCause cause) {
-    endRun(hold, RunOutcome.LOST);
     LockRecord lock = hold.lock;
     state.change(lock);
     state.change(hold.session);
@@ -178,6 +177,7 @@ final class ApplyStep {
     lock.changedAt = index;
     emit(new LockEvent.Freed(index, lock.name, hold.view(), cause));
     endValue(hold);
+    endRun(hold, RunOutcome.LOST);
   }
 
   /** Keeps the lock taken after its holder is done. */
