@@ -52,6 +52,7 @@
     <!-- The JUnit tags that Surefire and Failsafe leave out. '.ci/run nightly' runs those tests. -->
     <excludedGroups>nightly</excludedGroups>
     <unit.excludedGroups>${excludedGroups},slow</unit.excludedGroups>
+    <slow.excludedGroups>${excludedGroups},!slow</slow.excludedGroups>
     <!-- With -DskipUnitTests, 'mvn verify' runs only what 'mvn test' has left out. -->
     <skipUnitTests>${skipTests}</skipUnitTests>
     <skipTests>false</skipTests>
@@ -571,7 +572,7 @@
             <includes>
               <include>${test.classes}</include>
             </includes>
-            <excludedGroups>${excludedGroups},!slow</excludedGroups>
+            <excludedGroups>${slow.excludedGroups}</excludedGroups>
             <properties>
               <configurationParameters>
                 ${junit.parameters}

@@ -11,10 +11,33 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 jobs:
-  full:
-    name: all checks, on JDK 17
+  parts:
+    name: ${{ matrix.part }}, on JDK 17
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - unit
+          - server
+          - cli
+          - chaos
+          - packaging
+          - etcd
+          - examples
+          - static
+          - core
+          - checker
+          - simulator
+          - harness
+          - integrations
+          - compatibility
+          - docs
+          - alerts
+          - clients
+          - lint
+          - once-per-period
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -24,13 +47,14 @@ jobs:
           distribution: temurin
           java-version: "17"
           cache: maven
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
       - name: Keep the reports
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: reports-jdk-17
+          name: reports-${{ matrix.part }}
           path: |
+            target/ci
             **/target/*-reports
             chaos/target/container-campaign
   readme:

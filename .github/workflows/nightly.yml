@@ -88,17 +88,45 @@ jobs:
           path: chaos-index
           retention-days: 90
   tests:
-    name: the tests with the tag nightly
+    name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - nightly-tutorials
+          - nightly-machines
+          - nightly-defects
+          - nightly-no-defect
+          - nightly-faults
+          - nightly-upgrade
+          - nightly-deployment
+          - nightly-peers
+          - nightly-storage
+          - nightly-interleavings
+          - nightly-models
+          - nightly-planted
+          - nightly-seeds
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: "17"
           cache: maven
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run nightly
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
+      - name: Keep the reports
+        if: failure()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: reports-${{ matrix.part }}
+          path: |
+            target/ci
+            **/target/*-reports
+            chaos/cli/target/defects-*
   simulate:
     name: simulated clusters under the attack ${{ matrix.attack }}, from seeds that no earlier run used
     runs-on: ubuntu-24.04

@@ -26,13 +26,12 @@ import org.junit.jupiter.api.TestFactory;
  * a heading and then one line for each history: its path, two unused fields, and Ok or Illegal.
  */
 @Tag("slow")
-@Tag("public-histories")
 class PublicHistoriesTest {
   @TestFactory
   Stream<DynamicTest> publicHistoriesAreJudgedAsOthersJudgedThem() throws IOException {
     String named = System.getProperty("holdfast.histories", "");
     if (named.isEmpty()) {
-      // Surefire reports a skipped test, but not a skipped factory.
+      // Surefire reports a skipped test, but not a skipped factory. .ci/run knows these words.
       return Stream.of(
           DynamicTest.dynamicTest("all", () -> abort("public histories (see CONTRIBUTING.md)")));
     }

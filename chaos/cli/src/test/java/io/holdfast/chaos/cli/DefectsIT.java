@@ -114,9 +114,33 @@ class DefectsIT {
   @Test
   @Tag("nightly")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  void defaultNightFindsEveryDefectAndPassesTheCorrectServer() throws Exception {
+  void defaultNightFindsEveryDefect() throws Exception {
+    List<String> groups = groups();
+    Path out = reports();
+    List<Callable<Row>> nights = new ArrayList<>();
+    for (Defect defect : Defect.values()) {
+      nights.add(() -> untilInvalid(defect, groups, out).printed());
+    }
+    System.out.printf(
+        "Groups %s; runs with %s, or %s if the defect needs no fault; %d at once; a defect's night ends at its first invalid run.%n",
+        groups, SHORT, SHORTER, RUNS_AT_ONCE);
+    assertExpected(nights, out);
+  }
+
+  @Test
+  @Tag("nightly")
+  void defaultNightPassesTheCorrectServer() throws Exception {
+    List<String> groups = groups();
+    Path out = reports();
+    List<Callable<Row>> nights = new ArrayList<>();
+    for (String group : groups) {
+      nights.add(() -> control(group, out).printed());
+    }
+    assertExpected(nights, out);
+  }
+
+  private static List<String> groups() throws Exception {
     assumeTrue(OtherSystemsIT.succeeds("docker info"), "Docker (docker/start-docker.sh)");
-    Path out = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "defects-");
     List<String> groups =
         execute(new NightlyCommand(), SYSTEM, "--list")
             .lines()
@@ -124,17 +148,14 @@ class DefectsIT {
             .map(line -> line.split(" ", 2)[0])
             .toList();
     assertThat(groups).contains("crash", "network", "disk", "machine", "clients");
+    return groups;
+  }
 
-    List<Callable<Row>> nights = new ArrayList<>();
-    for (String group : groups) {
-      nights.add(() -> control(group, out).printed());
-    }
-    for (Defect defect : Defect.values()) {
-      nights.add(() -> untilInvalid(defect, groups, out).printed());
-    }
-    System.out.printf(
-        "Groups %s; runs with %s, or %s if the defect needs no fault; %d at once; a defect's night ends at its first invalid run.%n",
-        groups, SHORT, SHORTER, RUNS_AT_ONCE);
+  private static Path reports() throws IOException {
+    return Files.createTempDirectory(Files.createDirectories(Path.of("target")), "defects-");
+  }
+
+  private static void assertExpected(List<Callable<Row>> nights, Path out) throws Exception {
     System.out.println(
         "| Defect | Verdict | Runs | Last group | Evidence |\n|---|---|---|---|---|");
     List<Row> rows = inParallel(nights);

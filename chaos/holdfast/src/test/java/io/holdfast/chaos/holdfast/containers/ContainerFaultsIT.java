@@ -74,7 +74,7 @@ class ContainerFaultsIT {
     Optional<String> unsupported = nemesis.unsupportedWhy(cluster);
     if (unsupported.isPresent()) {
       assertThat(unsupported.get()).containsAnyOf("kernel", "loop devices", "libfaketime");
-      // .ci/run lists the skipped tests with these words, and fails on any other.
+      // .ci/run counts a skipped test with these words as not run.
       abort("this host cannot make the fault " + nemesis.name() + ": " + unsupported.get());
     }
     Nemesis.Injection injection = nemesis.inject(cluster, new Random(nemesis.name().hashCode()));

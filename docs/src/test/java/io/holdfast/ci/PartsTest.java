@@ -1,0 +1,173 @@
+package io.holdfast.ci;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The table {@code .ci/parts} runs every test of the checkout, and the workflows run the table. */
+class PartsTest {
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final String TEST_SOURCES = "/src/test/java/";
+  private static final String EXAMPLES = "docs/examples/";
+
+  private static List<Part> parts;
+  private static List<String> files;
+  private static List<Declared> tests;
+  private static List<String> examples;
+
+  private record Part(String name, int seconds, List<String> modules, String command) {
+    static Part parse(String line) {
+      String[] row = line.split(" *\\| *", -1);
+      assertThat(row).as(line).hasSize(7);
+      assertThat(row[1]).as("the lane of %s", row[0]).isIn("first", "1", "2", "last");
+      assertThat(row[2]).as("the needs of %s", row[0]).isIn("jdk", "all");
+      return new Part(row[0], Integer.parseInt(row[3]), List.of(row[5].split(" ", -1)), row[6]);
+    }
+
+    boolean isNightly() {
+      return name.startsWith("nightly-");
+    }
+
+    List<String> selectors() {
+      List<String> words = List.of(command.split(" ", -1));
+      return isNightly() ? words.subList(1, words.size()) : List.of();
+    }
+
+    /** A module's quick tests count for the part that has its slow ones: both need the same POM. */
+    boolean runs(Declared test) {
+      boolean isInModules = modules.contains(test.project());
+      if (test.isNightly() || isNightly()) {
+        return test.isNightly()
+            && command.startsWith("nightly_tests")
+            && isInModules
+            && (selectors().isEmpty() || selectors().stream().anyMatch(test::isNamedBy));
+      }
+      return (isInModules && command.startsWith("slow_tests"))
+          || command.contains("-f " + test.project() + " test")
+          || (examples.contains(test.project()) && command.contains(EXAMPLES + "check"));
+    }
+  }
+
+  @BeforeAll
+  static void readTheCheckout() throws IOException {
+    parts =
+        Files.readAllLines(ROOT.resolve(".ci/parts")).stream()
+            .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+            .map(Part::parse)
+            .toList();
+    examples =
+        found("<module>(.*)</module>", EXAMPLES + "pom.xml").stream()
+            .map(module -> EXAMPLES + module)
+            .toList();
+    files = sourceFiles();
+    Map<String, List<Path>> byProject = new TreeMap<>();
+    for (String file : files) {
+      if (file.contains(TEST_SOURCES) && file.endsWith(".java")) {
+        String project = file.substring(0, file.indexOf(TEST_SOURCES));
+        byProject.computeIfAbsent(project, unused -> new ArrayList<>()).add(ROOT.resolve(file));
+      }
+    }
+    tests = new ArrayList<>();
+    for (Map.Entry<String, List<Path>> project : byProject.entrySet()) {
+      tests.addAll(Declared.in(project.getKey(), project.getValue()));
+    }
+    assertThat(tests).anyMatch(it -> it.isNamedBy("PartsTest#everyTestBelongsToExactlyOnePart"));
+  }
+
+  @Test
+  void everyTestBelongsToExactlyOnePart() {
+    assertThat(tests)
+        .filteredOn(test -> parts.stream().filter(part -> part.runs(test)).count() != 1)
+        .as("tests that no part of .ci/parts runs, or more than one")
+        .isEmpty();
+  }
+
+  @Test
+  void everyTestIsInAClassThatMavenScans() throws IOException {
+    String patterns = found("<test.classes>(.*)</test.classes>", "pom.xml").get(0);
+    PathMatcher scanned = FileSystems.getDefault().getPathMatcher("glob:{" + patterns + "}");
+
+    assertThat(tests)
+        .filteredOn(test -> !scanned.matches(Path.of("package", test.type() + ".java")))
+        .as("tests in a class whose name matches none of %s", patterns)
+        .isEmpty();
+  }
+
+  @Test
+  void everyTestOfAnotherLanguageIsWhereTheClientsPartLooks() {
+    assertThat(files)
+        .filteredOn(file -> file.matches(".*(_test\\.go|_test\\.py|/test_[^/]*\\.py)"))
+        .isNotEmpty()
+        .allMatch(
+            file ->
+                file.matches(
+                    "lock-service/clients/(go/|python/tests/(frameworks/)?test_)[^/]*\\.(go|py)"),
+            "run by .ci/clients");
+  }
+
+  @Test
+  void everyNightlyPartNamesTestsThatExistAndUsuallyEndsWithinTwentyMinutes() {
+    for (Part part : parts.stream().filter(Part::isNightly).toList()) {
+      List<Declared> own = tests.stream().filter(part::runs).toList();
+      assertThat(own).as("the tests of %s", part.name()).isNotEmpty();
+      assertThat(part.selectors())
+          .allMatch(
+              name -> own.stream().anyMatch(it -> it.isNamedBy(name)), "names a nightly test");
+      assertThat(part.seconds()).as(part.name()).isLessThanOrEqualTo(20 * 60);
+    }
+  }
+
+  @Test
+  void theWorkflowsCallEveryPartByName() throws IOException {
+    assertThat(calledBy("ci.yml"))
+        .isEqualTo(parts.stream().filter(it -> !it.isNightly()).map(Part::name).toList());
+    assertThat(calledBy("nightly.yml"))
+        .isEqualTo(parts.stream().filter(Part::isNightly).map(Part::name).toList());
+  }
+
+  private static List<String> calledBy(String workflow) throws IOException {
+    String matrix = found("part:\\n((?: +- \\S+\\n)+)", ".github/workflows/" + workflow).get(0);
+    return matrix.lines().map(line -> line.strip().substring("- ".length())).toList();
+  }
+
+  private static List<String> found(String pattern, String file) throws IOException {
+    String text = Files.readString(ROOT.resolve(file));
+    return Pattern.compile(pattern).matcher(text).results().map(it -> it.group(1)).toList();
+  }
+
+  /** Without hidden folders, and without target/, where other tests create and delete files. */
+  private static List<String> sourceFiles() throws IOException {
+    List<String> found = new ArrayList<>();
+    Files.walkFileTree(
+        ROOT,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes unused) {
+            boolean isSource =
+                folder.equals(ROOT) || !folder.getFileName().toString().matches("target|\\..*");
+            return isSource ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes unused) {
+            found.add(ROOT.relativize(file).toString());
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return found;
+  }
+}
