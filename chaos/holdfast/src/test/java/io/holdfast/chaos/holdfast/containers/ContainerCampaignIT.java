@@ -61,7 +61,9 @@ class ContainerCampaignIT {
 
     assertThat(record.conclusion()).as("%s", record).isEqualTo("valid");
     assertThat(record.faults())
-        .hasSizeGreaterThanOrEqualTo(FAULTS.size())
-        .allSatisfy(fault -> assertThat(fault.verified()).isNotNull());
+        .allSatisfy(fault -> assertThat(fault.verified()).isNotNull())
+        .extracting(RunRecord.Fault::nemesis)
+        .as("the kinds that were injected; not tested: %s", record.notTested())
+        .containsAll(FAULTS);
   }
 }
