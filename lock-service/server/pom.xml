@@ -142,6 +142,52 @@
         <targetPath>io/holdfast/server/console</targetPath>
       </resource>
     </resources>
+    <plugins>
+      <!-- Finds the commit for version.properties: from this project's own repository, never from one around it;
+           else from 'git archive'; else it is unknown. Ant keeps the first value that a property is given. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
+                      outputproperty="git.head" errorproperty="git.error" resultproperty="git.result">
+                  <arg line="--git-dir=.git rev-parse --verify HEAD"/>
+                </exec>
+                <!-- Only files whose change makes ./holdfast build again, so that the mark is never stale. -->
+                <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
+                      outputproperty="git.changes" errorproperty="git.error">
+                  <arg line="--git-dir=.git --no-optional-locks status --porcelain --untracked-files=all"/>
+                  <arg line="pom.xml lock-service/*pom.xml lock-service/*/src/main/*.java"/>
+                  <arg line="lock-service/*/src/main/resources/* lock-service/style"/>
+                </exec>
+                <condition property="git.mark" value="" else="-dirty">
+                  <equals arg1="${git.changes}" arg2=""/>
+                </condition>
+                <condition property="holdfast.commit" value="${git.head}${git.mark}">
+                  <equals arg1="${git.result}" arg2="0"/>
+                </condition>
+                <loadfile property="holdfast.commit" srcFile="${project.basedir}/archived-commit.txt" quiet="true">
+                  <filterchain>
+                    <striplinebreaks/>
+                    <containsregex pattern="^[0-9a-f]+$"/>
+                  </filterchain>
+                </loadfile>
+                <property name="holdfast.commit" value="unknown"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>

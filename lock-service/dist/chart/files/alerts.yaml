@@ -124,6 +124,17 @@ groups:
           description: Its holder may be stuck. The console and 'holdfast top' show which lock it is.
           runbook_url: docs/monitoring.md#holdfastlockheldlong
 
+      # Peers of earlier releases publish neither metric, so one upgraded peer is enough to notice.
+      - alert: HoldfastFeatureLevelHeldBack
+        expr: max by (job) (holdfast_peer_feature_level_supported) > max by (job) (holdfast_peer_feature_level)
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Cluster {{ $labels.job }} has not enabled feature level {{ $value }} for an hour
+          description: An upgrade is unfinished, or a member is down. 'holdfast status' names the member.
+          runbook_url: docs/monitoring.md#holdfastfeaturelevelheldback
+
       - alert: HoldfastCertificateExpiring
         expr: (holdfast_gateway_certificate_expiry_seconds > 0) - time() < 14 * 86400
         labels:

@@ -70,3 +70,23 @@ tests:
           - {labels: '{alertname="HoldfastPeerNotReady"}', value: 1}
           - {labels: '{alertname="HoldfastRequestsRefused"}', value: 1}
           - {labels: '{alertname="HoldfastSessionsExpire"}', value: 1}
+
+  - name: an upgrade that ends after 50 minutes, one that stays unfinished, and a peer that replays its log
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_peer_feature_level_supported{job="holdfast-a", peer="peer-1"}', values: 8x90}
+      - {series: 'holdfast_peer_feature_level{job="holdfast-a", peer="peer-1"}', values: 6x50 8x39}
+      - {series: 'holdfast_peer_feature_level_supported{job="holdfast-a", peer="peer-2"}', values: 8x90}
+      - {series: 'holdfast_peer_feature_level{job="holdfast-a", peer="peer-2"}', values: 0x90}
+      - {series: 'holdfast_peer_feature_level_supported{job="holdfast-b", peer="peer-1"}', values: 8x90}
+      - {series: 'holdfast_peer_feature_level{job="holdfast-b", peer="peer-1"}', values: 6x90}
+    alert_rule_test:
+      - {alertname: HoldfastFeatureLevelHeldBack, eval_time: 59m, exp_alerts: []}
+      - alertname: HoldfastFeatureLevelHeldBack
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {job: holdfast-b, severity: warning}
+            exp_annotations:
+              summary: Cluster holdfast-b has not enabled feature level 8 for an hour
+              description: An upgrade is unfinished, or a member is down. 'holdfast status' names the member.
+              runbook_url: docs/monitoring.md#holdfastfeaturelevelheldback

@@ -44,10 +44,33 @@ final class ClusterJson {
       json.writeNumberField("matchIndex", row.matchIndex());
       json.writeNumberField("lag", row.lag());
       json.writeNumberField("silentMillis", row.silentMillis());
+      level(json, "supportedLevel", row.supportedLevel());
+      PeerBuild build = row.build();
+      if (build != null) {
+        json.writeStringField("version", build.version());
+        RequestJson.optional(json, "commit", build.commit());
+      }
       json.writeEndObject();
     }
     json.writeEndArray();
     RequestJson.optional(json, "degraded", cluster.degraded());
+    level(json, "enabledLevel", cluster.enabledLevel());
+  }
+
+  private static void level(JsonGenerator json, String name, int level) throws IOException {
+    if (level >= 0) {
+      json.writeNumberField(name, level);
+    }
+  }
+
+  private static int takeLevel(JsonFields fields, String name) {
+    return fields.optionalInt(name, 0, Integer.MAX_VALUE, -1);
+  }
+
+  private static @Nullable PeerBuild takeBuild(JsonFields row) {
+    String version = row.optionalText("version", Limits.LABEL_BYTES_MAX);
+    String commit = row.optionalText("commit", Limits.LABEL_BYTES_MAX);
+    return version == null ? null : new PeerBuild(version, commit);
   }
 
   static Reply.ClusterState read(JsonFields fields) {
@@ -60,7 +83,9 @@ final class ClusterJson {
               row.requiredOneOf("role", WireNames.ROLES),
               notNegative(row, "matchIndex"),
               notNegative(row, "lag"),
-              row.requiredLong("silentMillis", -1, Long.MAX_VALUE)));
+              row.requiredLong("silentMillis", -1, Long.MAX_VALUE),
+              takeLevel(row, "supportedLevel"),
+              takeBuild(row)));
     }
     return new Reply.ClusterState(
         fields.requiredName("peer", Limits.LABEL_BYTES_MAX),
@@ -69,7 +94,8 @@ final class ClusterJson {
         notNegative(fields, "commitIndex"),
         notNegative(fields, "appliedIndex"),
         rows,
-        fields.optionalText("degraded", Limits.TEXT_BYTES_MAX));
+        fields.optionalText("degraded", Limits.TEXT_BYTES_MAX),
+        takeLevel(fields, "enabledLevel"));
   }
 
   static void writeMembers(JsonGenerator json, Reply.MemberList list) throws IOException {

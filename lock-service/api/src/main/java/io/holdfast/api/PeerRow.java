@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param matchIndex the end of the peer's log as far as the leader knows; 0 if unknown
  * @param lag entries it is behind the leader; 0 when not known
  * @param silentMillis time since its last message; -1 if unknown
+ * @param supportedLevel the highest feature level that it supports; -1 if unknown
+ * @param build null if it has not announced one lately, as earlier releases never do
  */
 public record PeerRow(
     String peer,
@@ -16,4 +18,17 @@ public record PeerRow(
     PeerRole role,
     long matchIndex,
     long lag,
-    long silentMillis) {}
+    long silentMillis,
+    int supportedLevel,
+    @Nullable PeerBuild build) {
+  /** A row whose level and build are unknown. */
+  public PeerRow(
+      String peer,
+      @Nullable String clientAddress,
+      PeerRole role,
+      long matchIndex,
+      long lag,
+      long silentMillis) {
+    this(peer, clientAddress, role, matchIndex, lag, silentMillis, -1, null);
+  }
+}

@@ -503,6 +503,8 @@ public sealed interface Reply {
    * @param peer name of the peer that answers
    * @param leader who leads, or null if no leader is known
    * @param degraded why the answering peer takes no part, or null
+   * @param enabledLevel the feature level in force, as far as the peer has applied the log; -1 if
+   *     the peer does not say
    */
   record ClusterState(
       String peer,
@@ -511,10 +513,23 @@ public sealed interface Reply {
       long commitIndex,
       long appliedIndex,
       List<PeerRow> peers,
-      @Nullable String degraded)
+      @Nullable String degraded,
+      int enabledLevel)
       implements Reply {
     public ClusterState {
       peers = List.copyOf(peers);
+    }
+
+    /** Without the enabled level. */
+    public ClusterState(
+        String peer,
+        @Nullable LeaderHint leader,
+        long term,
+        long commitIndex,
+        long appliedIndex,
+        List<PeerRow> peers,
+        @Nullable String degraded) {
+      this(peer, leader, term, commitIndex, appliedIndex, peers, degraded, -1);
     }
 
     @Override

@@ -195,6 +195,19 @@ final class Samples {
                   new PeerRow("p1", "host-1:7070", PeerRole.FOLLOWER, 98, 1, 12),
                   new PeerRow("p2", null, PeerRole.UNKNOWN, 0, 0, -1)),
               "disk failed"),
+          new Reply.ClusterState(
+              "p1",
+              null,
+              7,
+              99,
+              98,
+              List.of(
+                  new PeerRow(
+                      "p1", null, PeerRole.FOLLOWER, 98, 1, 12, 8, new PeerBuild("1.0", "c0ffee")),
+                  new PeerRow(
+                      "p2", null, PeerRole.UNKNOWN, 0, 0, -1, 0, new PeerBuild("1.0", null))),
+              null,
+              0),
           new Reply.ForceReleased("orders/42", 2, false),
           new Reply.ForceReleased("orders/42", 2, true),
           new Reply.Granted("jobs/report", 7, 3, 9, false, null, false, ATTEMPT),

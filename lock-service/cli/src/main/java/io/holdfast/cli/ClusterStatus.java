@@ -4,6 +4,7 @@ import io.holdfast.api.LeaderHint;
 import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply.ClusterState;
 import io.holdfast.cli.http.AdminClient;
+import io.holdfast.cli.http.AdminClient.Levels;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.http.Response;
 import java.net.InetSocketAddress;
@@ -32,7 +33,15 @@ final class ClusterStatus {
    * @param state that it is ready, or why it does not serve or answer
    */
   record Answer(
-      URI endpoint, Optional<Response<ClusterState>> response, boolean ready, String state) {
+      URI endpoint,
+      Optional<Response<ClusterState>> response,
+      boolean ready,
+      String state,
+      Levels levels) {
+    private Answer(URI endpoint, boolean ready, String failure) {
+      this(endpoint, Optional.empty(), ready, failure, Levels.UNKNOWN);
+    }
+
     Optional<ClusterState> cluster() {
       return response.map(Response::reply);
     }
@@ -102,15 +111,17 @@ final class ClusterStatus {
         state = shortage == null ? "ready" : "ready, but " + shortage;
       } catch (Problem notReady) {
         if (notReady.kind() == Problem.Kind.OUTCOME_UNKNOWN) {
-          return new Answer(endpoint, Optional.empty(), false, notReady.detail());
+          return new Answer(endpoint, false, notReady.detail());
         }
         ready = false;
         state = notReady.detail();
       }
       try {
-        return new Answer(endpoint, Optional.of(admin.at(endpoint).cluster()), ready, state);
+        Response<ClusterState> view = admin.at(endpoint).cluster();
+        Levels levels = admin.at(endpoint).levels(view.reply());
+        return new Answer(endpoint, Optional.of(view), ready, state, levels);
       } catch (Problem untold) {
-        return new Answer(endpoint, Optional.empty(), ready, String.valueOf(untold.getMessage()));
+        return new Answer(endpoint, ready, String.valueOf(untold.getMessage()));
       }
     } catch (InterruptedException e) {
       throw new CompletionException(e);

@@ -193,6 +193,9 @@ final class DevCommand implements Callable<Integer> {
     }
     String address = cluster.plan().peers().get(0).clientAddress();
     out.println();
+    out.printf(
+        "The console shows locks, sessions and peers in a browser: http://%s/console%n", address);
+    out.println();
     out.println("Try, in another shell:");
     String there = Connection.isDefault(address) ? "" : " -e " + address;
     out.printf("  %s status%s%n", RunningJava.launcher(), there);

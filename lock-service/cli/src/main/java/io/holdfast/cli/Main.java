@@ -179,7 +179,8 @@ public final class Main {
   static final class ProgramVersion implements CommandLine.IVersionProvider {
     @Override
     public String[] getVersion() {
-      return new String[] {"holdfast " + Version.current()};
+      // Indented, so that "cut -d' ' -f2" still yields the version alone.
+      return new String[] {"holdfast " + Version.current(), "  " + Version.details()};
     }
   }
 

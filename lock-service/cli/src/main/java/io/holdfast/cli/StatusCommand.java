@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Show each member's role, replication lag and readiness. One address is"
+      "Show each member's role, replication lag, readiness, build and feature level. One address is"
           + " enough; the other members are discovered from it."
     },
     footer = {
@@ -73,6 +73,7 @@ final class StatusCommand implements Callable<Integer> {
     }
     table.print(out);
     out.println(summaryOf(status));
+    new ClusterVersions(status).print(out);
   }
 
   private static String summaryOf(ClusterStatus status) {
@@ -142,7 +143,9 @@ final class StatusCommand implements Callable<Integer> {
       row.answer()
           .flatMap(Answer::response)
           .ifPresent(cluster -> entry.set("cluster", cluster.body()));
+      ClusterVersions.putPeer(entry, row);
     }
+    new ClusterVersions(status).putCluster(root);
     ArrayNode endpoints = root.putArray("endpoints");
     for (Answer answer : status.ofEndpoints()) {
       ObjectNode entry = endpoints.addObject().put("endpoint", answer.endpoint().getAuthority());

@@ -12,7 +12,7 @@ final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 
   Table(String... headings) {
-    rows.add(List.of(headings));
+    row((Object[]) headings);
   }
 
   void row(Object... cells) {

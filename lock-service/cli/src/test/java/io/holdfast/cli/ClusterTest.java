@@ -3,13 +3,17 @@ package io.holdfast.cli;
 import static io.holdfast.fixtures.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.Limits;
+import io.holdfast.api.Reply;
 import io.holdfast.cli.bench.Load;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.http.AdminClient;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseGroup;
+import io.holdfast.server.Version;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -387,8 +391,18 @@ class ClusterTest {
           .containsPattern("peer-2 .* ready\n")
           .containsPattern("peer-3 .* ready\n")
           .contains("leader: peer-")
+          .containsPattern(
+              "build of peer-3: +version \\S+ +commit " + Version.commit().substring(0, 7))
           .doesNotContain("?");
     }
+  }
+
+  @Test
+  void theLevelsOfAPeerThatDoesNotListThemComeFromItsWelcome() throws InterruptedException {
+    AdminClient peer = AdminClient.plainAt(cluster.plan().clientAddresses().get(0), PATIENCE);
+    Reply.ClusterState former = new Reply.ClusterState("peer-1", null, 1, 1, 1, List.of(), null);
+    assertThat(peer.levels(former).supported()).isEqualTo(Limits.FEATURE_LEVEL);
+    assertThat(peer.levels(former).enabled()).isNotNegative();
   }
 
   @Test

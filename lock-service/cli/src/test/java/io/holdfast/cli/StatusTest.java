@@ -43,6 +43,9 @@ class StatusTest {
     private boolean alone;
     private boolean refuses;
     private long silentMillis = HEARD;
+    private int supportedLevel = 8;
+    private int enabledLevel = 8;
+    private String build = ",'version':'1.0','commit':'0123456789abcdef-dirty'";
 
     Peer(int number) throws IOException {
       name = "peer-" + number;
@@ -74,11 +77,12 @@ class StatusTest {
       Peer leads = alone ? this : peers.get(0);
       String leader =
           "'leader':{'peer':'%s','clientAddress':'%s'},".formatted(leads.name, leads.address());
-      return "{'result':'cluster','peer':'%s',%s'term':4,'commitIndex':100,'appliedIndex':%d,'peers':[%s]}"
+      return "{'result':'cluster','peer':'%s',%s'term':4,'commitIndex':100,'appliedIndex':%d,'enabledLevel':%d,'peers':[%s]}"
           .formatted(
               name,
               knowsLeader ? leader : "",
               applied,
+              enabledLevel,
               peers.stream()
                   .filter(it -> alone ? it == this : it.member)
                   .map(Peer::row)
@@ -86,14 +90,16 @@ class StatusTest {
     }
 
     private String row() {
-      return "{'peer':'%s','clientAddress':'%s','role':'%s','matchIndex':%d,'lag':%d,'silentMillis':%d}"
+      return "{'peer':'%s','clientAddress':'%s','role':'%s','matchIndex':%d,'lag':%d,'silentMillis':%d,'supportedLevel':%d%s}"
           .formatted(
               name,
               address(),
               name.equals("peer-1") ? "leader" : role,
               matchIndex,
               100 - applied,
-              silentMillis);
+              silentMillis,
+              supportedLevel,
+              build);
     }
 
     private static void answer(HttpExchange exchange, int status, String json) throws IOException {
@@ -136,6 +142,51 @@ class StatusTest {
     assertThat(lineOf("peer-1")).matches("peer-1 .* leader +4 +100 +100 +0 +ready");
     assertThat(lineOf("peer-3")).matches("peer-3 .* follower +4 +100 +100 +0 +ready");
     assertThat(out.toString()).contains("leader: peer-1");
+  }
+
+  @Test
+  void buildsAndLevelsFollowTheLeader() {
+    askSecondPeer();
+    assertThat(out.toString())
+        .contains(
+            "leader: peer-1\nfeature level: 8 in force\nbuild of peer-1:  version 1.0  commit"
+                + " 01234567-dirty  supported level 8  in force 8\n");
+  }
+
+  @Test
+  void aMemberOfAnEarlierReleaseAndOneThatIsDownHoldTheLevelBack() throws IOException {
+    peers.forEach(peer -> peer.enabledLevel = 6);
+    peers.get(1).supportedLevel = 6;
+    peers.get(1).build = "";
+    peers.get(2).silentMillis = 9_000;
+    peers.get(2).server.stop(0);
+
+    assertThat(askSecondPeer()).isEqualTo(ExitCodes.OK);
+    assertThat(lineOf("feature level"))
+        .endsWith(
+            "6 in force; level 8 is held back by peer-2 (supports 6), peer-3 (does not respond)");
+    assertThat(lineOf("build of peer-2"))
+        .matches(".* version unknown +commit unknown +supported level 6 +in force 6");
+    assertThat(lineOf("build of peer-3")).endsWith("in force unknown");
+
+    StringWriter json = new StringWriter();
+    Main.commandLine()
+        .setOut(new PrintWriter(json, true))
+        .execute("status", "--json", "--endpoints=" + peers.get(0).address());
+    JsonNode status = new ObjectMapper().readTree(json.toString());
+    assertThat(status.path("levelHeldBackBy")).hasToString("[\"peer-2\",\"peer-3\"]");
+    assertThat(status.path("enabledLevel").asInt()).isEqualTo(6);
+    assertThat(status.at("/peers/0/commit").asText()).isEqualTo("0123456789abcdef-dirty");
+    assertThat(status.at("/peers/1/commit").isNull()).isTrue();
+    assertThat(status.at("/peers/1/supportedLevel").asInt()).isEqualTo(6);
+  }
+
+  @Test
+  void aMemberThatIsDownHoldsNothingBackOnceTheLevelIsInForce() {
+    peers.get(2).silentMillis = 9_000;
+    peers.get(2).server.stop(0);
+    askSecondPeer();
+    assertThat(lineOf("feature level")).isEqualTo("feature level: 8 in force");
   }
 
   @Test

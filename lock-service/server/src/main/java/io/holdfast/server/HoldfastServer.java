@@ -93,7 +93,7 @@ public final class HoldfastServer implements AutoCloseable {
 
   private static HoldfastServer start(Config config, LinkFilter filter, boolean ownsProcess)
       throws GatewayException, PrincipalsException {
-    LOG.info("holdfast {} on Java {}", Version.current(), Runtime.version());
+    LOG.info("holdfast {} on Java {}, {}", Version.current(), Runtime.version(), Version.details());
     config.warnings().forEach(LOG::warn);
     OpenDoors.in(config).forEach(LOG::warn);
     Lz4Files.loadAndDelete();
@@ -127,6 +127,7 @@ public final class HoldfastServer implements AutoCloseable {
       spans.ifPresent(PeerSpans::close);
       throw e;
     }
+    peer.identify(Version.build());
     if (config.get(ConfigKeys.DATA_HEAL)) {
       var unused =
           peer.storageHealth()
@@ -154,7 +155,7 @@ public final class HoldfastServer implements AutoCloseable {
 
   private static ServerMetrics metrics(Config config, Peer peer, Gateway gateway) {
     PeerId self = new PeerId(config.get(ConfigKeys.PEER_ID));
-    ServerMetrics metrics = new ServerMetrics(self.toString(), Version.current());
+    ServerMetrics metrics = new ServerMetrics(self.toString(), Version.current(), Version.commit());
     metrics.bindPeer(peer.metrics(), () -> peer.state().ready());
     metrics.bindGateway(gateway.metrics());
     metrics.bindTransport(peer::transportMetrics);

@@ -1,6 +1,8 @@
 package io.holdfast.server;
 
+import io.holdfast.api.Limits;
 import io.holdfast.server.peer.Peer;
+import io.holdfast.service.PeerGauge;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,6 +31,7 @@ final class Upkeep implements AutoCloseable {
   private final Shortages shortages;
   private final Peer peer;
   private Optional<String> shortage = Optional.empty();
+  private long loggedLevel = -1;
 
   Upkeep(Secrets secrets, Shortages shortages, Peer peer) {
     this.secrets = secrets;
@@ -64,7 +67,17 @@ final class Upkeep implements AutoCloseable {
       shortage = found;
       peer.refuseGrowth(found);
     }
+    logFeatureLevel();
     secrets.reloadIfChanged();
+  }
+
+  /** A peer that is not ready may still be replaying earlier levels. */
+  private void logFeatureLevel() {
+    long level = peer.metrics().gauge(PeerGauge.FEATURE_LEVEL);
+    if (peer.state().ready() && level != loggedLevel) {
+      loggedLevel = level;
+      LOG.info("feature level {} is in force; this peer supports {}", level, Limits.FEATURE_LEVEL);
+    }
   }
 
   @Override

@@ -61,7 +61,7 @@ final class ClusterView {
     NodeStatus status = context.node().status();
     List<PeerRow> rows = new ArrayList<>();
     for (Member member : status.configuration().members().values()) {
-      rows.add(row(member, status));
+      rows.add(row(member, status, context.builds()));
     }
     return new Reply.ClusterState(
         status.self().toString(),
@@ -70,25 +70,32 @@ final class ClusterView {
         status.commitIndex(),
         status.appliedIndex(),
         rows,
-        status.degradedReason().or(status::waitsFor).orElse(null));
+        status.degradedReason().or(status::waitsFor).orElse(null),
+        context.machine().level());
   }
 
-  private static PeerRow row(Member member, NodeStatus status) {
+  private static PeerRow row(Member member, NodeStatus status, PeerBuilds builds) {
     PeerId peer = member.id();
-    PeerRole role = role(peer, status);
-    if (peer.equals(status.self())) {
-      return new PeerRow(
-          peer.toString(), member.clientAddress(), role, status.durableIndex(), 0, 0);
-    }
+    boolean isSelf = peer.equals(status.self());
     Optional<NodeStatus.PeerStatus> known =
         status.peers().stream().filter(row -> row.peer().equals(peer)).findFirst();
+    Optional<PeerBuilds.Announcement> announced = builds.of(peer);
     return new PeerRow(
         peer.toString(),
         member.clientAddress(),
-        role,
-        known.map(NodeStatus.PeerStatus::matchIndex).orElse(0L),
+        role(peer, status),
+        isSelf ? status.durableIndex() : known.map(NodeStatus.PeerStatus::matchIndex).orElse(0L),
         known.map(NodeStatus.PeerStatus::lag).orElse(0L),
-        known.map(row -> TimeUnit.NANOSECONDS.toMillis(row.silentNanos())).orElse(-1L));
+        isSelf ? 0 : known.map(row -> TimeUnit.NANOSECONDS.toMillis(row.silentNanos())).orElse(-1L),
+        announced
+            .map(PeerBuilds.Announcement::supportedLevel)
+            .or(
+                () ->
+                    known
+                        .filter(row -> row.matchIndex() > 0)
+                        .map(NodeStatus.PeerStatus::featureLevel))
+            .orElse(-1),
+        announced.map(PeerBuilds.Announcement::build).orElse(null));
   }
 
   private static PeerRole role(PeerId peer, NodeStatus status) {

@@ -62,6 +62,15 @@ final class ForwardCodec {
     return out.toByteArray();
   }
 
+  /** Whether the bytes begin like {@link ForwardFrame.Answers} with this origin. */
+  static boolean isAnswersTo(long origin, byte[] bytes) {
+    WireReader in = new WireReader(bytes);
+    return bytes.length >= 2 + Long.BYTES
+        && in.u8("version") == FORMAT_VERSION
+        && in.u8("kind") == ANSWERS
+        && in.int64("origin") == origin;
+  }
+
   /**
    * Reads a frame.
    *

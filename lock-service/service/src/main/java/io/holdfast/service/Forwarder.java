@@ -138,6 +138,9 @@ final class Forwarder {
       take(from, requests);
     } else if (frame instanceof ForwardFrame.Answers answered && answered.origin() == life) {
       answered.answers().forEach(answer -> takeAnswer(from, answer));
+    } else if (frame instanceof ForwardFrame.Answers builds
+        && builds.origin() == PeerBuilds.ORIGIN) {
+      builds.answers().forEach(build -> context.builds().received(from, build));
     } else if (frame instanceof ForwardFrame.Shortage) {
       context.node().core().runsShort(from);
     }

@@ -25,6 +25,7 @@ final class PeerContext {
   private final PeerServiceSettings settings;
   private final LockStateMachine machine;
   private final RandomGenerator random;
+  private final PeerBuilds builds = new PeerBuilds(this);
   private final PeerMetrics metrics = new PeerMetrics();
   private final AppliedTimes appliedTimes = new AppliedTimes();
   private @Nullable RaftNode<CommandResult> node;
@@ -126,7 +127,12 @@ final class PeerContext {
   }
 
   /** Remembers how much is applied by now, and sets the gauges of what all parts share. */
+  PeerBuilds builds() {
+    return builds;
+  }
+
   void measure(NodeStatus status) {
+    builds.announceIfDue(status.configuration().members().keySet());
     appliedTimes.note(appliedIndex, nowNanos);
     MachineCounts counts = machine.counts();
     metrics.set(PeerGauge.TERM, status.term());
@@ -134,6 +140,8 @@ final class PeerContext {
     metrics.set(PeerGauge.COMMIT_INDEX, status.commitIndex());
     metrics.set(PeerGauge.APPLIED_INDEX, status.appliedIndex());
     metrics.set(PeerGauge.TERMS_REFUSED, status.refusedTerms());
+    metrics.set(PeerGauge.FEATURE_LEVEL, machine.level());
+    metrics.set(PeerGauge.FEATURE_LEVEL_SUPPORTED, io.holdfast.api.Limits.FEATURE_LEVEL);
     metrics.set(PeerGauge.SESSIONS, counts.sessions());
     metrics.set(PeerGauge.LOCKS, counts.locks());
     metrics.set(PeerGauge.HOLDS_CACHED, machine.cachedHolds());

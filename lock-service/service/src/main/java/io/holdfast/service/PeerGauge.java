@@ -9,6 +9,9 @@ public enum PeerGauge {
   IS_LEADER("leader", "1 while this peer is the leader and ready, otherwise 0"),
   COMMIT_INDEX("commit.index", "Log index known to be committed"),
   APPLIED_INDEX("applied.index", "Log index applied"),
+  FEATURE_LEVEL("feature.level", "Feature level in force, as far as this peer has applied the log"),
+  FEATURE_LEVEL_SUPPORTED(
+      "feature.level.supported", "Highest feature level that this peer supports"),
   SESSIONS("sessions", "Sessions in the replicated state"),
   SESSIONS_WATCHED("sessions.watched", "Sessions whose TTL this peer tracks as leader"),
   LOCKS("locks", "Locks in the replicated state"),

@@ -6,6 +6,7 @@ import io.holdfast.api.Feature;
 import io.holdfast.api.Holder;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Op;
+import io.holdfast.api.PeerBuild;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
@@ -99,6 +100,11 @@ public final class PeerService implements EventLoop {
   /** Joins the service with its node, once, before the node is started. */
   public void bind(RaftNode<CommandResult> node) {
     context.bind(node);
+  }
+
+  /** Sets the build that this peer reports to clients and to the other members. Any thread. */
+  public void identify(PeerBuild build) {
+    context.builds().identify(build);
   }
 
   /** The listener to give to the node. */
@@ -588,6 +594,11 @@ public final class PeerService implements EventLoop {
       } else {
         forwarder.received(from, payload);
       }
+    }
+
+    @Override
+    public boolean isPeriodic(byte[] payload) {
+      return PeerBuilds.isAnnouncement(payload);
     }
 
     @Override

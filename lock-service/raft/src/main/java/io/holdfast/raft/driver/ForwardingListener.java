@@ -39,6 +39,11 @@ public abstract class ForwardingListener<R> implements NodeListener<R> {
   }
 
   @Override
+  public boolean isPeriodic(byte[] payload) {
+    return next.isPeriodic(payload);
+  }
+
+  @Override
   public void restored(EntryId snapshotLast) {
     next.restored(snapshotLast);
   }

@@ -23,6 +23,14 @@ public interface NodeListener<R> {
 
   void applicationMessage(PeerId from, byte[] payload);
 
+  /**
+   * Whether an application message is one that peers send periodically, whatever else happens. It
+   * shows neither that its sender serves clients nor that Raft's messages get through.
+   */
+  default boolean isPeriodic(byte[] payload) {
+    return false;
+  }
+
   /** The state machine was replaced by a snapshot that ends with this entry. */
   void restored(EntryId snapshotLast);
 

@@ -59,7 +59,8 @@ public record NodeStatus(
               tracker.matchIndex(),
               tracker.nextIndex(),
               core.lastEntry().index() - tracker.matchIndex(),
-              nowNanos - tracker.lastHeardNanos()));
+              nowNanos - tracker.lastHeardNanos(),
+              tracker.featureLevel()));
     }
     return new NodeStatus(
         core.self(),
@@ -88,6 +89,7 @@ public record NodeStatus(
    *
    * @param lag entries of the leader's log the peer is not known to hold
    * @param silentNanos since the last answer
+   * @param featureLevel the highest that it supports, by its last answer; 0 before the first
    */
   public record PeerStatus(
       PeerId peer,
@@ -95,5 +97,6 @@ public record NodeStatus(
       long matchIndex,
       long nextIndex,
       long lag,
-      long silentNanos) {}
+      long silentNanos,
+      int featureLevel) {}
 }

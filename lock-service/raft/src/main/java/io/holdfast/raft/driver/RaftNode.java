@@ -241,6 +241,11 @@ public final class RaftNode<R> implements EventLoop {
         }
         return;
       }
+      if (received.message() instanceof ApplicationMessage periodic
+          && listener.isPeriodic(periodic.payload())) {
+        listener.applicationMessage(received.from().peer(), periodic.payload());
+        return;
+      }
       parts.silence().heard(received.from().peer(), received.message(), nowNanos);
       if (received.message() instanceof ApplicationMessage application) {
         parts.core().servesClients(received.from().peer());

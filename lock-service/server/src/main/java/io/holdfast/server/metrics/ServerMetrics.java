@@ -63,7 +63,8 @@ public final class ServerMetrics implements AutoCloseable {
       "Unix time at which the certificate chain of the client port expires; 0 without TLS";
   static final String PEER_CERTIFICATE =
       "Unix time at which the certificate chain of the peer port expires; 0 without TLS";
-  static final String BUILD_INFO = "Always 1; the labels give the Holdfast and Java versions";
+  static final String BUILD_INFO =
+      "Always 1; the labels give the Holdfast and Java versions and the commit of the build";
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -80,8 +81,9 @@ public final class ServerMetrics implements AutoCloseable {
    *
    * @param peer label of everything in it
    * @param version of this program
+   * @param commit of its sources
    */
-  public ServerMetrics(String peer, String version) {
+  public ServerMetrics(String peer, String version, String commit) {
     this.peer = peer;
     registry.config().commonTags("peer", peer);
     garbageCollection.bindTo(registry);
@@ -92,7 +94,7 @@ public final class ServerMetrics implements AutoCloseable {
     new FileDescriptorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     Gauge.builder("holdfast.build.info", () -> 1)
-        .tags("version", version, "java", Runtime.version().toString())
+        .tags("version", version, "commit", commit, "java", Runtime.version().toString())
         .description(BUILD_INFO)
         .register(registry);
   }

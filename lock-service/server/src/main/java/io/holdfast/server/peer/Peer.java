@@ -1,5 +1,6 @@
 package io.holdfast.server.peer;
 
+import io.holdfast.api.PeerBuild;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.Limit;
@@ -174,6 +175,11 @@ public final class Peer implements PeerPort, AutoCloseable {
    */
   public void refuseGrowth(Optional<String> shortage) {
     service.refuseGrowth(shortage);
+  }
+
+  /** Sets the build that this peer reports to clients and to the other members. */
+  public void identify(PeerBuild build) {
+    service.identify(build);
   }
 
   /** See {@link MapDbLogStorage#syncLogEnd}. */

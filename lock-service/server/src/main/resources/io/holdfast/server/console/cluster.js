@@ -15,6 +15,8 @@ const COLUMNS = [
   { title: "State" },
   { title: "Lag (entries)", kind: "number" },
   { title: "Client address" },
+  { title: "Build" },
+  { title: "Supported level", kind: "number" },
 ];
 const ACTIONS = { title: "Actions" };
 
@@ -42,6 +44,7 @@ async function lookBack(app) {
 function rows({ cluster, members }) {
   if (members !== null) {
     return members.members.map((row) => ({
+      ...cluster.peers.find((each) => each.peer === row.peer),
       ...row,
       down: !row.leader && (row.silentMillis < 0 || row.silentMillis > SILENT_MILLIS),
       known: true,
@@ -92,7 +95,21 @@ export function troubles(seen) {
   for (const row of peers.filter((each) => each.role === "learner" && hasLag(each) && each.lag <= BEHIND_ENTRIES)) {
     found.push({ kind: "warn", title: `${row.peer} is still a learner.`, text: `It has caught up. Promote it with: holdfast member promote ${row.peer}` });
   }
+  const highest = Math.max(...peers.map((row) => row.supportedLevel ?? 0));
+  const obstacles = peers.filter((row) => row.down || row.supportedLevel !== highest);
+  if (cluster.leader !== undefined && cluster.enabledLevel < highest && obstacles.length > 0) {
+    found.push({
+      kind: "warn",
+      title: `Feature level ${highest} is held back by ${obstacles.map((row) => row.peer).join(" and ")}.`,
+      text: `Level ${cluster.enabledLevel} stays in force until every member is running and upgraded. Finish the upgrade, or roll it back.`,
+    });
+  }
   return found;
+}
+
+function buildOf({ version, commit }) {
+  return version === undefined ? h("span", { class: "quiet" }, "unknown")
+    : h("span", { title: commit }, `${version} ${commit?.replace(/^([0-9a-f]{8})[0-9a-f]+/, "$1") ?? "(commit unknown)"}`);
 }
 
 function stateOf(row) {
@@ -134,6 +151,7 @@ export function open(app) {
         cells: [
           h("div", { class: "inline" }, name(row.peer), row.peer === seen.cluster.peer ? h("span", { class: "quiet" }, "serves this page") : null),
           row.leader ? h("strong", null, "leader") : row.role, stateOf(row), hasLag(row) ? count(row.lag) : "", row.clientAddress ?? "",
+          buildOf(row), row.supportedLevel === undefined ? h("span", { class: "quiet" }, "unknown") : String(row.supportedLevel),
           ...seen.members === null ? [] : [memberActions(app, row, shown.refresh)],
         ],
       }))));
@@ -150,7 +168,8 @@ export function open(app) {
         seen.minutes.length === 0 ? h("p", { class: "quiet" }, "No data yet: this peer started less than a minute ago.")
           : h("div", { class: "plots" }, SERIES.map((series) => plot(seen.minutes, series)))),
       h("p", { class: "quiet" }, seen.cluster.locks === undefined ? "" : `${some(seen.cluster.locks, "lock")}. `,
-        `Term ${count(seen.cluster.term)}, commit index ${count(seen.cluster.commitIndex)}.`),
+        `Term ${count(seen.cluster.term)}, commit index ${count(seen.cluster.commitIndex)}.`,
+        seen.cluster.enabledLevel === undefined ? "" : ` Feature level ${seen.cluster.enabledLevel} is in force.`),
     ];
   }
 

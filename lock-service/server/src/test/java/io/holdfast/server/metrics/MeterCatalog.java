@@ -66,7 +66,7 @@ final class MeterCatalog {
         new Family(
             ServerMetrics.PREFIX + "build_info",
             "gauge",
-            "version, java",
+            "version, commit, java",
             ServerMetrics.BUILD_INFO));
     return families;
   }

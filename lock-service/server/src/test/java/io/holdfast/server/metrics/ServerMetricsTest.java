@@ -60,13 +60,15 @@ class ServerMetricsTest {
           .contains("holdfast_storage_commit_seconds_bucket{peer=\"peer-1\",le=\"0.1\"} 2")
           .contains("holdfast_storage_commit_seconds_bucket{peer=\"peer-1\",le=\"+Inf\"} 3")
           .contains("holdfast_storage_commit_seconds_sum{peer=\"peer-1\"} 2.031")
-          .anyMatch(line -> line.matches("holdfast_build_info.*version=\"1.2.3\".* 1"));
+          .anyMatch(
+              line ->
+                  line.matches("holdfast_build_info.*commit=\"c0ffee\".*version=\"1.2.3\".* 1"));
     }
   }
 
   @Test
   void countersGoOnAfterACollection() {
-    try (ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3")) {
+    try (ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3", "c0ffee")) {
       AtomicLong commits = new AtomicLong(5);
       metrics.bindStorage(commits::get, new TimeHistogram(1), Path.of("."));
       metrics.bindStorageHealth(new StorageHealth());
@@ -81,7 +83,7 @@ class ServerMetricsTest {
 
   @Test
   void theSeriesOfTheTransportFollowTheMembers() {
-    try (ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3")) {
+    try (ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3", "c0ffee")) {
       AtomicReference<PeerId> other = new AtomicReference<>(OTHER);
       metrics.bindTransport(() -> linkedTo(other.get()));
       assertThat(metrics.scrape()).contains("to=\"peer-2\"} 11.0");
@@ -102,7 +104,7 @@ class ServerMetricsTest {
   }
 
   private static ServerMetrics full() {
-    ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3");
+    ServerMetrics metrics = new ServerMetrics("peer-1", "1.2.3", "c0ffee");
     metrics.bindPeer(new PeerMetrics(), () -> true);
     GatewayMetrics gateway = GatewayMetricsFixture.fresh();
     metrics.bindGateway(gateway);

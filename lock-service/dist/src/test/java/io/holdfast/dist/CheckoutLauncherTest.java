@@ -1,0 +1,88 @@
+package io.holdfast.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When {@code ./holdfast} builds. Maven is replaced by a script that records the commit. */
+class CheckoutLauncherTest {
+  private static final String COMMIT =
+      "git -c user.name=test -c user.email=test@holdfast.invalid commit -q --no-gpg-sign"
+          + " --allow-empty -m change";
+
+  @TempDir private Path checkout;
+
+  @BeforeEach
+  void createCheckout() throws IOException {
+    Files.copy(Path.of("../../holdfast"), checkout.resolve("holdfast"));
+    Files.writeString(checkout.resolve("pom.xml"), "");
+    script(
+        "bin/mvn",
+        """
+        [ "$1" != -v ] || { echo 'Apache Maven 3.9.9'; exit; }
+        classes=lock-service/server/target/classes/io/holdfast/server
+        mkdir -p $classes lock-service/cli/target
+        echo "commit=$(git --git-dir=.git rev-parse HEAD || echo unknown)" >$classes/version.properties
+        [ "$1" != test ] || exit 0
+        cp $classes/version.properties lock-service/cli/target/holdfast-cli.jar
+        echo >>builds
+        """);
+    script("lock-service/dist/bin/holdfast", "cat \"$HOLDFAST_HOME/holdfast-cli.jar\"");
+  }
+
+  private void script(String name, String text) throws IOException {
+    Path file = checkout.resolve(name);
+    Files.createDirectories(file.getParent());
+    assertThat(Files.writeString(file, "#!/bin/sh\n" + text).toFile().setExecutable(true)).isTrue();
+  }
+
+  private String run(String commands) throws IOException {
+    Process shell =
+        new ProcessBuilder("sh", "-ec", "PATH=$PWD/bin:$PATH; " + commands)
+            .directory(checkout.toFile())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(shell.onExit().join().exitValue()).as(commands).isZero();
+    return output.strip();
+  }
+
+  private void assertShowsHeadAfter(int builds) throws IOException {
+    assertThat(run("sh holdfast --version")).isEqualTo("commit=" + run("git rev-parse HEAD"));
+    assertThat(Files.readAllLines(checkout.resolve("builds"))).hasSize(builds);
+  }
+
+  @Test
+  void anotherCommitIsBuiltOnceAlthoughNoSourceDiffers() throws IOException {
+    run("git init -q; " + COMMIT);
+    assertShowsHeadAfter(1);
+    assertShowsHeadAfter(1);
+    run(COMMIT);
+    assertShowsHeadAfter(2);
+    assertShowsHeadAfter(2);
+  }
+
+  @Test
+  void whatMavenHasPackagedIsNotBuiltAgain() throws IOException {
+    run("git init -q; " + COMMIT + "; mvn package");
+    assertShowsHeadAfter(1);
+  }
+
+  @Test
+  void aBuildThatPackagesNothingDoesNotHideAnotherCommit() throws IOException {
+    run("git init -q; " + COMMIT + "; sh holdfast --version; " + COMMIT + "; mvn test");
+    assertShowsHeadAfter(2);
+  }
+
+  @Test
+  void sourcesWithoutARepositoryAreBuiltOnce() throws IOException {
+    assertThat(run("sh holdfast --version; sh holdfast --version")).endsWith("commit=unknown");
+    assertThat(Files.readAllLines(checkout.resolve("builds"))).hasSize(1);
+  }
+}
