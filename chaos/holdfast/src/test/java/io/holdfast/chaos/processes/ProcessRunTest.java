@@ -12,14 +12,12 @@ import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.RunSettings;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real processes, real signals, real time. */
 @Tag("slow")
 class ProcessRunTest {
+  /** The last release of an earlier feature level, which must refuse upgraded data. */
+  private static final String FORMER_RELEASE = "7c7defb0";
+
   private static final Progress SILENT =
       new Progress() {
         @Override
@@ -77,15 +78,16 @@ class ProcessRunTest {
     assertThat(record.judged().get(1).conclusion()).as("the lock itself").isEqualTo("valid");
   }
 
-  /** The archive is the program before feature level 1; .ci/former-program made it. */
   @Test
   @Tag("nightly")
   void locksHoldWhileTheFormerProgramIsReplaced() throws Exception {
     Path former = root.resolve("former-program.jar");
-    try (InputStream packed = ProcessRunTest.class.getResourceAsStream("/former-program.jar.gz");
-        InputStream archive = new GZIPInputStream(Objects.requireNonNull(packed))) {
-      Files.copy(archive, former);
-    }
+    Process pack =
+        new ProcessBuilder("../../.ci/former-program", FORMER_RELEASE, former.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(pack.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(pack.waitFor()).as(output).isZero();
     Testbed testbed = new ProcessTestbed().upgradingFrom(former);
     RunRecord record = run(testbed, List.of("fenced-lock"), List.of("upgrade"), 12);
 

@@ -1,66 +1,45 @@
-package io.holdfast.chaos.processes;
+package io.holdfast.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.InvalidRequestException;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseGroup;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients and peers of the present program and of the one before feature level 1. */
-@Timeout(300)
+/** Clients and peers of the present program and of the release before feature level 1. */
 @Tag("slow")
 class FormerVersionTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Release FORMER = new Release("c5b9ff6");
 
-  @TempDir private static Path root;
-  private static Path former;
+  @TempDir private Path folder;
 
-  @BeforeAll
-  static void unpackTheFormerProgram() throws IOException {
-    former = root.resolve("former-program.jar");
-    try (InputStream packed =
-            FormerVersionTest.class.getResourceAsStream("/former-program.jar.gz");
-        InputStream archive = new GZIPInputStream(Objects.requireNonNull(packed))) {
-      Files.copy(archive, former);
-    }
-  }
-
-  private static ProcessCluster onePeer(String name, Optional<Path> program) throws Exception {
-    ProcessCluster cluster = ProcessCluster.plan(1, root.resolve(name), List.of(), program);
-    cluster.startAll(PATIENCE);
-    return cluster;
+  private Peer onePeer(String classPath) throws IOException {
+    PeerPlan plan = Peer.configure("former", folder, 1).get(0);
+    return new Peer(plan, classPath);
   }
 
   @Test
   void presentClientWorksWithAFormerPeerAndIsToldWhatThatCannotDo() throws Exception {
-    try (ProcessCluster cluster = onePeer("former-peer", Optional.of(former));
-        HoldfastClient client = client(cluster);
-        HoldfastClient other = client(cluster)) {
+    try (Peer peer = onePeer(new ReleaseBuild(FORMER).classPath());
+        HoldfastClient client = client(peer);
+        HoldfastClient other = client(peer)) {
       Lease lease = client.lock("a").owner("billing").acquire(PATIENCE);
       assertThat(other.lock("a").tryAcquire()).isEmpty();
       assertThat(client.lock("a").owner("billing").tryAcquire())
@@ -83,21 +62,21 @@ class FormerVersionTest {
     }
   }
 
-  private static HoldfastClient client(ProcessCluster cluster) {
+  private static HoldfastClient client(Peer peer) throws Exception {
+    peer.awaitReady();
     return HoldfastClient.builder()
-        .endpoints(cluster.clientAddress(1))
+        .endpoints(peer.address())
         .listener(new ClientListener() {})
         .build();
   }
 
   @Test
   void formerClientWorksWithAPresentPeer() throws Exception {
-    try (ProcessCluster cluster = onePeer("present-peer", Optional.empty());
-        HoldfastClient present = client(cluster);
-        URLClassLoader classes = formerClasses()) {
+    try (URLClassLoader classes = new ReleaseBuild(FORMER).loader(folder);
+        Peer peer = onePeer(Peer.OWN_CLASS_PATH);
+        HoldfastClient present = client(peer)) {
       Class<?> type = classes.loadClass(HoldfastClient.class.getName());
-      try (AutoCloseable client =
-          (AutoCloseable) invoke(type, null, "connect", cluster.clientAddress(1))) {
+      try (AutoCloseable client = (AutoCloseable) invoke(type, null, "connect", peer.address())) {
         Object lease = call(call(client, "lock", "a"), "acquire", PATIENCE);
         assertThat(call(lease, "isValid")).isEqualTo(true);
         assertThat(present.lock("a").tryAcquire()).isEmpty();
@@ -109,17 +88,6 @@ class FormerVersionTest {
         assertThat(call(call(client, "reads"), "lock", "a")).asString().contains("a");
       }
     }
-  }
-
-  /** The former client, and the libraries of the present one. */
-  private static URLClassLoader formerClasses() throws IOException {
-    List<URL> places = new ArrayList<>(List.of(former.toUri().toURL()));
-    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-      if (entry.contains("jackson") || entry.contains("jspecify")) {
-        places.add(Path.of(entry).toUri().toURL());
-      }
-    }
-    return new URLClassLoader(places.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   private static Object call(Object target, String name, Object... arguments) throws Exception {
