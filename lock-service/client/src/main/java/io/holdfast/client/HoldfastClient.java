@@ -236,16 +236,9 @@ public final class HoldfastClient implements AutoCloseable {
     if (limit < 1) {
       throw new IllegalArgumentException("limit must be at least 1; it is " + limit);
     }
-    try {
-      Reply reply =
-          calls.<Reply>await(completion -> calls.core().resize(semaphore, limit, completion));
-      return ((Reply.Resized) reply).previousLimit();
-    } catch (InvalidRequestException refused) {
-      // An older peer only says that it does not know the operation.
-      throw refused.field().filter("op"::equals).isPresent()
-          ? new InvalidRequestException(Op.RESIZE.notInForce())
-          : refused;
-    }
+    Reply reply =
+        calls.awaitNew(Op.RESIZE, completion -> calls.core().resize(semaphore, limit, completion));
+    return ((Reply.Resized) reply).previousLimit();
   }
 
   /**
@@ -257,7 +250,8 @@ public final class HoldfastClient implements AutoCloseable {
    */
   public boolean resetJob(String lock) throws InterruptedException {
     DistributedLock.requireName(lock);
-    Reply reply = calls.<Reply>await(completion -> calls.core().resetJob(lock, completion));
+    Reply reply =
+        calls.awaitNew(Op.RESET_JOB, completion -> calls.core().resetJob(lock, completion));
     return ((Reply.JobReset) reply).removed() != null;
   }
 

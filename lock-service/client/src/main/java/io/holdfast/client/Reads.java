@@ -95,7 +95,10 @@ public final class Reads {
   public Page<JobInfo> jobs(String prefix, String after, int max) throws InterruptedException {
     requireMax(max);
     requirePrefix(prefix);
-    Reply.JobPage page = ask(new Request.ListJobs(prefix, after, max, stale), Reply.JobPage.class);
+    Request request = new Request.ListJobs(prefix, after, max, stale);
+    Reply.JobPage page =
+        (Reply.JobPage)
+            calls.awaitNew(request.op(), completion -> calls.core().call(request, completion));
     return new Page<>(page.jobs().stream().map(JobInfo::of).toList(), page.more());
   }
 
