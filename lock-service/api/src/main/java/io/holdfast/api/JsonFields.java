@@ -32,7 +32,7 @@ final class JsonFields {
   private long taken;
 
   private Reply.@Nullable Failed problem;
-  private final List<String> asked = new ArrayList<>(12);
+  private final List<String> asked = new ArrayList<>(24);
 
   private JsonFields(@Nullable JsonFields parent, String place) {
     this.parent = parent;
@@ -150,6 +150,11 @@ final class JsonFields {
       return false;
     }
     return at >= 0;
+  }
+
+  /** As {@link #has}, and the field counts as known even if the caller does not read it. */
+  boolean isGiven(String name) {
+    return takeOptional(name) >= 0;
   }
 
   long requiredLong(String name, long min, long max) {

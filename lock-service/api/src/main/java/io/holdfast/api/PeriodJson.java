@@ -61,7 +61,7 @@ final class PeriodJson {
 
   private static void refuse(JsonFields fields, String fix, String... names) {
     for (String name : names) {
-      if (fields.has(name)) {
+      if (fields.isGiven(name)) {
         throw fields.wrong(name, null, fix);
       }
     }
@@ -96,8 +96,7 @@ final class PeriodJson {
   }
 
   static @Nullable RunOutcome takeReported(JsonFields fields) {
-    String unused = fields.optionalLabel("outcome", TEXT_BYTES_MAX); // Makes it a known field.
-    return fields.has("outcome") ? fields.requiredOneOf("outcome", WireNames.REPORTED) : null;
+    return fields.isGiven("outcome") ? fields.requiredOneOf("outcome", WireNames.REPORTED) : null;
   }
 
   static void write(JsonGenerator json, @Nullable Attempt attempt) throws IOException {

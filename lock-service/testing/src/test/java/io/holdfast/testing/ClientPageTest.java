@@ -42,7 +42,7 @@ class ClientPageTest {
       import io.holdfast.client.*;
       import io.holdfast.testing.*;
       import java.nio.file.*;
-      import java.time.Duration;
+      import java.time.*;
       import java.util.concurrent.*;
       import javax.net.ssl.*;
 
@@ -84,6 +84,7 @@ class ClientPageTest {
         static void transfer(long one, long other) {}
         static void show(Object what) {}
         static void log(Object what) {}
+        static void report(Instant period) {}
 
         public Void call() throws Exception {
       %s

@@ -2,15 +2,14 @@ package io.holdfast.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.api.JobRecord;
-import io.holdfast.api.RunOutcome;
-import io.holdfast.api.Run;
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
+import io.holdfast.api.JobRecord;
 import io.holdfast.api.JobRow;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.LockRow;
@@ -22,8 +21,11 @@ import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
+import io.holdfast.api.Run;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.api.ServerLimits;
 import io.holdfast.api.SessionRow;
+import io.holdfast.api.Skip;
 import io.holdfast.api.Waiter;
 import io.holdfast.locks.Limit;
 import io.holdfast.locks.LimitsInForce;
@@ -56,11 +58,22 @@ final class FakePeer implements PeerPort, AutoCloseable {
   private static final Run RUN =
       new Run(PERIOD, "UTC", 1, 7, "host-7", "main", PERIOD, PERIOD + 900, RunOutcome.SUCCEEDED);
   private static final JobRecord JOB = new JobRecord(RUN, RUN, PERIOD + 7_200_000);
+  private static final Attempt ATTEMPT = new Attempt(PERIOD, 2);
+  static final Skip SKIP = new Skip(Skip.Reason.DONE, PERIOD, RUN);
 
   static final LeaderHint LEADER = new LeaderHint("peer-1", "127.0.0.1:7070");
   static final Holder HOLDER =
       new Holder(
-          7, "main", new FencingToken(3), AcquireMode.semaphore(5, 2), 60, true, 250, "job", true);
+          7,
+          "main",
+          new FencingToken(3),
+          AcquireMode.semaphore(5, 2),
+          60,
+          true,
+          250,
+          "job",
+          true,
+          900);
 
   private static final Waiter WAITER =
       new Waiter(8, "main", AcquireMode.semaphore(5, 2), 61, 700, "job");
@@ -274,12 +287,14 @@ final class FakePeer implements PeerPort, AutoCloseable {
               1);
       case CLOSE_SESSION -> new Reply.SessionClosed(((Request.CloseSession) request).session());
       case ATTACH -> new Reply.Attached(((Request.Attach) request).session(), null);
-      case ACQUIRE -> new Reply.Granted(((Request.Acquire) request).lock(), 3, 7, 42, true, true);
+      case ACQUIRE ->
+          new Reply.Granted(
+              ((Request.Acquire) request).lock(), 3, 7, 42, true, true, false, ATTEMPT);
       case ACQUIRE_ALL -> new Reply.GrantedAll(List.of(new Grant("a", 3)), 7, 42, true, true);
       case RELEASE -> new Reply.Released(((Request.Release) request).lock(), true);
       case CANCEL_WAIT ->
           new Reply.WaitCancelled(
-              Reply.CancelOutcome.GRANTED, List.of(new Grant("a", 3)), 42, true);
+              Reply.CancelOutcome.GRANTED, List.of(new Grant("a", 3)), 42, true, ATTEMPT, SKIP);
       case PUBLISH -> new Reply.Published(((Request.Publish) request).lock(), true);
       case CHECK -> new Reply.Checked(true, 3, List.of(HOLDER));
       case GET_LOCK ->
@@ -319,7 +334,7 @@ final class FakePeer implements PeerPort, AutoCloseable {
               ((Request.Resize) request).lock(), ((Request.Resize) request).limit(), 3, 1, true);
       case LIST_JOBS ->
           new Reply.JobPage(
-              List.of(new JobRow("jobs/a", JOB, true, null, List.of(), 0)), false, 42);
+              List.of(new JobRow("jobs/a", JOB, true, HOLDER, List.of(WAITER), 1)), false, 42);
       case RESET_JOB -> new Reply.JobReset(request.lock(), JOB, true);
       case FORGET -> new Reply.Forgotten(((Request.Forget) request).lock(), 7);
       case MEMBERS, ADD_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, MOVE_MEMBER, REMOVE_MEMBER ->

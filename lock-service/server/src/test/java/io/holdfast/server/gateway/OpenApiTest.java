@@ -43,6 +43,7 @@ class OpenApiTest {
           Map.entry("waiter", "\"t\""),
           Map.entry("traceparent", "\"00-1\""),
           Map.entry("keepMillis", "5000"),
+          Map.entry("outcome", "\"given-back\""),
           Map.entry("token", "3"),
           Map.entry("value", "\"v\""),
           Map.entry("stale", "true"),
@@ -50,6 +51,10 @@ class OpenApiTest {
           Map.entry("peerAddress", "\"h:1\""),
           Map.entry("clientAddress", "\"h:2\""),
           Map.entry("locks", "[\"a\"]"));
+
+  /** They exclude the fields of the sample acquire. */
+  private static final Set<String> NOT_IN_SAMPLE =
+      Set.of("ttlMillis", "period", "next", "every", "at", "zone", "offset", "maxAttempts");
 
   private GatewayHarness harness;
   private JsonNode document;
@@ -160,6 +165,8 @@ class OpenApiTest {
     harness.peer.answer(request -> new Reply.Busy("a", List.of(FakePeer.HOLDER), 7, true));
     assertDocumented(Endpoint.ACQUIRE, send(Endpoint.ACQUIRE, 409));
     assertDocumented(Endpoint.ACQUIRE_ALL, send(Endpoint.ACQUIRE_ALL, 409));
+    harness.peer.answer(request -> new Reply.Skipped("a", FakePeer.SKIP, 7, true));
+    assertDocumented(Endpoint.ACQUIRE, send(Endpoint.ACQUIRE, 409));
   }
 
   @Test
@@ -220,14 +227,21 @@ class OpenApiTest {
   }
 
   private void assertDocumented(Endpoint endpoint, HttpResponse<String> answer) throws Exception {
-    String reference =
+    JsonNode body = GatewayHarness.json(answer);
+    JsonNode schema =
         operation(endpoint)
             .path("responses")
             .path(Integer.toString(answer.statusCode()))
-            .at("/content/application~1json/schema/$ref")
-            .asText();
+            .at("/content/application~1json/schema");
+    String reference = schema.path("$ref").asText();
+    for (JsonNode choice : schema.path("oneOf")) {
+      String candidate = choice.path("$ref").asText();
+      if (schema(last(candidate)).at("/properties/result/const").equals(body.path("result"))) {
+        reference = candidate;
+      }
+    }
     assertThat(reference).as(endpoint + " " + answer.statusCode()).isNotEmpty();
-    assertFields(reference.substring(reference.lastIndexOf('/') + 1), GatewayHarness.json(answer));
+    assertFields(last(reference), body);
   }
 
   /** The replies of the fake peer have a value in every field, so that the sets are equal. */
@@ -258,7 +272,7 @@ class OpenApiTest {
   private ObjectNode sampleBody(Endpoint endpoint) throws Exception {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     for (String field : bodyFields(endpoint)) {
-      boolean excluded = endpoint == Endpoint.ACQUIRE && field.equals("ttlMillis");
+      boolean excluded = endpoint == Endpoint.ACQUIRE && NOT_IN_SAMPLE.contains(field);
       if (!excluded) {
         body.set(field, GatewayHarness.JSON.readTree(SAMPLES.get(field)));
       }

@@ -1,0 +1,164 @@
+package io.holdfast.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.AcquireMode;
+import io.holdfast.api.Event;
+import io.holdfast.api.Holder;
+import io.holdfast.api.JobRow;
+import io.holdfast.api.PeriodRequest;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Skip;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Periods through a follower of three peers, whose wall clock the test sets. */
+class PeriodServiceTest {
+  private static final long TODAY = 1_780_362_000_000L;
+  private static final long DAY = 86_400_000;
+
+  private final List<String> warnings = new ArrayList<>();
+  private long wallMillis = TODAY;
+  private final ServiceCluster cluster =
+      new ServiceCluster(
+          1,
+          UnaryOperator.identity(),
+          settings ->
+              settings.withPeriods(
+                  new PeriodSettings(() -> wallMillis, 1_000, (lock, skip) -> warnings.add(lock))));
+  private ServiceCluster.Client client;
+  private long session;
+  private long requests;
+
+  @BeforeEach
+  void connect() {
+    HoldsOfClientsTest.activate(cluster);
+    client = cluster.client(cluster.follower());
+    session = client.openSession("host-7", 60_000);
+  }
+
+  private Request ask(String lock, long period, long waitMillis) {
+    return new Request.Acquire(
+        session,
+        0,
+        RequestId.of(++requests),
+        0,
+        lock,
+        "main",
+        AcquireMode.exclusive(),
+        waitMillis,
+        0,
+        null,
+        null,
+        false,
+        List.of(),
+        new PeriodRequest(period, null, period + DAY, 0));
+  }
+
+  private void succeed(Reply.Granted granted) {
+    client.call(
+        Reply.Released.class,
+        new Request.Release(
+            session,
+            RequestId.of(++requests),
+            0,
+            granted.lock(),
+            "main",
+            granted.token(),
+            0,
+            RunOutcome.SUCCEEDED));
+  }
+
+  private void run(String lock, long period) {
+    succeed(client.call(Reply.Granted.class, ask(lock, period, 0)));
+  }
+
+  @Test
+  void aRunWithAStandbyTakesOneEntryForEachRequestAndOutlastsItsLeader() {
+    long before = cluster.leader().node().status().commitIndex();
+    Reply.Granted granted = client.call(Reply.Granted.class, ask("job", TODAY, 0));
+    client.call(Reply.Queued.class, ask("job", TODAY, -1));
+    succeed(granted);
+    assertThat(client.awaitEvent(Event.WaitEnded.class).skip().reason())
+        .isEqualTo(Skip.Reason.DONE);
+    assertThat(cluster.leader().node().status().commitIndex() - before).isEqualTo(3);
+
+    cluster.leader().crash();
+    client = cluster.client(cluster.settledLeader());
+
+    assertThat(client.call(Reply.Skipped.class, ask("job", TODAY, 0)).skip().reason())
+        .isEqualTo(Skip.Reason.DONE);
+  }
+
+  @Test
+  void theToleranceBoundsHowFarAheadAPeriodMayBeginButARetryKeepsItsAnswer() {
+    assertThat(client.call(Reply.Failed.class, ask("job", TODAY + 1_001, 0)).message())
+        .contains(
+            "2026-06-02T01:00:01.001Z", "shows 2026-06-02T01:00:00Z", "period.ahead-max-millis");
+    Request accepted = ask("job", TODAY + 1_000, 0);
+    client.call(Reply.Granted.class, accepted);
+
+    wallMillis -= DAY;
+
+    assertThat(client.call(Reply.Granted.class, accepted).repeated()).isTrue();
+  }
+
+  @Test
+  void theLeaderWarnsOfEachSupersededRequestAlsoInTheQueue() {
+    Reply.Granted first = client.call(Reply.Granted.class, ask("job", TODAY - 2 * DAY, 0));
+    client.call(Reply.Queued.class, ask("job", TODAY, -1));
+    client.call(Reply.Queued.class, ask("job", TODAY - DAY, -1));
+    succeed(first);
+    client.call(Reply.Skipped.class, ask("job", TODAY - DAY, 0));
+
+    assertThat(warnings).containsExactly("job", "job");
+  }
+
+  @Test
+  void jobsAreListedInPagesAndEveryPeerCountsTheOverdueOnes() {
+    run("jobs/a", TODAY - 2 * DAY);
+    run("jobs/b", TODAY - DAY);
+    run("other", TODAY);
+
+    Reply.JobPage first =
+        client.call(Reply.JobPage.class, new Request.ListJobs("jobs/", "", 1, false));
+    Reply.JobPage last =
+        client.call(Reply.JobPage.class, new Request.ListJobs("jobs/", "jobs/a", 1, false));
+
+    assertThat(first.jobs()).extracting(JobRow::overdue).containsExactly(true);
+    assertThat(last.jobs()).extracting(JobRow::overdue).containsExactly(false);
+    assertThat(List.of(first.more(), last.more())).containsExactly(true, false);
+    assertThat(
+            cluster.world.runUntil(
+                () ->
+                    cluster.peers().stream()
+                        .allMatch(
+                            peer -> peer.service().metrics().gauge(PeerGauge.JOBS_OVERDUE) == 1),
+                3_000))
+        .isTrue();
+  }
+
+  @Test
+  void aKeptLockShowsItsClientAndItsEndAfterTheSession() {
+    Reply.Granted granted =
+        client.call(Reply.Granted.class, ServiceCluster.acquire(session, 1, "x", 0));
+    Request read = new Request.GetLock("x", false);
+    String host = client.call(Reply.LockState.class, read).holders().get(0).client();
+    client.call(
+        Reply.Released.class,
+        new Request.Release(session, RequestId.of(2), 0, "x", "main", granted.token(), 60_000));
+    client.call(Reply.SessionClosed.class, new Request.CloseSession(session));
+    cluster.world.runUntil(() -> false, 10_000);
+
+    Holder kept = client.call(Reply.LockState.class, read).holders().get(0);
+
+    assertThat(kept.client()).isEqualTo(host).isNotEmpty();
+    assertThat(kept.keptMillisLeft()).isBetween(49_000L, 50_100L);
+  }
+}
