@@ -126,11 +126,11 @@ final class PeerContext {
     appliedIndex = index;
   }
 
-  /** Remembers how much is applied by now, and sets the gauges of what all parts share. */
   PeerBuilds builds() {
     return builds;
   }
 
+  /** Remembers how much is applied by now, and sets the gauges of what all parts share. */
   void measure(NodeStatus status) {
     builds.announceIfDue(status.configuration().members().keySet());
     appliedTimes.note(appliedIndex, nowNanos);
