@@ -22,6 +22,7 @@ final class KotlinWork {
       import kotlinx.coroutines.flow.flowOn
       import kotlinx.coroutines.reactor.awaitSingle
       import kotlinx.coroutines.withContext
+      import org.springframework.scheduling.annotation.Scheduled
       import org.springframework.transaction.annotation.Transactional
       import reactor.core.publisher.Mono
 
@@ -39,6 +40,16 @@ final class KotlinWork {
 
         private fun rows(work: Mono<String>, cleanUp: Runnable): Flow<String> =
           flow { try { emit(work.awaitSingle()) } finally { cleanUp.run() } }.flowOn(Dispatchers.IO)
+      }
+
+      open class SuspendingJob {
+        @Scheduled(cron = "0 0 3 * * *") @HoldfastLock("job", oncePerPeriod = true)
+        open suspend fun report() { withContext(Dispatchers.IO) {} }
+      }
+
+      open class FlowJob {
+        @Scheduled(cron = "0 0 3 * * *") @HoldfastLock("job", oncePerPeriod = true)
+        open fun report(): Flow<Int> = flow { emit(1) }.flowOn(Dispatchers.IO)
       }
       """;
 

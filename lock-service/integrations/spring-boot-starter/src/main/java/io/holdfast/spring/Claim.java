@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * call} still exists. If that hold has ended, it may have been the obstacle a moment ago, so the
  * call tries once more.
  */
-final class Claim {
+final class Claim implements Guard.Request {
   private final LockGuard.LockPlan plan;
   private final LockGuard.Instance instance;
   private final List<String> names;
@@ -44,7 +44,8 @@ final class Claim {
     this.failedBefore = instance.failures().of(names);
   }
 
-  Optional<Hold> admit() throws InterruptedException {
+  @Override
+  public Optional<Hold> admit() throws InterruptedException {
     try {
       String[] missing = shareHeld();
       Optional<List<Lease>> acquired = acquire(missing, plan.waitFor());
@@ -76,7 +77,8 @@ final class Claim {
   }
 
   /** Cancelling the future withdraws the request. */
-  CompletableFuture<Optional<Hold>> admitAsync() {
+  @Override
+  public CompletableFuture<Optional<Hold>> admitAsync() {
     try {
       String[] missing = shareHeld();
       if (missing.length == 0) {
@@ -221,6 +223,9 @@ final class Claim {
             names.stream().map(name -> Objects.requireNonNull(parts.get(name))).toList(),
             plan.keepAfterFailure(),
             it -> it.leases().forEach(lease -> lease.onLost(why -> it.lose())));
+    if (plan.oncePerPeriod()) {
+      hold.allowGivingBack();
+    }
     hold.onFinished(() -> borrowed.forEach(enclosing.transaction()::giveBack));
     FailedHolds failures = instance.failures();
     failures.of(acquired.stream().map(Lease::lock).toList()).forEach(failures::remove);

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.JobPeriod;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -38,6 +39,18 @@ interface Guard<A extends Annotation> {
     boolean interruptOnLoss();
 
     boolean releaseOnReturn();
+
+    /** Whether the release records how the work ended. */
+    default boolean oncePerPeriod() {
+      return false;
+    }
+  }
+
+  /** What one call asks the service for. The methods are those of {@link Plan}. */
+  interface Request {
+    Optional<Hold> admit() throws InterruptedException;
+
+    CompletableFuture<Optional<Hold>> admitAsync();
   }
 
   /**
@@ -46,6 +59,8 @@ interface Guard<A extends Annotation> {
    * @param calls the holds of the reactive calls around it
    * @param transaction the holds that its transaction keeps
    * @param tick whether the caller is Spring's scheduler
+   * @param period that of the tick, if the method runs once per period
    */
-  record Enclosing(List<Hold> calls, TransactionHolds transaction, boolean tick) {}
+  record Enclosing(
+      List<Hold> calls, TransactionHolds transaction, boolean tick, Optional<JobPeriod> period) {}
 }

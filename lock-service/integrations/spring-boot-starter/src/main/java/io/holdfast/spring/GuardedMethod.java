@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
 import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
@@ -81,6 +82,12 @@ final class GuardedMethod {
             this.plan.releaseOnReturn(),
             risk -> risks.report(method, annotation, risk),
             why -> refusal(method, annotation, why));
+    if (this.plan.oncePerPeriod() && ending == Ending.RETURN_ONLY) {
+      throw JobSchedule.refusal(
+          method,
+          "its success would be recorded before its work has ended. Remove releaseOnReturn, and"
+              + " return void, Mono or Flux");
+    }
     this.resultType = new MethodParameter(method, -1).getParameterType();
     this.openResult = Ending.isOpen(ResolvableType.forMethodReturnType(method));
     this.running = running;
@@ -130,16 +137,20 @@ final class GuardedMethod {
     return running;
   }
 
-  /** Whether the scheduler makes the present call. An {@code @Async} method cannot tell. */
-  boolean isTick() {
-    return scheduled
-        && (isAsync(method)
-            || StackWalker.getInstance()
-                .walk(
-                    frames ->
-                        frames.anyMatch(
-                            frame ->
-                                SCHEDULER.stream().anyMatch(frame.getClassName()::startsWith))));
+  /**
+   * Whether the scheduler makes the present call. An {@code @Async} method without a period cannot
+   * tell.
+   */
+  boolean isTick(Optional<JobPeriod> period) {
+    return period.isPresent() || (scheduled && (isAsync(method) || isOnSchedulerThread()));
+  }
+
+  static boolean isOnSchedulerThread() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(
+                    frame -> SCHEDULER.stream().anyMatch(frame.getClassName()::startsWith)));
   }
 
   /** What a blocking call returns if it is skipped. */

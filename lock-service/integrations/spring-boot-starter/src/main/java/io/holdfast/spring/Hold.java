@@ -21,8 +21,16 @@ import org.jspecify.annotations.Nullable;
 final class Hold {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
-  /** A lease, and how long its lock stays taken after the release. */
-  record Part(Lease lease, Duration keepFor) {}
+  /**
+   * A lease, and how long its lock stays taken after the release.
+   *
+   * @param endsPeriod whether the release reports the outcome of the lease's period
+   */
+  record Part(Lease lease, Duration keepFor, boolean endsPeriod) {
+    Part(Lease lease, Duration keepFor) {
+      this(lease, keepFor, false);
+    }
+  }
 
   private final List<Part> parts;
   private final Consumer<Hold> watchForLoss;
@@ -32,6 +40,7 @@ final class Hold {
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private final Activity activity = new Activity();
   private final Turns turns = new Turns();
+  private final Progress progress = new Progress();
   private final boolean keepsAfterFailure;
 
   private volatile @Nullable Thread caller;
@@ -44,6 +53,8 @@ final class Hold {
 
   /** The method's last run was rolled back, or a future in its result has failed. */
   private volatile boolean undone;
+
+  private volatile boolean mayGiveBack;
 
   private boolean watched;
   private int users = 1;
@@ -85,6 +96,7 @@ final class Hold {
   /** The call has passed all other advice. */
   void enter() {
     entered = true;
+    progress.begin();
     succeededLate = false;
     undone = false;
   }
@@ -92,6 +104,16 @@ final class Hold {
   /** If advice had given up on this run, the work is done although the call has failed. */
   void methodSucceeded() {
     succeededLate = failed.isDone();
+    progress.succeed();
+  }
+
+  Progress progress() {
+    return progress;
+  }
+
+  /** The method may give its period back, and its transaction then still ends normally. */
+  void allowGivingBack() {
+    mayGiveBack = true;
   }
 
   /** The work of the last run is void, whatever the method itself reports. */
@@ -119,6 +141,7 @@ final class Hold {
   void failed(Throwable thrown) {
     endWithoutSuccess();
     succeededLate = false;
+    progress.callFailed();
     failed.complete(thrown);
   }
 
@@ -139,7 +162,11 @@ final class Hold {
   }
 
   void requireValid() {
-    leases().forEach(Lease::requireValid);
+    if (mayGiveBack) {
+      requireNoLoss();
+    } else {
+      leases().forEach(Lease::requireValid);
+    }
   }
 
   void lose() {
@@ -229,9 +256,11 @@ final class Hold {
     if (parts.size() == 1) {
       Part part = parts.get(0);
       try {
-        part.lease.release(keepFor(part));
-      } catch (RuntimeException failure) {
-        notReleased(part.lease, failure);
+        if (recordsSuccess(part)) {
+          part.lease.succeed();
+        } else {
+          releaseWithoutSuccess(part);
+        }
       } finally {
         released.complete(true);
       }
@@ -242,6 +271,27 @@ final class Hold {
         throw unchecked(failure);
       }
     }
+  }
+
+  private void releaseWithoutSuccess(Part part) {
+    try {
+      if (givesBack(part)) {
+        part.lease.giveBack();
+      } else {
+        part.lease.release(keepFor(part));
+      }
+    } catch (RuntimeException failure) {
+      notReleased(part.lease, failure);
+    }
+  }
+
+  /** A success that may be unrecorded is thrown, unlike a release that is merely late. */
+  private boolean recordsSuccess(Part part) {
+    return part.endsPeriod && progress.hasSucceeded() && !part.lease.isReleased();
+  }
+
+  private boolean givesBack(Part part) {
+    return part.endsPeriod && !progress.hasBegun();
   }
 
   /** For a user without a caller, who could be told of a loss. */
@@ -288,9 +338,11 @@ final class Hold {
         .whenComplete((done, failure) -> released.complete(true));
   }
 
-  private CompletableFuture<Boolean> release(Part part) {
-    return part.lease
-        .releaseAsync(keepFor(part))
+  private CompletableFuture<?> release(Part part) {
+    if (recordsSuccess(part)) {
+      return part.lease.succeedAsync();
+    }
+    return (givesBack(part) ? part.lease.giveBackAsync() : part.lease.releaseAsync(keepFor(part)))
         .handle(
             (done, failure) -> {
               if (failure != null) {

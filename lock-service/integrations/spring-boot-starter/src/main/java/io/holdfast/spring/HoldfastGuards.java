@@ -67,7 +67,11 @@ public class HoldfastGuards {
     GuardPostProcessor.Shared shared = shared(running, beans, environment);
     return new GuardPostProcessor<>(
         HoldfastLock.class,
-        new LockGuard(client::getObject, placeholders(beans), shared.skips()),
+        new LockGuard(
+            client::getObject,
+            placeholders(beans),
+            shared.skips(),
+            beans.getBean(ScheduledJobs.BEAN, ScheduledJobs.class)),
         shared,
         ORDER);
   }
@@ -91,6 +95,12 @@ public class HoldfastGuards {
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static AdviceOrder holdfastAdviceOrder() {
     return new AdviceOrder();
+  }
+
+  @Bean(ScheduledJobs.BEAN)
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static ScheduledJobs holdfastScheduledJobs(ConfigurableBeanFactory beans) {
+    return new ScheduledJobs(beans);
   }
 
   private static GuardPostProcessor.Shared shared(

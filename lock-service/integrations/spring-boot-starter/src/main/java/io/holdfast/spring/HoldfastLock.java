@@ -67,12 +67,33 @@ public @interface HoldfastLock {
    */
   String waitFor() default "10s";
 
-  /** What happens if the lock is not granted in time. */
+  /** What happens if the lock is not granted in time. A tick with a period is always skipped. */
   WhenBusy whenBusy() default WhenBusy.THROW;
 
   /**
-   * How long the lock stays taken after the method has returned, from {@code "0s"} to one day. For
-   * scheduled methods: an instance whose clock is late then does not run the method again.
+   * Whether each tick of the method's {@code @Scheduled(cron = ...)} succeeds at most once, on all
+   * instances together. The period is the tick's scheduled time, however late it runs. A success is
+   * recorded when the method's work and its transaction have succeeded.
+   *
+   * <p>While another instance runs the period, a tick stands by for {@link #waitFor} and takes over
+   * if that run fails. The method finds {@link Lease#period} and {@link Lease#attempt} by {@link
+   * CurrentLease#get}, and may call {@link Lease#giveBack}. A direct call takes the lock without a
+   * period.
+   *
+   * <p>Startup fails without a cron expression, and with {@code fixedRate}, {@code fixedDelay},
+   * {@link #keepFor} or {@link #releaseOnReturn}.
+   */
+  boolean oncePerPeriod() default false;
+
+  /**
+   * With {@link #oncePerPeriod}, after how many attempts a period is done even without a success. A
+   * limit of 1 means at most once; 0 means no limit.
+   */
+  int maxAttempts() default 0;
+
+  /**
+   * How long the lock stays taken after the method has returned, from {@code "0s"} to one day. That
+   * limits how often it runs. For a scheduled job, use {@link #oncePerPeriod}.
    */
   String keepFor() default "0s";
 

@@ -21,7 +21,13 @@ public final class HoldfastSkips {
     /** This instance was not the leader. */
     NOT_LEADER,
     /** Other advice had answered the caller, and reached the method only after the release. */
-    TOO_LATE
+    TOO_LATE,
+    /** The lock stayed taken while a tick waited for its period. */
+    RUNNING,
+    /** The tick's period had succeeded, or had used up its attempts. */
+    DONE,
+    /** A later period than the tick's had been granted. */
+    SUPERSEDED
   }
 
   private final Map<Reason, LongAdder> counts = new ConcurrentHashMap<>();

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.JobPeriod;
 import io.holdfast.client.internal.work.ReturnedWork;
 import java.util.List;
 import java.util.Objects;
@@ -26,8 +27,9 @@ final class LeasedCall {
   static @Nullable Object run(GuardedMethod method, ProxyMethodInvocation invocation)
       throws Throwable {
     boolean future = method.ending() == Ending.FUTURE;
+    Optional<JobPeriod> period = TickCarrier.period(invocation);
     Guard.Enclosing enclosing =
-        new Guard.Enclosing(List.of(), TransactionHolds.ofThread(), method.isTick());
+        new Guard.Enclosing(List.of(), TransactionHolds.ofThread(), method.isTick(period), period);
     Optional<Hold> admitted;
     try {
       admitted =
@@ -103,7 +105,9 @@ final class LeasedCall {
 
   private static void awaitReturned(GuardedMethod method, Hold hold, @Nullable Object result) {
     try {
-      returned(hold).await(result);
+      if (!returned(hold).await(result)) {
+        hold.progress().makeVoid();
+      }
     } catch (LateWork late) {
       method.report(late.risk);
     }
@@ -127,11 +131,13 @@ final class LeasedCall {
   static void afterFuturesIn(@Nullable Object result, Hold hold, Runnable action) {
     CompletableFuture<?> unused =
         returned(hold)
-            .<@Nullable Object>after(result)
+            .succeeds(result)
             .whenComplete(
-                (done, failure) -> {
+                (succeeded, failure) -> {
                   if (failure != null) {
                     hold.undone();
+                  } else if (!succeeded) {
+                    hold.progress().makeVoid();
                   }
                   action.run();
                 });

@@ -4,9 +4,11 @@ import io.holdfast.api.Limits;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.LockSet;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +23,7 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /** Gets the leases for methods with {@link HoldfastLock}. */
 final class LockGuard implements Guard<HoldfastLock> {
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
   private static final Duration KEEP_MAX = Duration.ofMillis(Limits.KEEP_MILLIS_MAX);
   private static final Duration HOLD_MAX = Duration.ofMillis(Limits.HOLD_MILLIS_MAX);
 
@@ -40,17 +43,23 @@ final class LockGuard implements Guard<HoldfastLock> {
 
   private final Instance instance;
   private final UnaryOperator<String> placeholders;
+  private final ScheduledJobs jobs;
+  private final Set<Method> warnedOfKeepFor = ConcurrentHashMap.newKeySet();
 
   LockGuard(
-      Supplier<HoldfastClient> client, UnaryOperator<String> placeholders, HoldfastSkips skips) {
+      Supplier<HoldfastClient> client,
+      UnaryOperator<String> placeholders,
+      HoldfastSkips skips,
+      ScheduledJobs jobs) {
     this.instance = new Instance(client, ConcurrentHashMap.newKeySet(), new FailedHolds(), skips);
     this.placeholders = placeholders;
+    this.jobs = jobs;
   }
 
   @Override
   public Plan prepare(Method method, HoldfastLock wish, Consumer<String> risk) {
     boolean skip = wish.whenBusy() == WhenBusy.SKIP;
-    if (skip) {
+    if (skip || wish.oncePerPeriod()) {
       GuardedMethod.requireSkippable(method);
     }
     Duration waitFor = duration(wish.waitFor());
@@ -64,6 +73,7 @@ final class LockGuard implements Guard<HoldfastLock> {
       risk.accept("keepFor must be from 0s to 1d; " + keepFor + " counts as " + nearest);
       keepFor = nearest;
     }
+    prepareSchedule(method, wish, keepFor);
     return new LockPlan(
         instance,
         method,
@@ -74,7 +84,34 @@ final class LockGuard implements Guard<HoldfastLock> {
         wish.keepAfterFailure() && !isRetryable(method) && !isRetryable(method.getDeclaringClass()),
         maxHold(method, wish),
         wish.interruptOnLoss(),
-        wish.releaseOnReturn());
+        wish.releaseOnReturn(),
+        wish.oncePerPeriod(),
+        wish.maxAttempts());
+  }
+
+  private void prepareSchedule(Method method, HoldfastLock wish, Duration keepFor) {
+    if (wish.maxAttempts() < 0 || (wish.maxAttempts() > 0 && !wish.oncePerPeriod())) {
+      throw new IllegalArgumentException(
+          "@HoldfastLock on %s: maxAttempts must be positive and needs oncePerPeriod = true; it is %d"
+              .formatted(method, wish.maxAttempts()));
+    }
+    if (wish.oncePerPeriod()) {
+      if (!keepFor.isZero()) {
+        throw JobSchedule.refusal(
+            method, "a kept lock could block the next period. Remove keepFor");
+      }
+      jobs.add(method);
+    } else if (!keepFor.isZero()
+        && !JobSchedule.annotations(method).isEmpty()
+        && warnedOfKeepFor.add(method)) {
+      // Not a risk: applications with holdfast.strict and keepFor must still start.
+      LOG.log(
+          Level.WARNING,
+          "@HoldfastLock on "
+              + method
+              + ": keepFor does not make a @Scheduled job run once, because a tick that comes after"
+              + " keepFor runs it again. Replace it with oncePerPeriod = true and a cron expression");
+    }
   }
 
   private static boolean isRetryable(AnnotatedElement element) {
@@ -109,18 +146,27 @@ final class LockGuard implements Guard<HoldfastLock> {
       boolean keepAfterFailure,
       Optional<Duration> maxHold,
       boolean interruptOnLoss,
-      boolean releaseOnReturn)
+      boolean releaseOnReturn,
+      boolean oncePerPeriod,
+      int maxAttempts)
       implements Plan {
     @Override
     public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing)
         throws InterruptedException {
-      return new Claim(this, name.of(arguments), enclosing).admit();
+      return request(arguments, enclosing).admit();
     }
 
     @Override
     public CompletableFuture<Optional<Hold>> admitAsync(
         @Nullable Object[] arguments, Enclosing enclosing) {
-      return new Claim(this, name.of(arguments), enclosing).admitAsync();
+      return request(arguments, enclosing).admitAsync();
+    }
+
+    private Request request(@Nullable Object[] arguments, Enclosing enclosing) {
+      List<String> names = name.of(arguments);
+      return enclosing.period().isPresent() && !PeriodClaim.isNested(names, enclosing)
+          ? new PeriodClaim(this, names, enclosing.period().get())
+          : new Claim(this, names, enclosing);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.JobPeriod;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,9 +64,12 @@ final class ReactiveCall {
     List<Hold> outer = holds(context);
     TransactionHolds kept =
         GuardedMethod.TRANSACTIONS ? ReactiveTransaction.holds(context) : new TransactionHolds();
-    boolean tick = method.isTick();
+    Optional<JobPeriod> period = ReactiveTicks.period(invocation, context);
+    boolean tick = method.isTick(period);
     CompletableFuture<Optional<Hold>> admission =
-        method.plan().admitAsync(invocation.getArguments(), new Guard.Enclosing(outer, kept, tick));
+        method
+            .plan()
+            .admitAsync(invocation.getArguments(), new Guard.Enclosing(outer, kept, tick, period));
     return Mono.fromFuture(admission, true)
         .onErrorComplete(withdrawn -> admission.isCancelled())
         // The method may block, which the client's callback threads must not.

@@ -56,6 +56,9 @@ final class ReactiveTransaction implements TransactionSynchronization {
 
   @Override
   public Mono<Void> afterCompletion(int status) {
+    if (status != STATUS_COMMITTED) {
+      hold.progress().makeVoid();
+    }
     // The method's own transaction ends before the call, whose outcome then counts.
     if (status != STATUS_COMMITTED && hold.isFinished()) {
       hold.rolledBack();

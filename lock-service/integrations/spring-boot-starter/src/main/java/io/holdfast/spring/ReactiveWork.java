@@ -40,14 +40,17 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
   }
 
   private final CoreSubscriber<? super Object> advice;
+  private final Hold hold;
   private final CompletableFuture<Boolean> ended;
   private final List<Hold> enclosing;
   private final List<Hold> all;
   private volatile @Nullable Subscription subscription;
+  private volatile boolean cancelled;
 
   private ReactiveWork(
       CoreSubscriber<? super Object> advice, Hold hold, CompletableFuture<Boolean> ended) {
     this.advice = advice;
+    this.hold = hold;
     this.ended = ended;
     List<Hold> known = ReactiveCall.holds(advice.currentContext());
     // Advice may subscribe without the context.
@@ -76,6 +79,7 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
               run.all,
               () -> {
                 if (!ended.isDone()) { // Otherwise a cancellation has come first.
+                  hold.progress().begin();
                   Flux.<Object>from(work).subscribe(run);
                 }
               });
@@ -156,6 +160,9 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
 
   @Override
   public void onComplete() {
+    if (!cancelled) {
+      hold.progress().succeed();
+    }
     ended.complete(true);
     runAs(enclosing, advice::onComplete);
   }
@@ -167,6 +174,7 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
 
   @Override
   public void cancel() {
+    cancelled = true;
     counted(all, Objects.requireNonNull(subscription)::cancel);
   }
 }

@@ -53,6 +53,7 @@ final class ThreadTransaction implements TransactionSynchronization {
   /** Inside the guard it is the method's own transaction, and the call's outcome counts. */
   private void undone() {
     hold.undone();
+    hold.progress().makeVoid();
     if (hold.isCalledBy(Thread.currentThread()) && !ThreadHolds.contains(hold)) {
       hold.rolledBack();
     }
