@@ -58,6 +58,12 @@
       <artifactId>kotlin-reflect</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The contract test compiles its suspend functions. -->
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
