@@ -41,6 +41,8 @@ public enum Feature {
   MEMBER_MOVES(6),
   /** A request can overtake waiting multi-locks, so waiting behind one closes no cycle. */
   OVERTAKING(7),
+  /** A request that declares no nesting overtakes a multi-lock only when it has to. */
+  PATIENT_OVERTAKING(8),
   /** An acquire can name a period, and a lock records the periods that succeeded. */
   PERIODS(8);
 

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.api.JobWaiter;
 import io.holdfast.api.Limits;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.client.DistributedLock;
@@ -250,7 +251,11 @@ final class LockCommand implements Callable<Integer> {
   }
 
   private Optional<Lease> acquire(HoldfastClient client) throws InterruptedException {
-    DistributedLock wanted = client.lock(lock).owner(program());
+    DistributedLock wanted =
+        client
+            .lock(lock)
+            .owner(program())
+            .waiter(JobWaiter.within(System.getenv("HOLDFAST_SESSION")));
     if (mode.shared) {
       wanted = wanted.shared();
     } else if (mode.semaphoreLimit != 0) {

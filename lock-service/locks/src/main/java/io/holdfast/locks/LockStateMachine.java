@@ -270,6 +270,10 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return Feature.OVERTAKING.isIn(state.level) ? state.multiLocks : List.of();
   }
 
+  @Nullable SessionRecord sessionRecord(long id) {
+    return state.sessions.get(id);
+  }
+
   /** The index of the last command. */
   long lastIndex() {
     return step.index();

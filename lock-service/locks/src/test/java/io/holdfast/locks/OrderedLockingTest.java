@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Generated programs that nest locks, semaphores and multi-locks. */
 class OrderedLockingTest {
   private static final int SEEDS = Integer.getInteger("holdfast.ordered.seeds", 40);
-  private static final int LEVEL = Feature.OVERTAKING.level();
-  private static final long PAUSE_MILLIS = OvertakingPolicy.PAUSE_NANOS / 1_000_000;
+  private static final int LEVEL = Feature.PATIENT_OVERTAKING.level();
+  private static final long PAUSE_MILLIS = Workers.PAUSE_MILLIS;
   private static final long FOR_EVER_MILLIS = 1_000_000_000;
   private static final String SEMAPHORE = "c";
 
@@ -106,9 +106,11 @@ class OrderedLockingTest {
   @EnumSource
   void orderedProgramsFinishWithoutADeadlockError(Identity identity) {
     assertThat(seeds()).allMatch(seed -> orderedProgramsFinish(seed, LEVEL, identity));
+    int first = Feature.OVERTAKING.level();
+    assertThat(seeds()).allMatch(seed -> orderedProgramsFinish(seed, first, identity));
     assertThat(seeds())
-        .as("the control, a level before")
-        .anyMatch(seed -> !orderedProgramsFinish(seed, LEVEL - 1, identity));
+        .as("the control, without overtaking")
+        .anyMatch(seed -> !orderedProgramsFinish(seed, first - 1, identity));
   }
 
   @Test
@@ -161,21 +163,23 @@ class OrderedLockingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"WAITER, false", "OWN_SESSION, true", "SHARED_SESSION, true"})
+  @CsvSource({"WAITER, false", "JOB, false", "OWN_SESSION, true", "SHARED_SESSION, true"})
   void multiLockIsGrantedUnderNestedTrafficOfKnownHolders(Identity identity, boolean ofNames) {
+    // Undeclared nesting may stand still for a pause beside each multi-lock of the traffic.
+    long stall = identity == Identity.WAITER || identity == Identity.JOB ? 0 : PAUSE_MILLIS;
     for (int work : new int[] {10, 10_000}) {
       assertThat(seeds())
           .allMatch(
               seed ->
                   isGrantedUnderTraffic(
-                      new Order(seed, ofNames), identity, true, work, 100L * work));
+                      new Order(seed, ofNames), identity, true, work, 100 * (work + stall)));
     }
   }
 
   @ParameterizedTest
   @EnumSource
   void multiLockIsGrantedUnderTrafficThatDoesNotNest(Identity identity) {
-    for (int work : new int[] {10, 10_000}) {
+    for (int work : new int[] {10, 10_000, 1_000_000}) {
       assertThat(seeds())
           .allMatch(
               seed ->
@@ -188,10 +192,11 @@ class OrderedLockingTest {
   @ParameterizedTest
   @CsvSource({
     "WAITER, a, b, false", "WAITER, b, a, false",
-    "OWN_SESSION, a, b, false", "OWN_SESSION, b, a, false",
+    "JOB, a, b, false", "JOB, b, a, false",
+    "OWN_SESSION, a, b, true", "OWN_SESSION, b, a, true",
     "SESSION_PER_ACQUIRE, a, b, true", "SESSION_PER_ACQUIRE, b, a, true"
   })
-  void holderOvertakesAtOnceIfItIsKnown(
+  void holderOvertakesAtOnceOnlyIfItDeclaresItsNesting(
       Identity identity, String first, String second, boolean pauses) {
     Workers workers = new Workers(new Random(1), LEVEL);
     Worker holder = workers.start(identity, 1, () -> nested(5, first, second));
@@ -213,28 +218,31 @@ class OrderedLockingTest {
     assertThat(finish(workers, List.of(multi, overtaker), 2 * PAUSE_MILLIS)).isTrue();
   }
 
-  @Test
-  void namedWaitersNeverNeedThePause() {
+  @ParameterizedTest
+  @EnumSource(names = {"WAITER", "JOB"})
+  void declaredNestingNeverNeedsThePause(Identity identity) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Order order = new Order(seed, false);
       Workers workers = new Workers(order.random, LEVEL);
       List<Worker> all = new ArrayList<>();
       for (int thread = 0; thread < 6; thread++) {
-        all.add(workers.start(Identity.WAITER, 4, () -> order.program(2)));
+        all.add(workers.start(identity, 4, () -> order.program(2)));
       }
-      assertThat(finish(workers, all, PAUSE_MILLIS - 1)).as("seed %d", seed).isTrue();
+      assertThat(finish(workers, all, 999)).as("seed %d", seed).isTrue();
     }
   }
 
-  @Test
-  void strangerKeepsItsPlaceBehindAMultiLockThatIsGrantedSoon() {
+  @ParameterizedTest
+  @EnumSource
+  void strangerKeepsItsPlaceBehindAMultiLockDuringThePause(Identity identity) {
     Workers workers = new Workers(new Random(1), LEVEL);
     List<Worker> all =
         List.of(
-            workers.start(Identity.WAITER, 1, () -> nested(500, "a")),
-            workers.start(Identity.WAITER, 1, () -> Order.program("a", "b")),
-            workers.start(Identity.WAITER, 1, () -> nested(1, "b")));
+            workers.start(identity, 1, () -> nested(20_000, "a")),
+            workers.start(identity, 1, () -> Order.program("a", "b")),
+            workers.start(identity, 1, () -> nested(1, "b")));
     assertThat(finish(workers, all, PAUSE_MILLIS)).isTrue();
+    assertThat(workers.nowMillis).isGreaterThan(2_000);
     assertThat(workers.overtakes).isZero();
   }
 

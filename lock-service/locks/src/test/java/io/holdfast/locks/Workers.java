@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.AcquireMode;
+import io.holdfast.api.JobWaiter;
 import io.holdfast.raft.EntryId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Threads that nest locks, against a machine and its leader's policy, in virtual milliseconds. */
 final class Workers {
@@ -21,8 +23,10 @@ final class Workers {
     OWN_SESSION,
     /** The threads of one client that name no waiter. */
     SHARED_SESSION,
-    /** As with nested {@code holdfast lock} commands. */
-    SESSION_PER_ACQUIRE
+    /** Nothing shows the nesting. */
+    SESSION_PER_ACQUIRE,
+    /** Nested {@code holdfast lock} commands: a session for each, which names the enclosing one. */
+    JOB
   }
 
   /**
@@ -36,12 +40,15 @@ final class Workers {
 
   private record Held(long session, CommandResult.Granted grant) {}
 
+  static final long PAUSE_MILLIS = 25_000;
+
   final LockStateMachine machine = new LockStateMachine();
   int deadlocks;
   int overtakes;
   long nowMillis;
 
-  private final OvertakingPolicy policy = new OvertakingPolicy(machine);
+  private final OvertakingPolicy policy =
+      new OvertakingPolicy(machine, PAUSE_MILLIS, unbounded -> Long.MAX_VALUE);
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::millis).thenComparingLong(Task::number));
   private final Map<LockEvent.RequestRef, Worker> waiting = new LinkedHashMap<>();
@@ -160,14 +167,13 @@ final class Workers {
           switch (identity) {
             case WAITER, SHARED_SESSION -> sharedSession;
             case OWN_SESSION -> ownSession;
-            case SESSION_PER_ACQUIRE -> open();
+            case SESSION_PER_ACQUIRE, JOB -> open();
           };
       Request request = Request.of(session, ++numbers);
       List<Command.Item> items = new ArrayList<>(program.steps().get(step++));
       items.sort(Comparator.comparing(Command.Item::lock));
-      String waiter = identity == Identity.WAITER ? name : null;
       CommandResult result =
-          apply(new Command.AcquireAll(request, name, items, Command.WAIT_FOR_EVER, 0, waiter));
+          apply(new Command.AcquireAll(request, name, items, Command.WAIT_FOR_EVER, 0, waiter()));
       if (result instanceof CommandResult.Queued) {
         waiting.put(new LockEvent.RequestRef(session, request.id()), this);
       } else if (result instanceof CommandResult.Deadlock) {
@@ -176,6 +182,14 @@ final class Workers {
       } else {
         granted(session, result);
       }
+    }
+
+    private @Nullable String waiter() {
+      if (identity == Identity.JOB) {
+        return JobWaiter.within(
+            holds.isEmpty() ? null : "" + holds.get(holds.size() - 1).session());
+      }
+      return identity == Identity.WAITER ? name : null;
     }
 
     private void granted(long session, CommandResult result) {
@@ -194,7 +208,7 @@ final class Workers {
         Held held = holds.remove(random.nextInt(holds.size()));
         Request request = Request.of(held.session(), ++numbers);
         apply(new Command.Release(request, held.grant().lock(), name, held.grant().token()));
-        if (identity == Identity.SESSION_PER_ACQUIRE
+        if ((identity == Identity.SESSION_PER_ACQUIRE || identity == Identity.JOB)
             && holds.stream().noneMatch(it -> it.session() == held.session())) {
           apply(new Command.CloseSession(held.session()));
         }

@@ -127,7 +127,8 @@ final class PeerConfiguration {
     return PeerServiceSettings.DEFAULT
         .withTimes(
             PeerServiceSettings.Times.forElectionTimeout(
-                config.get(ConfigKeys.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)))
+                    config.get(ConfigKeys.RAFT_ELECTION_TIMEOUT_MAX_MILLIS))
+                .withOvertakePauseMillis(config.get(ConfigKeys.LOCK_OVERTAKE_PAUSE_MILLIS)))
         .withTold(
             new PeerServiceSettings.Told(
                 config.get(ConfigKeys.LIMIT_REQUESTS_PER_CONNECTION),

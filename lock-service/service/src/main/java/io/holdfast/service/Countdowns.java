@@ -126,6 +126,14 @@ final class Countdowns<K> {
     }
   }
 
+  /** What is left of a timer; {@link Long#MAX_VALUE} if there is none. */
+  long untilEndNanos(K key) {
+    Timer<K> timer = timers.get(key);
+    return timer == null
+        ? Long.MAX_VALUE
+        : TimeUnit.MILLISECONDS.toNanos(timer.millis) - (context.nowNanos() - timer.startNanos);
+  }
+
   /** How long the timer that was added first has run; 0 if there is none. */
   long oldestNanos() {
     return timers.isEmpty() ? 0 : context.nowNanos() - timers.values().iterator().next().startNanos;

@@ -59,7 +59,11 @@ final class LeaderDeadlines {
     this.clock = clock;
     this.proposer = proposer;
     this.timers = timers;
-    this.overtaking = new OvertakingPolicy(context.machine());
+    this.overtaking =
+        new OvertakingPolicy(
+            context.machine(),
+            context.settings().times().overtakePauseMillis(),
+            timers.waits()::untilEndNanos);
   }
 
   void lead() {
@@ -96,14 +100,15 @@ final class LeaderDeadlines {
       }
       expire(due);
     }
+    // Before the timeouts, so that a request still passes if this turn is late.
+    if (!paused && overtakesUnderWay == 0) {
+      overtaking.takeDue(context.nowNanos()).forEach(this::overtake);
+    }
     timers.waits().takeDue(TIMEOUTS_UNDER_WAY_MAX - timeoutsUnderWay).forEach(this::endWait);
     endHolds(timers.holds(), Feature.RECORDED_TIMERS.isIn(context.machine().level()));
     endHolds(timers.kept(), false);
     if (!paused) {
       recordTime();
-    }
-    if (!paused && overtakesUnderWay == 0) {
-      overtaking.takeDue(context.nowNanos()).forEach(this::overtake);
     }
   }
 

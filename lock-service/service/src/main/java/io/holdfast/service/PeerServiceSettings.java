@@ -77,7 +77,7 @@ public record PeerServiceSettings(
   }
 
   /**
-   * Time limits; all are 1 or more.
+   * Time limits; all but the last are 1 or more.
    *
    * @param holdMillis how long a request waits for a leader before it is refused; about two
    *     election timeouts
@@ -85,13 +85,19 @@ public record PeerServiceSettings(
    * @param handOverMillis how long to wait for the answer of a former leader once another one leads
    * @param retryMillis pause before a request is offered again to a leader that would not take it
    * @param attendedStepMillis the most that one turn of the loop adds to the silence of sessions
+   * @param overtakePauseMillis how long a multi-lock waits before requests that declare no nesting
+   *     overtake it; negative if they never do
    */
   public record Times(
       long holdMillis,
       long answerMillis,
       long handOverMillis,
       long retryMillis,
-      long attendedStepMillis) {
+      long attendedStepMillis,
+      long overtakePauseMillis) {
+    /** Shorter than a long poll, so that one HTTP request sees the grant. */
+    private static final long OVERTAKE_PAUSE_MILLIS = 25_000;
+
     /** For election timeouts from [300, 600) ms. */
     public static final Times DEFAULT = new Times(1_200, 5_000, 100, 10, 100);
 
@@ -101,6 +107,22 @@ public record PeerServiceSettings(
       Check.requirePositive(handOverMillis, "handOverMillis");
       Check.requirePositive(retryMillis, "retryMillis");
       Check.requirePositive(attendedStepMillis, "attendedStepMillis");
+    }
+
+    /** With the default pause. */
+    public Times(
+        long holdMillis,
+        long answerMillis,
+        long handOverMillis,
+        long retryMillis,
+        long attendedStepMillis) {
+      this(
+          holdMillis,
+          answerMillis,
+          handOverMillis,
+          retryMillis,
+          attendedStepMillis,
+          OVERTAKE_PAUSE_MILLIS);
     }
 
     /** Times that suit a cluster with this upper bound of election timeouts. */
@@ -115,7 +137,13 @@ public record PeerServiceSettings(
 
     /** The same for a loop that runs less often than every 50 ms. */
     public Times withAttendedStepMillis(long value) {
-      return new Times(holdMillis, answerMillis, handOverMillis, retryMillis, value);
+      return new Times(
+          holdMillis, answerMillis, handOverMillis, retryMillis, value, overtakePauseMillis);
+    }
+
+    public Times withOvertakePauseMillis(long value) {
+      return new Times(
+          holdMillis, answerMillis, handOverMillis, retryMillis, attendedStepMillis, value);
     }
 
     long holdNanos() {

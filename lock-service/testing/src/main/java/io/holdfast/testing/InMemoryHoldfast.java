@@ -4,6 +4,7 @@ import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.raft.sim.SimWorld;
+import io.holdfast.service.PeerServiceSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -37,8 +38,11 @@ public final class InMemoryHoldfast implements AutoCloseable {
   /** Long enough for the peer to find itself elected. */
   private static final long ELECTION_NANOS_MAX = 60_000_000_000L;
 
+  private static final Duration OVERTAKE_PAUSE =
+      Duration.ofMillis(PeerServiceSettings.Times.DEFAULT.overtakePauseMillis());
+
   private final SimWorld world = new SimWorld(1, false);
-  private final MemoryPeer peer = new MemoryPeer(world, this::peerWallMillis);
+  private final MemoryPeer peer;
   private final Map<HoldfastClient, MemoryNetwork> networks = new ConcurrentHashMap<>();
   private final long startNanos;
   private final long wallAheadMillis;
@@ -47,7 +51,7 @@ public final class InMemoryHoldfast implements AutoCloseable {
 
   /** An empty service at time zero; {@link #advance} moves its clock. */
   public InMemoryHoldfast() {
-    this(true, null);
+    this(OVERTAKE_PAUSE);
   }
 
   /**
@@ -55,10 +59,20 @@ public final class InMemoryHoldfast implements AutoCloseable {
    * its clients share that clock.
    */
   public InMemoryHoldfast(Instant start) {
-    this(true, start);
+    this(true, start, OVERTAKE_PAUSE);
   }
 
-  private InMemoryHoldfast(boolean isManual, @Nullable Instant start) {
+  /**
+   * The same with another pause before a multi-lock is overtaken.
+   *
+   * @param overtakePause as the peers' {@code lock.overtake-pause-millis}
+   */
+  public InMemoryHoldfast(Duration overtakePause) {
+    this(true, null, overtakePause);
+  }
+
+  private InMemoryHoldfast(boolean isManual, @Nullable Instant start, Duration overtakePause) {
+    peer = new MemoryPeer(world, this::peerWallMillis, overtakePause.toMillis());
     peer.start();
     while (!peer.serves() && world.now() < ELECTION_NANOS_MAX) {
       world.stepOnce(ELECTION_NANOS_MAX);
@@ -80,7 +94,16 @@ public final class InMemoryHoldfast implements AutoCloseable {
    * clients run callbacks on their own threads, as in production. Close it after use.
    */
   public static InMemoryHoldfast inRealTime() {
-    InMemoryHoldfast holdfast = new InMemoryHoldfast(false, null);
+    return inRealTime(OVERTAKE_PAUSE);
+  }
+
+  /**
+   * The same with another pause before a multi-lock is overtaken.
+   *
+   * @param overtakePause as the peers' {@code lock.overtake-pause-millis}
+   */
+  public static InMemoryHoldfast inRealTime(Duration overtakePause) {
+    InMemoryHoldfast holdfast = new InMemoryHoldfast(false, null, overtakePause);
     Thread thread = new Thread(holdfast.turns::keepTurning, "holdfast-in-memory");
     thread.setDaemon(true);
     thread.start();

@@ -54,13 +54,15 @@ final class MemoryPeer extends SimPeer {
           .withBatching(PeerServiceSettings.Batching.NONE);
 
   private final LongSupplier wallMillis;
+  private final long overtakePauseMillis;
   private @Nullable PeerService service;
   private @Nullable LockStateMachine machine;
   private @Nullable RaftNode<CommandResult> node;
 
-  MemoryPeer(SimWorld world, LongSupplier wallMillis) {
+  MemoryPeer(SimWorld world, LongSupplier wallMillis, long overtakePauseMillis) {
     super(world, noNetwork(world), Watcher.NONE, parts(world));
     this.wallMillis = wallMillis;
+    this.overtakePauseMillis = overtakePauseMillis;
   }
 
   private static PeerNetwork noNetwork(SimWorld world) {
@@ -97,7 +99,12 @@ final class MemoryPeer extends SimPeer {
     machine = locks;
     PeerService serving =
         new PeerService(
-            id(), SERVICE.withPeriods(PeriodSettings.byClock(wallMillis)), locks, on.random());
+            id(),
+            SERVICE
+                .withTimes(SERVICE.times().withOvertakePauseMillis(overtakePauseMillis))
+                .withPeriods(PeriodSettings.byClock(wallMillis)),
+            locks,
+            on.random());
     RaftNode<CommandResult> joined = on.node(locks, serving.listener());
     serving.bind(joined);
     service = serving;

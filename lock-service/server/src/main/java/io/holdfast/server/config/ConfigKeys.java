@@ -11,8 +11,10 @@ import static io.holdfast.server.config.ConfigTypes.url;
 import static io.holdfast.server.config.ConfigTypes.wholeNumber;
 
 import io.holdfast.api.Limits;
+import io.holdfast.locks.Command;
 import io.holdfast.locks.Limit;
 import io.holdfast.raft.driver.SnapshotPolicy;
+import io.holdfast.service.PeerServiceSettings;
 import io.holdfast.service.PeriodSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -249,6 +251,15 @@ public final class ConfigKeys {
           (int) PeriodSettings.AHEAD_MILLIS_DEFAULT,
           "How far a [period](../periods.md#clocks) may begin after the leader's clock. A later one"
               + " is refused, because it would supersede all others until its time has come.");
+
+  public static final ConfigKey<Long> LOCK_OVERTAKE_PAUSE_MILLIS =
+      defaulted(
+          "lock.overtake-pause-millis",
+          wholeNumber(-1, Command.WAIT_MILLIS_MAX),
+          PeerServiceSettings.Times.DEFAULT.overtakePauseMillis(),
+          "How long a multi-lock waits for the current holders before requests that declare no"
+              + " nesting overtake it. They do so earlier if a time limit is about to end. With -1,"
+              + " they never do, and such nesting can deadlock. Should be the same on every peer.");
 
   public static final ConfigKey<Integer> LIMIT_BODY_BYTES =
       defaulted(

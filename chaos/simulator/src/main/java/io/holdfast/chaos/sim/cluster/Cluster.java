@@ -41,7 +41,7 @@ public final class Cluster {
   private static final long FEW_LOCKS = 10;
 
   /** The feature levels of the releases. */
-  private static final List<Integer> FORMER_LEVELS = List.of(0, 3, 5, 6);
+  private static final List<Integer> FORMER_LEVELS = List.of(0, 3, 5, 6, 7);
 
   private final SimWorld world;
   private final Plan plan;
@@ -56,6 +56,7 @@ public final class Cluster {
   private boolean healing;
   private final boolean forgetful;
   private final int formerLevel;
+  private final long overtakePauseMillis;
   private int lastIdentity;
 
   /**
@@ -88,6 +89,10 @@ public final class Cluster {
             plan.conditions().encoded());
     formerLevel =
         FORMER_LEVELS.get(world.random().of("former-level", 0).nextInt(FORMER_LEVELS.size()));
+    long usualPause = PeerServiceSettings.Times.DEFAULT.overtakePauseMillis();
+    overtakePauseMillis =
+        SeededRandom.oneOf(
+            world.random().of("overtake-pause", 0), usualPause, usualPause, 2_000L, 0L);
     List<Member> members = members(plan.peers());
     Configuration founding = Configuration.ofVoters(members);
     invariants.founded(founding);
@@ -132,6 +137,11 @@ public final class Cluster {
   /** The feature level of the release that the founders run under {@code former-version}. */
   public int formerLevel() {
     return formerLevel;
+  }
+
+  /** The {@code lock.overtake-pause-millis} of all peers. */
+  public long overtakePauseMillis() {
+    return overtakePauseMillis;
   }
 
   /** Changes which version of the program a peer finds when it starts. */
@@ -202,6 +212,7 @@ public final class Cluster {
                 health(random),
                 new PeerClock(random.nextInt(1_000_000_000), wrong ? rate : 0)),
             service);
+    peer.setOvertakePause(overtakePauseMillis);
     if (plan.faults().contains(Fault.LONG_TURNS)) {
       peer.endTurnsEarly();
     }

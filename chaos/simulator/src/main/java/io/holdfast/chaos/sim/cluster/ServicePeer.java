@@ -28,8 +28,8 @@ public final class ServicePeer extends SimPeer {
   private final SimWorld world;
   private final RaftInvariants invariants;
   private final List<Listener> listeners;
-  private final PeerServiceSettings settings;
   private final DiskBackend disk;
+  private PeerServiceSettings settings;
   private @Nullable PeerService service;
   private @Nullable LockStateMachine machine;
   private boolean endsTurnsEarly;
@@ -69,6 +69,11 @@ public final class ServicePeer extends SimPeer {
   /** From the next start on, most turns leave requests and entries to the following one. */
   void endTurnsEarly() {
     endsTurnsEarly = true;
+  }
+
+  /** Changes {@code lock.overtake-pause-millis}, from the next start on. */
+  public void setOvertakePause(long millis) {
+    settings = settings.withTimes(settings.times().withOvertakePauseMillis(millis));
   }
 
   /** The first step of a graceful stop. */
