@@ -42,6 +42,8 @@ public final class Lease implements AutoCloseable {
   /** Whether the lease was invalid when its release began, or the release found the hold gone. */
   private volatile boolean lapsed;
 
+  private volatile RunOutcome outcome = RunOutcome.FAILED;
+
   /** Whether it was released after its loss. Inside the core. */
   private boolean leftLost;
 
@@ -264,8 +266,8 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Releases the lock after none of the work of its {@link #period} was done. A standby gets the
-   * period, and the attempt does not count against {@link PeriodLock#maxAttempts}. Otherwise as
-   * {@link #release()}.
+   * period, and the attempt does not count against {@link PeriodLock#maxAttempts}. A {@linkplain
+   * #share shared} hold is given back only if all its leases are. Otherwise as {@link #release()}.
    */
   public void giveBack() {
     endRun(RunOutcome.GIVEN_BACK);
@@ -291,6 +293,16 @@ public final class Lease implements AutoCloseable {
     }
     RunEnd end = new RunEnd(this, outcome);
     return calls.<Reply, Void>async(end::send, reply -> done(), end::exception);
+  }
+
+  /** Sets what the release of this lease says of the run, if it has a period. */
+  void endsAs(RunOutcome how) {
+    outcome = how;
+  }
+
+  /** The service has recorded the success, so the hold stood until then. */
+  void confirmed() {
+    lapsed = false;
   }
 
   /** The hold of a lease with a period. */
@@ -367,6 +379,9 @@ public final class Lease implements AutoCloseable {
       core.leaveLost();
     }
     lapsed = !core.isValid();
+    if (core.attempt() != null) {
+      hold().report(outcome);
+    }
     core.release(
         keepMillis,
         completion.onFailure(
@@ -474,13 +489,8 @@ public final class Lease implements AutoCloseable {
   }
 
   void releaseUnheard() {
-    calls.inside(
-        () -> {
-          if (core.attempt() != null) {
-            hold().report(RunOutcome.GIVEN_BACK);
-          }
-          release(0, Ignored.INSTANCE);
-        });
+    endsAs(RunOutcome.GIVEN_BACK);
+    calls.inside(() -> release(0, Ignored.INSTANCE));
   }
 
   @Override

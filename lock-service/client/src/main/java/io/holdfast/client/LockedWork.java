@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.api.RunOutcome;
 import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.work.ReturnedWork;
 import java.lang.System.Logger.Level;
@@ -140,7 +141,12 @@ final class LockedWork {
   /** Calls the work, unless a lease was lost since the grant. */
   private static <L, T extends @Nullable Object, E extends Exception> T begin(
       L held, List<Lease> leases, LockedFunction<? super L, T, E> work) throws E {
-    leases.forEach(Lease::requireValid);
+    try {
+      leases.forEach(Lease::requireValid);
+    } catch (LeaseLostException lost) {
+      leases.forEach(lease -> lease.endsAs(RunOutcome.GIVEN_BACK));
+      throw lost;
+    }
     List<CurrentLease.Scope> scopes = leases.stream().map(CurrentLease::enter).toList();
     try {
       return work.call(held);

@@ -29,17 +29,21 @@ final class RunEnd {
     hold.session().checkClock();
     reported = !lease.isReleased() && hold.isHeld();
     if (reported) {
-      hold.report(outcome);
+      lease.endsAs(outcome);
     }
     boolean isSentNow = reported && !hold.isShared();
-    lease.release(
-        0, isSentNow || outcome != RunOutcome.SUCCEEDED ? completion : unsent(completion));
+    lease.release(0, outcome == RunOutcome.SUCCEEDED ? success(isSentNow, completion) : completion);
   }
 
-  private static Completion<Reply> unsent(Completion<Reply> completion) {
+  private Completion<Reply> success(boolean isSentNow, Completion<Reply> completion) {
     return new Completion<>() {
       @Override
       public void succeeded(Reply reply) {
+        if (isSentNow) {
+          lease.confirmed();
+          completion.succeeded(reply);
+          return;
+        }
         String why = "it is sent when the other leases of the hold are released";
         failed(
             new CallFailure(

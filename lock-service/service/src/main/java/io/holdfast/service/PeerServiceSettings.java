@@ -62,6 +62,21 @@ public record PeerServiceSettings(
       Authority authority,
       int sharePercent,
       Traces traces) {
+    this(times, batching, bounds, window, told, limits, authority, sharePercent, traces, false);
+  }
+
+  /** Settings of a peer without a wall clock. */
+  public PeerServiceSettings(
+      Times times,
+      Batching batching,
+      Bounds bounds,
+      Window window,
+      Told told,
+      Map<Limit, Long> limits,
+      Authority authority,
+      int sharePercent,
+      Traces traces,
+      boolean ownerAsWaiter) {
     this(
         times,
         batching,
@@ -72,7 +87,7 @@ public record PeerServiceSettings(
         authority,
         sharePercent,
         traces,
-        false,
+        ownerAsWaiter,
         PeriodSettings.NO_CLOCK);
   }
 

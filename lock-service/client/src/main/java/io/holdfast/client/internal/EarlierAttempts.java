@@ -4,6 +4,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,9 @@ final class EarlierAttempts {
   private @Nullable String changedLock() {
     if (request instanceof Request.AcquireAll all) {
       return all.locks().get(0);
+    }
+    if (request instanceof Request.Release release && release.outcome() == RunOutcome.SUCCEEDED) {
+      return null; // The search cannot tell a recorded success from a request that never ran.
     }
     return request.op().isRead() ? null : request.lock();
   }

@@ -121,9 +121,14 @@ public final class LeaseCore implements Holding {
     return attempt;
   }
 
-  /** Sets what the release by the last user will report of the run. */
+  /**
+   * Adds a user's outcome to what the last release will report. The run has succeeded if any user
+   * says so, and is given back only if all do.
+   */
   public void report(RunOutcome how) {
-    outcome = how;
+    if (outcome == null || outcome == RunOutcome.GIVEN_BACK || how == RunOutcome.SUCCEEDED) {
+      outcome = how;
+    }
   }
 
   /** Whether a release would leave other users. */
