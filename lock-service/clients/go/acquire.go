@@ -30,8 +30,8 @@ type terms struct {
 	deadline               time.Time // of the caller's context; zero without one
 	scoped                 bool      // the client runs the work, and releases when it ends
 	waiter                 *waiter
-	withoutWaiter          bool          // after a cycle that may end by itself
 	patience               time.Duration // the wait's whole time limit; math.MaxInt64 without one
+	cycles
 }
 
 // Wait bounds the wait at the service, after which the acquire fails with [ErrBusy]. 0 tries once.
@@ -125,6 +125,8 @@ func (t *terms) endsByContext() bool {
 
 func (t *terms) timeLeft() time.Duration {
 	switch {
+	case !t.nameAgainAt.IsZero():
+		return time.Until(t.nameAgainAt)
 	case t.endsByContext():
 		return time.Until(t.deadline)
 	case t.bounded:
@@ -190,7 +192,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		return nil, err
 	}
 	t.deadline, _ = ctx.Deadline()
-	t.withoutWaiter = false
+	t.cycles = cycles{}
 	if t.bounded {
 		t.wait = min(t.wait, math.MaxInt64/2)
 		t.waitEnd = time.Now().Add(t.wait)
@@ -208,10 +210,10 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 			leases, err = (&acquisition{terms: t, client: c, session: s}).run(ctx)
 		}
 		if again && errors.Is(err, ErrUnavailable) { // An earlier session may have had the lock.
-			return nil, c.link.interrupted(ctx, true)
+			err = c.link.interrupted(ctx, true)
 		}
 		if leases != nil || err != nil {
-			return leases, err
+			return leases, t.explained(err)
 		}
 		again = again || t.withoutWaiter == wasUnnamed // A request that loses its waiter was refused.
 	}

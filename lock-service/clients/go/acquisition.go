@@ -25,6 +25,7 @@ type acquisition struct {
 
 	// Guarded by session.mu.
 	dropped []grant // holds of its locks that must not become leases
+	inCycle bool    // another request has closed a cycle through this one
 }
 
 // run returns nil and no error if the acquire must be repeated, for instance because its grant
@@ -63,6 +64,7 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.pending, a.number)
+	a.noteCycleLocked()
 	if granted == nil || s.remainingLocked() == 0 {
 		return nil, err
 	}
@@ -137,14 +139,13 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return reply, nil
 	case tooOld:
 		return nil, nil
-	case reply.Error == "deadlock" && a.named != nil && a.mayEnd(reply):
-		a.session.link.log.warn("waiting despite a possible deadlock", "lock", a.quoted(), "cycle", reply.Cycle)
-		a.withoutWaiter = true
-		return nil, nil
 	case reply.Error == "deadlock":
-		return nil, a.deadlock(reply.Message)
+		return nil, a.closeCycle(reply)
 	case reply.Error != "":
 		return nil, failure(reply, false)
+	case !a.nameAgainAt.IsZero():
+		a.cycles = cycles{}
+		return nil, nil
 	case a.endsByContext() && (reply.Reason == "timeout" || a.timeLeft() < a.patience/100):
 		// The service was ahead of the context, whose error the caller expects. An answer has no
 		// reason, so only the time tells its timeout from a cancellation.

@@ -45,6 +45,8 @@ type Config struct {
 	Logger *slog.Logger
 	// OnSessionLost is called in a new goroutine when the session, and so every lease, is lost.
 	OnSessionLost func()
+	// DetectDeadlocks says when nested calls fail with [ErrDeadlock].
+	DetectDeadlocks Detection
 }
 
 // A Client is a client of one cluster. One for a process is enough: it is safe for concurrent use.
@@ -80,8 +82,10 @@ func NewWithFiles(config Config, files Files) (*Client, error) {
 	config.Owner = cmp.Or(config.Owner, fmt.Sprintf("go %d@%s", os.Getpid(), host))
 	config.Token = strings.TrimSpace(config.Token)
 	endpoints, err := parseEndpoints(config.Endpoints)
+	detection, detectionErr := config.DetectDeadlocks.resolved()
 	if err := errors.Join(
 		err,
+		detectionErr,
 		checkDuration("TTL", config.TTL, 200*time.Millisecond),
 		checkDuration("Timeout", config.Timeout, time.Millisecond),
 		checkText("Owner", config.Owner, 0, ownerBytesMax),
@@ -90,7 +94,7 @@ func NewWithFiles(config Config, files Files) (*Client, error) {
 	); err != nil {
 		return nil, err
 	}
-	config.Endpoints = endpoints
+	config.Endpoints, config.DetectDeadlocks = endpoints, detection
 	log := &logger{target: config.Logger}
 	loaded, err := files.load(log)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 var (
 	// ErrBusy means that the lock was not granted within the time to wait. Nothing was done.
 	ErrBusy = &RefusedError{"busy", "the lock was not granted in time"}
-	// ErrDeadlock means that a nested [Client.Run] would have closed a cycle of waits. Nothing was done.
+	// ErrDeadlock means that a nested [Client.Run] was part of a cycle of waits; see [Detection].
 	ErrDeadlock = &RefusedError{"deadlock", "waiting would close a cycle; take nested locks in one order"}
 	// ErrUnavailable means that no peer served the call in time. Nothing was done.
 	ErrUnavailable = &RefusedError{"unavailable", "no peer served the request in time"}

@@ -15,9 +15,9 @@ import (
 // [KeepFor], is only logged: the lease was valid to the end of the work, and the release continues
 // in the background.
 //
-// If calls of Run, RunAll and Lead that are nested in one goroutine would wait for
-// themselves or in a cycle with those of other goroutines or processes, the last one fails with [ErrDeadlock].
-// It waits instead if another wait with less than half its time limit will end the cycle.
+// Calls of Run, RunAll and Lead that are nested in one goroutine may wait for themselves, or in a cycle
+// with those of other goroutines or processes. The call whose time limit ends first then fails, with an
+// error that also matches [ErrDeadlock]. If none has a limit, the last one fails at once.
 func (c *Client) Run(ctx context.Context, name string, work func(context.Context, *Lease) error, options ...Option) error {
 	if work == nil {
 		return errNoWork

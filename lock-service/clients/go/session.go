@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 )
@@ -245,6 +246,10 @@ func (s *session) event(c *conn, event *message) {
 		s.dropLocked(grant{event.Lock, event.Token}, lossReason(event.Reason))
 	case event.Event == "holdsReset":
 		s.attachLocked(c)
+	case event.Event == "cycle":
+		for _, a := range s.pending {
+			a.inCycle = a.inCycle || a.named != nil && slices.Contains(a.locks, event.Lock)
+		}
 	case event.Event == "granted" || event.Event == "grantedAll" || event.Event == "waitEnded":
 		if a := s.pending[event.RequestID]; a == nil {
 			return // The withdrawal finds the grant of a caller that has gone.

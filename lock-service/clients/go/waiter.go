@@ -2,7 +2,6 @@ package holdfast
 
 import (
 	"context"
-	"fmt"
 	"runtime"
 	"slices"
 	"strconv"
@@ -21,16 +20,6 @@ type waiter struct {
 
 	mu        sync.Mutex
 	leftovers []<-chan struct{} // of releases and withdrawals, which break the promise until they end
-}
-
-// mayEnd reports whether to wait despite a deadlock refusal: if the cycle may be false, or if a wait
-// with less than half the time limit of this one will end it.
-func (a *acquisition) mayEnd(refusal *message) bool {
-	if refusal.CycleWaitMillis == 0 { // Below feature level 7, ordered locks beside a multi-lock look like a cycle.
-		return len(refusal.Cycle) > 1
-	}
-	other := time.Duration(refusal.CycleWaitMillis) * time.Millisecond
-	return other > 0 && 2*other < a.patience
 }
 
 // enterBlock gives the terms the waiter of this goroutine, until the caller calls leave.
@@ -89,17 +78,4 @@ func (w *waiter) nextLeftover() <-chan struct{} {
 		return nil
 	}
 	return w.leftovers[0]
-}
-
-// deadlock also matches the error of each bound that would have ended the wait, so that a program
-// that backs off after a timeout does so here too.
-func (t *terms) deadlock(cycle string) error {
-	err := &interruptedError{fmt.Sprintf("holdfast: deadlock: cannot wait for %s: %s", t.quoted(), cycle), []error{ErrDeadlock}}
-	if t.bounded {
-		err.causes = append(err.causes, ErrBusy)
-	}
-	if !t.deadline.IsZero() {
-		err.causes = append(err.causes, context.DeadlineExceeded)
-	}
-	return err
 }

@@ -32,6 +32,7 @@ func awaitWaiting(client *Client, name string, count int) error {
 }
 
 func TestABlockThatWaitsForItselfIsADeadlockThatMatchesItsBounds(t *testing.T) {
+	t.Setenv("HOLDFAST_DETECT_DEADLOCKS", "at-once")
 	client, name := realClient(t)
 	timed, cancel := context.WithTimeout(background, testTimeout)
 	defer cancel()
@@ -70,47 +71,6 @@ func TestOneOfTwoBlocksInOppositeOrdersFails(t *testing.T) {
 		errX, errY := await(t, x), await(t, y)
 		is(t, errors.Join(errX, errY), ErrDeadlock)
 		equal(t, errX == nil || errY == nil, true)
-	}
-}
-
-func TestTheRequestThatClosesACycleFailsUnlessAMuchShorterWaitEndsIt(t *testing.T) {
-	const none, short, usual, long = 0, time.Second, 15 * time.Second, time.Minute
-	for _, timeout := range []error{ErrBusy, context.DeadlineExceeded} {
-		for _, limits := range [][2]time.Duration{{none, none}, {usual, usual}, {short, none}, {none, short}, {short, long}, {long, short}} {
-			t.Run(fmt.Sprint(timeout, limits), func(t *testing.T) {
-				client, name := realClient(t)
-				enter := func(lock string, limit time.Duration) error {
-					if limit == none {
-						return nest(background, client, []string{lock}, nothing)
-					} else if timeout == ErrBusy {
-						return nest(background, client, []string{lock}, nothing, Wait(limit))
-					}
-					ctx, cancel := context.WithTimeout(background, limit)
-					defer cancel()
-					return nest(ctx, client, []string{lock}, nothing)
-				}
-				var first <-chan error
-				closing := await(t, inBackground(func() error {
-					return nest(background, client, []string{name}, func(context.Context) error {
-						first = inBackground(func() error {
-							return nest(background, client, []string{name + "b"}, func(context.Context) error { return enter(name, limits[0]) })
-						})
-						awaitWaitingOrEnd(t, client, name, first)
-						return enter(name+"b", limits[1])
-					})
-				}))
-				if limits[0] == short {
-					must(t, closing)
-					err := await(t, first)
-					is(t, err, timeout)
-					equal(t, errors.Is(err, ErrDeadlock), false)
-					return
-				}
-				is(t, closing, ErrDeadlock)
-				equal(t, errors.Is(closing, timeout), limits[1] != none)
-				must(t, await(t, first))
-			})
-		}
 	}
 }
 

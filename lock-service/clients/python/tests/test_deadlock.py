@@ -1,7 +1,6 @@
 """Nested blocks that wait for each other get an error, and no other block does."""
 
 import asyncio
-import math
 import threading
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
@@ -104,38 +103,18 @@ class DeadlockTest(WithService):
                 pass
 
         with self.assertRaises(holdfast.DeadlockError) as raised:
-            statements(self.lock, finish_another_block, self.lock)
+            statements(self.lock, finish_another_block, self.client.lock(self.name, wait=0.2))
         self.assertIsInstance(raised.exception, holdfast.AcquireTimeoutError)
         self.assertEqual(raised.exception.code, "deadlock")
 
-    def close_cycle(self, first_wait, closing_wait):
-        """The errors of the block that waits first, and of the one that closes the cycle."""
-        other, inner = self.connect(), self.name + "/inner"
-        waiting = other.lock(self.name, wait=first_wait)
-        runs = []
-
-        def start_first():
-            runs.append(self.threads.submit(statements, other.lock(inner), lambda: None, waiting))
-            eventually(lambda: runs[0].done() or self.client.read(self.name).waiting)
-
-        closing = self.client.lock(inner, wait=closing_wait)
-        error = self.threads.submit(statements, self.lock, start_first, closing).exception(TIMEOUT)
-        return runs[0].exception(TIMEOUT), error
-
-    def test_the_request_that_closes_a_cycle_fails_and_the_other_gets_its_lock(self):
-        for waits in (math.inf, math.inf), (15, 15), (15, 30), (math.inf, 1), (60, 1):
-            with self.subTest(waits):
-                first, closing = self.close_cycle(*waits)
-                self.assertIsNone(first)
-                self.assertIsInstance(closing, holdfast.DeadlockError)
-                is_timeout = isinstance(closing, holdfast.AcquireTimeoutError)
-                self.assertEqual(is_timeout, waits[1] < math.inf)
-
-    def test_a_much_shorter_wait_ends_the_cycle_and_the_closing_request_gets_its_lock(self):
-        for waits in (1, math.inf), (1, 60):
-            with self.subTest(waits):
-                first, closing = self.close_cycle(*waits)
-                self.assertEqual((first.code, closing), ("busy", None))
+    def test_nesting_is_seen_however_many_constants_a_function_has(self):
+        for count in 0, 254, 255, 256, 70_000:
+            scope = {}
+            constants = "".join(f"    text = 'constant {it}'\n" for it in range(count))
+            nesting = "    async with lock:\n        async with lock:\n            pass\n"
+            exec(f"async def work(lock):\n    'A docstring.'\n{constants}{nesting}", scope)
+            with self.subTest(count), self.assertRaises(holdfast.DeadlockError):
+                asyncio.run(asyncio.wait_for(scope["work"](self.client.lock(self.name)), TIMEOUT))
 
     def test_a_nested_reader_outlasts_a_writer_that_gives_up(self):
         reading = self.client.lock(self.name, shared=True)

@@ -22,8 +22,8 @@ class WithService(unittest.TestCase):
         self.name = f"test/{uuid.uuid4()}/é"
         self.client = self.connect()
 
-    def connect(self):
-        client = holdfast.Client(ENDPOINTS, ttl=TIMEOUT, timeout=TIMEOUT)
+    def connect(self, **options):
+        client = holdfast.Client(ENDPOINTS, ttl=TIMEOUT, timeout=TIMEOUT, **options)
         self.addCleanup(client.close)
         return client
 

@@ -6,7 +6,8 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from ._connection import Message
-from ._errors import AcquireTimeoutError, HoldfastError, deadlock
+from ._cycles import Cycles
+from ._errors import HoldfastError, deadlock
 from ._holds import Hold, Keep, Pending, grants_in
 from ._link import CREDENTIAL_ERRORS, Call, Moment, SessionEndedError, failure
 from ._loop import first
@@ -28,6 +29,7 @@ class Terms:
     value: str | None = None
     keep: Keep = field(default_factory=Keep)
     waiter: str | None = None
+    release_on_return: bool | None = None
 
     @property
     def locks(self) -> list[str]:
@@ -49,9 +51,15 @@ class Terms:
 class WaitUnnamedError(Exception):
     """The request holds nothing, and must be repeated without its waiter."""
 
+    def __init__(self, seconds: float) -> None:
+        self.until = time.monotonic() + seconds
+        """When to name the waiter again."""
+
 
 class Acquisition:
-    def __init__(self, session: Session, terms: Terms, wait_end: float | None) -> None:
+    def __init__(
+        self, session: Session, terms: Terms, wait_end: float | None, cycles: Cycles
+    ) -> None:
         """`wait_end` is a reading of the monotonic clock, or None to try once."""
         self._session = session
         self._terms = terms
@@ -60,6 +68,8 @@ class Acquisition:
         self._number = session.open_number()
         loop = session.link.loop
         self._pending = Pending(self._locks, loop.create_future(), loop.create_future())
+        self._pending.in_cycle = cycles.closed_by_another if terms.waiter else None
+        self._cycles = cycles
         self._sent = Moment.now()
         self._call = Call(self._request)
         self._queued = False
@@ -126,22 +136,13 @@ class Acquisition:
             return reply
         if reply.get("error") == "request-too-old":
             return None  # The id of a request that waits or holds is never forgotten.
-        if reply.get("error") == "deadlock":
-            if self._terms.waiter and self._may_end(reply):
-                cycle = reply.get("cycle")
-                log.warning("waiting for %s despite a possible deadlock: %s", self._locks, cycle)
-                raise WaitUnnamedError
+        if reply.get("error") == "deadlock" and self._terms.waiter:
+            raise WaitUnnamedError(self._cycles.refused(reply))
+        if reply.get("error") == "deadlock":  # The peers take the owner for the waiter.
             raise deadlock(reply["message"], self._terms.wait)
         if "error" in reply:
             raise failure(reply, False)
-        raise AcquireTimeoutError("busy", f"{self._terms.names} was not granted in time")
-
-    def _may_end(self, refusal: Message) -> bool:
-        """Whether the cycle may be false, or a wait of less than half this one will end it."""
-        other: int | None = refusal.get("cycleWaitMillis")
-        if other is None:  # Below feature level 7, ordered locks beside a multi-lock look like one.
-            return len(refusal.get("cycle", [])) > 1
-        return 0 < 2 * other / 1000 < self._terms.wait
+        raise self._cycles.timeout()
 
     async def _wait(self, deadline: float) -> Message:
         """The last answer or event. It is `queued` if the time to wait ended first."""

@@ -6,12 +6,14 @@ import ssl
 import sys
 import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
+from dataclasses import replace
 from typing import Any, TypeVar
 
-from . import _arguments, _reads
+from . import _arguments, _reads, _switches
 from ._acquire import Terms
 from ._connection import Message
 from ._credentials import Credentials, Path, with_environment
+from ._cycles import Detection
 from ._engine import Engine
 from ._errors import ClientClosedError
 from ._holds import Keep
@@ -45,8 +47,12 @@ class Client:
         token: a bearer token.
         token_file: a file with the bearer token.
         on_session_lost: called when the session, and so every lease, is lost.
+        detect_deadlocks: True, the default, raises DeadlockError when a wait in a cycle times out,
+            or at once if none can. "at-once" always raises at once, and False never.
+        release_on_return: the default for `lock` and the like.
 
-    The files are read now, and again for each connection, so they may be renewed in place.
+    The files are read now, and again for each connection, so they may be renewed in place. The last
+    two options default to `HOLDFAST_DETECT_DEADLOCKS` and `HOLDFAST_RELEASE_ON_RETURN`.
     """
 
     _current: Engine | None = None
@@ -66,7 +72,10 @@ class Client:
         token: str | None = None,
         token_file: Path | None = None,
         on_session_lost: Callable[[], object] | None = None,
+        detect_deadlocks: Detection | None = None,
+        release_on_return: bool | None = None,
     ) -> None:
+        self._release_on_return = _switches.switch("release_on_return", release_on_return)
         if on_session_lost is not None:
             _arguments.callback("on_session_lost", on_session_lost)
         self._settings = Settings(
@@ -76,6 +85,7 @@ class Client:
             owner=_owner(owner),
             credentials=Credentials(token, token_file, tls, tls_ca, tls_certificate, tls_key),
             on_session_lost=None if on_session_lost is None else Callback(on_session_lost),
+            detect_deadlocks=_switches.detection(detect_deadlocks),
         )
 
     @classmethod
@@ -97,6 +107,7 @@ class Client:
         max_hold: float | None = None,
         keep_for: float | None = None,
         keep_after_failure: bool = False,
+        release_on_return: bool | None = None,
     ) -> Lock:
         """An exclusive lock, or one that `shared` holders have together.
 
@@ -109,10 +120,14 @@ class Client:
         After work that has succeeded, the lock stays taken for `keep_for` seconds, even if the
         process exits; with `keep_after_failure`, also after work that has raised. With `wait=0`,
         a job that every host starts then runs once per period.
+
+        If a decorated function returns a running future, task or thread, the lock is held until
+        that has ended, unless `release_on_return` is True. Without a choice, the client warns once.
         """
         fields = {"mode": "shared" if shared else "exclusive"}
         keep = _keep(keep_for, keep_after_failure)
-        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep), Names([name]))
+        terms = _terms(fields, wait, owner, max_hold, keep)
+        return Lock(self._engine, self._lasting(terms, release_on_return), Names([name]))
 
     def locks(
         self,
@@ -122,6 +137,7 @@ class Client:
         max_hold: float | None = None,
         keep_for: float | None = None,
         keep_after_failure: bool = False,
+        release_on_return: bool | None = None,
     ) -> LockGroup:
         """Several exclusive locks, all or nothing. A repeated name counts once.
 
@@ -129,7 +145,9 @@ class Client:
         among `names` may return one name or several. Otherwise as `lock`.
         """
         terms = _terms({}, wait, owner, max_hold, _keep(keep_for, keep_after_failure))
-        return LockGroup(self._engine, terms, Names(names, is_group=True))
+        return LockGroup(
+            self._engine, self._lasting(terms, release_on_return), Names(names, is_group=True)
+        )
 
     def semaphore(
         self,
@@ -142,6 +160,7 @@ class Client:
         max_hold: float | None = None,
         keep_for: float | None = None,
         keep_after_failure: bool = False,
+        release_on_return: bool | None = None,
     ) -> Lock:
         """`permits` of a semaphore's `limit`, which its first acquire sets. Otherwise as `lock`."""
         _arguments.count(
@@ -149,19 +168,40 @@ class Client:
         )
         fields = {"mode": "semaphore", "limit": limit, "permits": permits}
         keep = _keep(keep_for, keep_after_failure)
-        return Lock(self._engine, _terms(fields, wait, owner, max_hold, keep), Names([name]))
+        terms = _terms(fields, wait, owner, max_hold, keep)
+        return Lock(self._engine, self._lasting(terms, release_on_return), Names([name]))
 
     def campaign(
-        self, name: str, value: str, *, wait: float | None = None, max_hold: float | None = None
+        self,
+        name: str,
+        value: str,
+        *,
+        wait: float | None = None,
+        max_hold: float | None = None,
+        release_on_return: bool | None = None,
     ) -> Lock:
         """The leadership of an election: an exclusive lock whose holder publishes `value`."""
         _arguments.text("value", value, _arguments.VALUE_BYTES_MAX, 0)
         terms = _terms({}, wait, None, max_hold, Keep(), value)
-        return Lock(self._engine, terms, Names([_arguments.name(name)]))
+        return Lock(
+            self._engine, self._lasting(terms, release_on_return), Names([_arguments.name(name)])
+        )
 
-    def leader_loop(self, name: str, value: str) -> LeaderLoop:
-        """A loop that runs work whenever this client wins the election."""
-        return LeaderLoop(self.campaign(name, value))
+    def leader_loop(
+        self,
+        name: str,
+        value: str,
+        *,
+        raise_after_loss: bool | None = None,
+        release_on_return: bool | None = None,
+    ) -> LeaderLoop:
+        """A loop that runs work whenever this client wins the election.
+
+        With `raise_after_loss`, which defaults to `HOLDFAST_RAISE_AFTER_LOSS`, the loop ends with
+        an exception that the work raises after a loss. Otherwise it logs that and campaigns again.
+        """
+        campaign = self.campaign(name, value, release_on_return=release_on_return)
+        return LeaderLoop(campaign, bool(_switches.switch("raise_after_loss", raise_after_loss)))
 
     def leader(self, name: str) -> Leader | None:
         """The leader of an election, by a linearizable read."""
@@ -257,6 +297,12 @@ class Client:
                 refuse_eventlet()
                 self._current = Engine(self._settings)
             return self._current
+
+    def _lasting(self, terms: Terms, release_on_return: bool | None) -> Terms:
+        if release_on_return is None:
+            return replace(terms, release_on_return=self._release_on_return)
+        stated = _switches.switch("release_on_return", release_on_return)
+        return replace(terms, release_on_return=stated)
 
     def _reading(self, read: Callable[[Link, str], Coroutine[Any, Any, T]], name: str) -> Job[T]:
         _arguments.name(name)

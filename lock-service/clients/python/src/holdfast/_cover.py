@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import ClassVar
+from weakref import WeakSet
 
 from ._acquire import Terms
 from ._errors import LeaseLostError, deadlock
@@ -51,6 +52,11 @@ class Cover:
                 self._alone.set(None)
             return self._alone
 
+    def is_held_at(self, endpoints: list[str]) -> bool:
+        """Whether the lease is valid, and of a client that shares one of these endpoints."""
+        own = self.lease._session.link.settings.endpoints
+        return self.lease.is_valid() and not set(own).isdisjoint(endpoints)
+
     def wait_released(self) -> None:
         """So that the next acquire does not find the lock busy with this hold."""
         for hold in self.lease._holds:
@@ -73,18 +79,28 @@ class Cover:
 
 
 class Part:
-    """A running function, or the work that it has returned. One `end` method is called once."""
+    """A running function, or the work that it has returned. Only its first end counts."""
 
     _on_loops: ClassVar[dict["Part", asyncio.AbstractEventLoop]] = {}
+    _returned: ClassVar[dict["Part", "WeakSet[object]"]] = {}
 
     def __init__(self, cover: Cover) -> None:
         self.cover = cover
         self.is_function = False
         """Whether it is the application's own function, as opposed to a wrapper."""
         self.needs_outcome = bool(cover.terms.keep.seconds)
+        self._has_ended = False
 
     def ends_on(self, loop: asyncio.AbstractEventLoop) -> None:
         self._on_loops[self] = loop
+
+    def lasts_for(self, workers: "WeakSet[object]") -> None:
+        self._returned[self] = workers
+
+    @classmethod
+    def of_workers(cls, workers: list[object]) -> list["Part"]:
+        parts = cls._returned.copy().items()
+        return [part for part, own in parts if any(it in own for it in workers)]
 
     def end(self, failed: bool) -> None:
         """Does not wait for the release."""
@@ -108,7 +124,12 @@ class Part:
             self.cover.lease._refuse_if_lost()
 
     def _is_last(self, failed: bool) -> bool:
+        with Process.guard:
+            had_ended, self._has_ended = self._has_ended, True
+        if had_ended:
+            return False
         self._on_loops.pop(self, None)
+        self._returned.pop(self, None)
         if self.is_function and failed:
             self.cover.function_failed = True
         if self.is_function:  # The client may be closed before the last part has noticed its end.

@@ -2,6 +2,7 @@
 
 import asyncio
 import copy
+import math
 import socket
 import time
 import uuid
@@ -12,7 +13,14 @@ from typing import Any
 
 from ._acquire import Acquisition, Terms, WaitUnnamedError
 from ._connection import Connection, Message
-from ._errors import HoldfastError, LeaseLostError, OutcomeUnknownError, UnavailableError
+from ._cycles import Cycles
+from ._errors import (
+    AcquireTimeoutError,
+    HoldfastError,
+    LeaseLostError,
+    OutcomeUnknownError,
+    UnavailableError,
+)
 from ._holds import Hold
 from ._link import Call, Link, Scope, SessionEndedError, Settings, failure
 from ._loop import Loop, first
@@ -35,16 +43,22 @@ class Engine:
         start, timeout, wait = time.monotonic(), self._settings.timeout, terms.wait
         # The service gets time to answer after the wait; a try gives it time to elect a leader.
         deadline = start + max(wait + timeout / 10, timeout / 3)
+        cycles = Cycles(self._settings.detect_deadlocks, terms.names, wait)
         holds = None
         granted_before = False
+        asked, unnamed_until = terms, math.inf
         while holds is None:
             try:
                 session = await self._live_session(deadline)
-                holds = await Acquisition(session, terms, start + wait if wait else None).run(
-                    deadline
-                )
-            except WaitUnnamedError:
-                terms = replace(terms, waiter=None)
+                wait_end = min(start + wait, unnamed_until) if wait else None
+                holds = await Acquisition(session, asked, wait_end, cycles).run(deadline)
+            except WaitUnnamedError as unnamed:
+                asked, unnamed_until = replace(terms, waiter=None), unnamed.until
+                continue
+            except AcquireTimeoutError:
+                if unnamed_until == math.inf:
+                    raise
+                asked, unnamed_until = terms, math.inf
                 continue
             except UnavailableError:
                 if granted_before:

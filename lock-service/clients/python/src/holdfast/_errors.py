@@ -1,5 +1,6 @@
 """The exceptions of the client."""
 
+import asyncio
 import math
 from typing import Literal
 
@@ -34,10 +35,11 @@ class AcquireTimeoutError(RefusedError):
     """The lock was not granted within the time to wait. `code` is `busy`."""
 
 
-class DeadlockError(RefusedError):
-    """A nested block would wait for itself, or for a holder that waits for it.
+class DeadlockError(RefusedError, asyncio.TimeoutError):
+    """A nested block waits for itself, or for a holder that waits for it.
 
-    `code` is `deadlock`. If the wait is bounded, the error is also an AcquireTimeoutError.
+    `code` is `deadlock`. If the wait is bounded, the error is also an AcquireTimeoutError. It is an
+    `asyncio.TimeoutError` because the client cannot see the limit of `asyncio.wait_for`.
     """
 
 

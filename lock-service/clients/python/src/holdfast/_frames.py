@@ -1,7 +1,8 @@
-"""All that the client reads from the interpreter's stack."""
+"""All that the client reads from the interpreter's stack and bytecode."""
 
 import dis
 import inspect
+import sys
 from bisect import bisect_right
 from contextlib import AsyncExitStack, ExitStack
 from functools import lru_cache
@@ -15,6 +16,7 @@ _ENTER_ASYNC_CONTEXT = AsyncExitStack.enter_async_context.__code__
 _WITH = {"SETUP_WITH", "BEFORE_WITH", "BEFORE_ASYNC_WITH", "LOAD_SPECIAL"}
 _STILL_ENTERING = {"SWAP", "CALL", "GET_AWAITABLE", "PUSH_NULL", "SEND", "YIELD_FROM"}
 _STILL_ENTERING |= {"LOAD_CONST", "LOAD_COMMON_CONSTANT"}
+_PREFIXES = {"EXTENDED_ARG", "PRECALL"}
 
 
 class Frame(NamedTuple):
@@ -35,8 +37,7 @@ class Frame(NamedTuple):
 
     def is_left_to(self, wrapper: object) -> bool:
         """A method that is still running may be inside a `with`, which it ends itself."""
-        instruction = dis.opname[self.frame.f_code.co_code[self.frame.f_lasti]]
-        is_over = instruction.startswith("RETURN")
+        is_over = _instruction_at(self.frame.f_code, self.frame.f_lasti).name.startswith("RETURN")
         return is_over and self.exit_stack is None and self.wrapper() is wrapper
 
     def has_site_of(self, other: "Frame") -> bool:
@@ -49,9 +50,8 @@ class Frame(NamedTuple):
         """Whether a `with` statement is calling `__enter__` or `__aenter__`."""
         return self._instruction().is_entering
 
-    def _instruction(self) -> "_Instruction":
-        instructions = _instructions(self.frame.f_code)
-        return instructions[bisect_right(instructions, (self.offset, True)) - 1]
+    def _instruction(self) -> "Instruction":
+        return _instruction_at(self.frame.f_code, self.offset)
 
     def is_enter_method(self) -> bool:
         return self.frame.f_code.co_name in ("__enter__", "__aenter__")
@@ -72,25 +72,45 @@ def stack_from(frame: FrameType | None) -> list[Frame]:
     return calls
 
 
+def executor_future(frame: FrameType | None) -> object:
+    """The future of the `ThreadPoolExecutor` call that this frame belongs to, or None."""
+    item = getattr(sys.modules.get("concurrent.futures.thread"), "_WorkItem", None)
+    if item is None:
+        return None
+    while frame and frame.f_code is not item.run.__code__:
+        frame = frame.f_back
+    return getattr(frame.f_locals.get("self"), "future", None) if frame else None
+
+
 def _identity_of_stack(stack: object) -> object:
     """Its list of callbacks, which `pop_all` moves to the new stack."""
     is_stack = isinstance(stack, ExitStack | AsyncExitStack)
     return getattr(stack, "_exit_callbacks", None) if is_stack else None
 
 
-class _Instruction(NamedTuple):
+class Instruction(NamedTuple):
     offset: int
+    """That of its first prefix."""
+    name: str
+    argument: object
     is_entering: bool
 
 
 @lru_cache(maxsize=1024)
-def _instructions(code: CodeType) -> list[_Instruction]:
-    """A running call's offset may be that of its inline cache, and in 3.11 of either half."""
-    instructions = []
-    entering, previous = False, ""
+def instructions(code: CodeType) -> list[Instruction]:
+    """The instructions without their prefixes."""
+    found: list[Instruction] = []
+    entering, offsets = False, []
     for it in dis.get_instructions(code):
-        entering = it.opname in _WITH or (entering and it.opname in _STILL_ENTERING)
-        if previous != "PRECALL":
-            instructions.append(_Instruction(it.offset, entering))
-        previous = it.opname
-    return instructions
+        offsets.append(it.offset)
+        if it.opname not in _PREFIXES:
+            entering = it.opname in _WITH or (entering and it.opname in _STILL_ENTERING)
+            found.append(Instruction(offsets[0], it.opname, it.argval, entering))
+            offsets = []
+    return found
+
+
+def _instruction_at(code: CodeType, offset: int) -> Instruction:
+    """A running call's offset may be that of a prefix, or of an inline cache."""
+    found = instructions(code)
+    return found[bisect_right(found, offset, key=lambda it: it.offset) - 1]

@@ -18,7 +18,7 @@ from threading import Thread
 from types import FrameType
 from typing import Any, NamedTuple, Protocol, cast
 
-from . import _results
+from . import _results, _returned
 from ._cover import Cover, Part
 from ._frames import stack_from
 from ._lease import Holding, is_failure
@@ -47,10 +47,18 @@ def current_lease(lock: object) -> Holding | None:
 class Guard:
     """What all calls of one guarded function share."""
 
-    def __init__(self, lock: object, function: Function, awaits_result: bool = False) -> None:
+    def __init__(
+        self,
+        lock: object,
+        function: Function,
+        release_on_return: bool | None,
+        awaits_result: bool = False,
+    ) -> None:
         self.lock = lock
+        self.release_on_return = release_on_return
         self.awaits_result = awaits_result
         self._has_warned = False
+        self._has_guessed = False
         if hidden := hidden_wrapper(function):
             log.warning(
                 "cannot see through the wrapper %r: the lock does not cover work that outlasts its"
@@ -78,6 +86,16 @@ class Guard:
         if not self._has_warned:
             self._has_warned = True
             log.warning("%r returned %r, which runs without the lock", function, work)
+
+    def warn_of_guess(self, function: Function, work: object) -> None:
+        if self.release_on_return is None and not self._has_guessed:
+            self._has_guessed = True
+            log.warning(
+                "%r returned %r, so its lock stays held until that work has ended; confirm this"
+                " with release_on_return=False, or choose True to release when it returns",
+                function,
+                work,
+            )
 
 
 class _Call(NamedTuple):
@@ -198,6 +216,8 @@ class _Layer:
             self._call.guard.warn_of_lazy(self._function, result)
         elif asyncio.isfuture(result) or _results.is_lazy(result):
             self._part.cover.is_deferred = True
+        if is_function and self._call.guard.release_on_return:
+            return result
         copy = result
         for work in _results.started_work(result):
             on_loop = isinstance(work, asyncio.Future)
@@ -211,6 +231,10 @@ class _Layer:
             part.is_function = is_function
             if on_loop:
                 part.ends_on(work.get_loop())
+            is_awaited = self._call.guard.awaits_result and not was_awaited
+            if is_function and not is_awaited and _results.is_running(work):
+                self._call.guard.warn_of_guess(self._function, work)
+                _returned.prolongs(work, part)
             if work is result and type(work) is Future and not work.done():
                 return _results.Relay(work, part)
             _results.when_ended(work, part)

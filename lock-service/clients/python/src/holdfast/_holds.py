@@ -115,6 +115,8 @@ class Pending:
     outcome: "asyncio.Future[Message]"
     doubted: "asyncio.Future[None]"
     """Done if its event may have been lost, so that it must be sent again."""
+    in_cycle: Callable[[], object] | None = None
+    """Called if it may be part of a cycle that another request closes."""
     not_granted: Moment = field(default_factory=Moment.now)
     """The latest moment at which it was certainly not granted."""
     lost: set[Grant] = field(default_factory=set)

@@ -22,8 +22,9 @@ FINAL_REFUSALS = ("invalid-request", "forbidden", "kind-mismatch")
 class LeaderLoop:
     """Campaigns, runs work while it leads, and campaigns again after a loss."""
 
-    def __init__(self, campaign: Lock) -> None:
+    def __init__(self, campaign: Lock, raise_after_loss: bool = False) -> None:
         self._campaign = campaign
+        self._raise_after_loss = raise_after_loss
         self._source = _NoSecondAcquire(campaign._terms.names)
         self._stop: Outcome[None] = Outcome()
 
@@ -32,10 +33,11 @@ class LeaderLoop:
 
         The leadership lasts until the work's code has ended, as with the decorator of a `Lock`.
         The loop ends after `stop`, when the client is closed, and when `work` raises an exception
-        or returns while it still leads. An exception after a loss is only logged.
+        or returns while it still leads. An exception after a loss is only logged, unless the loop
+        has `raise_after_loss`.
         """
         _arguments.callback("work", work)
-        guard = Guard(self, work)
+        guard = Guard(self, work, self._campaign._terms.release_on_return)
         while self._goes_on():
             try:
                 lease = self._campaign._granted(self._campaign._acquiring().run(self._stop))
@@ -49,7 +51,7 @@ class LeaderLoop:
     async def run_async(self, work: Callable[[Lease], Awaitable[object]]) -> None:
         """As `run`, but `work` is cancelled when its lease ends. Cancel the call to stop."""
         _arguments.callback("work", work)
-        guard = Guard(self, work, awaits_result=True)
+        guard = Guard(self, work, self._campaign._terms.release_on_return, awaits_result=True)
         while self._goes_on():
             try:
                 holds = await self._campaign._acquiring().run_async(self._stop)
@@ -95,7 +97,7 @@ class LeaderLoop:
             elif not lease._loop.is_usable():
                 if not isinstance(error, ClientClosedError):
                     raise
-            elif term.cover.lost:
+            elif term.cover.lost and not self._raise_after_loss:
                 log.warning("the deposed leader of %r has failed", lease.lock, exc_info=True)
             else:
                 raise
@@ -116,7 +118,8 @@ class _Term:
                 result = guard.call(self._source, cover, work, lease)
                 refuse_unstarted(work, result)
                 wait(cover.others_ended())
-                if isinstance(result, Future) and not result.cancelled():
+                is_awaited = isinstance(result, Future) and not guard.release_on_return
+                if is_awaited and not result.cancelled():
                     result.result()
         except BaseException:
             lease._resign()  # Tells the work that a wrapper has left running.

@@ -11,6 +11,7 @@ from typing import NamedTuple, Protocol
 
 from ._connection import Connection, Message
 from ._credentials import Credentials
+from ._cycles import Detection
 from ._dial import Resolver, Target, dial
 from ._errors import HoldfastError, OutcomeUnknownError, RefusedError, UnavailableError
 from ._loop import Loop, first
@@ -31,6 +32,7 @@ class Settings:
     owner: str | None
     credentials: Credentials
     on_session_lost: Callback | None
+    detect_deadlocks: Detection
 
 
 class Moment(NamedTuple):

@@ -7,7 +7,7 @@ from contextlib import AsyncExitStack, ExitStack, contextmanager
 from dataclasses import replace
 from typing import Any, Generic, TypeVar, cast
 
-from . import _arguments
+from . import _arguments, _returned
 from ._acquire import Terms
 from ._blocks import Blocks, Place
 from ._cover import Cover, Part
@@ -96,15 +96,15 @@ class Acquirable(Generic[H]):
     def __call__(self, function: F) -> F:
         """Decorates a plain or `async` function: each call holds the lock until its code has ended.
 
-        That includes a future or thread that it returns, and holds in whichever thread or task the
-        decorators below this one run it, even after they have given up waiting.
+        That holds in whichever thread or task the decorators below this one run it, even after they
+        have given up waiting. It includes a returned future or thread, unless `release_on_return`.
         """
         _arguments.callback("function", function)
         kind = kind_of(function)
         if kind in (Kind.GENERATOR, Kind.ASYNC_GENERATOR):
             raise TypeError(f"cannot decorate the generator {function!r}; use `with` inside it")
         self._names.warn_of_templates(function)
-        guard = Guard(self, function)
+        guard = Guard(self, function, self._unnamed.release_on_return)
 
         def plain(*arguments: object, **options: object) -> object:
             lock = self._of_call(arguments, options)
@@ -136,17 +136,28 @@ class Acquirable(Generic[H]):
         return Cover(await self._acquire_async(claim), self._terms)
 
     def _acquire(self, claim: Claim) -> H:
-        with _claiming(claim):
+        with self._requesting(claim):
             Part.refuse_to_block_loop(self._terms)
             holds = self._acquiring(claim.waiter).run()
         claim.holds = [hold.gone for hold in holds]
         return self._granted(holds)
 
     async def _acquire_async(self, claim: Claim) -> H:
-        with _claiming(claim):
+        with self._requesting(claim):
             holds = await self._acquiring(claim.waiter).run_async()
         claim.holds = [hold.gone for hold in holds]
         return self._granted(holds)
+
+    @contextmanager
+    def _requesting(self, claim: Claim) -> Iterator[None]:
+        try:
+            with _returned.requesting(self._terms, self._engine().link.settings.endpoints):
+                yield
+        except BaseException as error:
+            claim.leave()
+            if isinstance(error, RefusedError):  # Any other request may still wait, or be granted.
+                claim.holds = []
+            raise
 
     def _acquiring(self, waiter: str | None = None) -> Job[list[Hold]]:
         terms, engine = self._terms, self._engine()
@@ -175,17 +186,6 @@ class LockGroup(Acquirable[LeaseGroup]):
     """As `Lock`, for several exclusive locks that are granted together or not at all."""
 
     _holding = LeaseGroup
-
-
-@contextmanager
-def _claiming(claim: Claim) -> Iterator[None]:
-    try:
-        yield
-    except BaseException as error:
-        claim.leave()
-        if isinstance(error, RefusedError):  # Any other request may still wait, or be granted.
-            claim.holds = []
-        raise
 
 
 def _report_loss(leases: list[H], kind: type[BaseException] | None) -> None:

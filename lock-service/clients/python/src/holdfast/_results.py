@@ -57,6 +57,11 @@ def _has_started(work: Any) -> bool:
     return isinstance(work, Future) or bool(work)
 
 
+def is_running(work: object) -> bool:
+    """For started work. A future may be complete already."""
+    return not (isinstance(work, Future | asyncio.Future) and work.done())
+
+
 def ends_when_cancelled(work: object) -> bool:
     """Unlike a task, a bare future is done at once, though its executor's thread goes on."""
     return type(work) is asyncio.Future

@@ -201,6 +201,10 @@ class Session:
             self._lost(event)
         elif kind == "holdsReset":
             self._attach(connection)
+        elif kind == "cycle":
+            for waiting in self.holds.pending.values():
+                if waiting.in_cycle and event["lock"] in waiting.locks:
+                    waiting.in_cycle()
         elif kind in ("granted", "grantedAll", "waitEnded"):
             pending = self.holds.pending.get(event["requestId"])
             if pending is None:

@@ -6,7 +6,6 @@ all other state with the original, which is not changed. A wrapper that would no
 because it assigns that variable or takes its `id`, is not copied.
 """
 
-import dis
 import enum
 import inspect
 import operator
@@ -15,6 +14,8 @@ from functools import lru_cache, partial
 from itertools import pairwise
 from types import CellType, CodeType, FunctionType, MethodType
 from typing import Any
+
+from ._frames import instructions
 
 Function = Callable[..., Any]
 Around = Callable[..., Any]
@@ -76,12 +77,12 @@ def intercepted(function: Function, around: Around) -> Function | None:
     if not (cells := _cells_of_wrapped(function)):
         return None
     stand_in = _StandIn(function.__dict__["__wrapped__"], around)
-    closure = [
+    copied = [
         CellType(stand_in) if index in cells else cell
         for index, cell in enumerate(function.__closure__ or ())
     ]
     wrapper = FunctionType(
-        function.__code__, function.__globals__, None, function.__defaults__, tuple(closure)
+        function.__code__, function.__globals__, None, function.__defaults__, tuple(copied)
     )
     wrapper.__kwdefaults__ = function.__kwdefaults__
     for name in "__name__", "__qualname__":
@@ -107,9 +108,9 @@ def hidden_wrapper(function: Function) -> Function | None:
         if not _cells_of_wrapped(layer):
             return layer
         wrapped = vars(layer)["__wrapped__"]
-        for helper in _closure(layer):
+        for helper in closure(layer):
             is_helper = type(helper) is FunctionType and helper not in (layer, wrapped)
-            if is_helper and any(it is wrapped for it in _closure(helper)):
+            if is_helper and any(it is wrapped for it in closure(helper)):
                 return layer
     return None
 
@@ -146,11 +147,11 @@ def _cells_of_wrapped(function: Function) -> list[int]:
     if not callable(wrapped) or isinstance(wrapped, type):
         return []
     code = function.__code__
-    indexes = [index for index, it in enumerate(_closure(function)) if it is wrapped]
+    indexes = [index for index, it in enumerate(closure(function)) if it is wrapped]
     return [] if any(_needs_original(code, code.co_freevars[it]) for it in indexes) else indexes
 
 
-def _closure(function: Any) -> Iterator[object]:
+def closure(function: Any) -> Iterator[object]:
     for cell in function.__closure__ or ():
         try:
             content = cell.cell_contents
@@ -161,10 +162,7 @@ def _closure(function: Any) -> Iterator[object]:
 
 @lru_cache(maxsize=1024)
 def _needs_original(code: CodeType, variable: str) -> bool:
-    padding = "EXTENDED_ARG", "PUSH_NULL"
-    steps = [
-        (it.opname, it.argval) for it in dis.get_instructions(code) if it.opname not in padding
-    ]
+    steps = [(it.name, it.argument) for it in instructions(code) if it.name != "PUSH_NULL"]
     nested = (it for it in code.co_consts if isinstance(it, CodeType))
     return (
         ("STORE_DEREF", variable) in steps

@@ -31,7 +31,9 @@ public sealed interface Event extends ServerMessage {
     /** {@link HoldsReset}. */
     HOLDS_RESET("holdsReset"),
     /** {@link Recall}. */
-    RECALL("recall");
+    RECALL("recall"),
+    /** {@link Cycle}. */
+    CYCLE("cycle");
 
     private final String wireName;
 
@@ -300,6 +302,18 @@ public sealed interface Event extends ServerMessage {
     @Override
     public Type type() {
       return Type.RECALL;
+    }
+  }
+
+  /**
+   * A wait of an attached session for this lock is part of a cycle that another request was refused
+   * for. That request may be repeated without its waiter, and so close the cycle. Only a hint: it
+   * may be lost, and the wait goes on.
+   */
+  record Cycle(long session, String lock) implements Event {
+    @Override
+    public Type type() {
+      return Type.CYCLE;
     }
   }
 }

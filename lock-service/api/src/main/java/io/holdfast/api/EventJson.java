@@ -74,6 +74,11 @@ final class EventJson {
         json.writeStringField("lock", recall.lock());
         json.writeNumberField("token", recall.token());
       }
+      case CYCLE -> {
+        Event.Cycle cycle = (Event.Cycle) event;
+        json.writeNumberField("session", cycle.session());
+        json.writeStringField("lock", cycle.lock());
+      }
       case GOING_AWAY -> {
         // Has no fields.
       }
@@ -159,6 +164,7 @@ final class EventJson {
               ReplyJson.session(fields),
               fields.requiredLock("lock"),
               ReplyJson.positive(fields, "token"));
+      case CYCLE -> new Event.Cycle(ReplyJson.session(fields), fields.requiredLock("lock"));
       case GOING_AWAY -> new Event.GoingAway();
     };
   }

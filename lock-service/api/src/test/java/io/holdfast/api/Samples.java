@@ -261,6 +261,7 @@ final class Samples {
           new Event.LeaderChanged(null, "00ff"),
           new Event.HoldsReset(5),
           new Event.Recall(5, "orders/42", 42),
+          new Event.Cycle(5, "orders/42"),
           new Event.Granted(5, RequestId.of(8), "orders/42", 42, 1_001, false, true),
           new Event.LockChanged(
               1, 1_001, Event.Change.GRANTED, "orders/42", 5, "main", 42, null, true),

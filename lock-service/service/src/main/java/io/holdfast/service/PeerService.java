@@ -557,6 +557,9 @@ public final class PeerService implements EventLoop {
           happened(event, id);
         }
       }
+      if (result instanceof CommandResult.Deadlock deadlock) {
+        subscriptions.cycle(deadlock);
+      }
     }
 
     @Override

@@ -197,6 +197,16 @@ final class Subscriptions {
     }
   }
 
+  /** Notifies the other waits of a cycle. The first link is the refused request. */
+  void cycle(CommandResult.Deadlock deadlock) {
+    for (CommandResult.WaitLink link : deadlock.cycle().stream().skip(1).toList()) {
+      ClientChannel channel = attached.get(link.session());
+      if (channel != null) {
+        pusher.accept(channel, new Event.Cycle(link.session(), link.lock().value()));
+      }
+    }
+  }
+
   /**
    * No hold becomes cached while its lock has a queue, so only the first waiter causes a recall.
    */

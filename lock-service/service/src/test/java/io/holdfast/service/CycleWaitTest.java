@@ -4,8 +4,10 @@ import static io.holdfast.service.ServiceCluster.acquire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,6 +37,19 @@ class CycleWaitTest {
     Reply.Failed failed = client.call(Reply.Failed.class, request);
     assertThat(failed.error()).isEqualTo(ErrorCode.DEADLOCK);
     return failed.cycleWaitMillis();
+  }
+
+  @Test
+  void theOtherWaitsOfACycleAreNotified() {
+    start();
+    client.call(Reply.Attached.class, new Request.Attach(session));
+    client.call(Reply.Queued.class, ask("a", "b", 15_000));
+    client.call(Reply.Queued.class, ask("b", "c", -1));
+    reportedTo(ask("c", "a", 5_000));
+
+    client.awaitEvent(Event.Cycle.class);
+    assertThat(client.events(Event.Cycle.class))
+        .containsExactly(new Event.Cycle(session, "b"), new Event.Cycle(session, "c"));
   }
 
   @ParameterizedTest

@@ -31,11 +31,14 @@ public record ConfigSources(
   static final Set<String> NOT_CONFIGURATION =
       Set.of(
           "HOLDFAST_CONFIG",
+          "HOLDFAST_DETECT_DEADLOCKS",
           "HOLDFAST_ENDPOINTS",
           "HOLDFAST_HOME",
           "HOLDFAST_JAVA_OPTS",
           "HOLDFAST_JOB",
           "HOLDFAST_LOCK",
+          "HOLDFAST_RAISE_AFTER_LOSS",
+          "HOLDFAST_RELEASE_ON_RETURN",
           "HOLDFAST_SESSION",
           "HOLDFAST_TLS_CA",
           "HOLDFAST_TLS_CERTIFICATE",

@@ -102,7 +102,7 @@ final class EventStream implements HttpCall.Responder {
       case WATCH_RESET -> append("reset", event);
       case LEADER_CHANGED -> append("leader", event);
       case GOING_AWAY -> call.goAway();
-      case GRANTED, GRANTED_ALL, WAIT_ENDED, REVOKED, SESSION_ENDED, HOLDS_RESET, RECALL -> {
+      case GRANTED, GRANTED_ALL, WAIT_ENDED, REVOKED, SESSION_ENDED, HOLDS_RESET, RECALL, CYCLE -> {
         // Belongs to no watch.
       }
     }

@@ -143,7 +143,7 @@ final class LongPoll implements HttpCall.Responder {
         }
       }
       case GOING_AWAY -> goAway(call);
-      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, REVOKED, HOLDS_RESET, RECALL -> {
+      case LOCK_CHANGED, WATCH_RESET, LEADER_CHANGED, REVOKED, HOLDS_RESET, RECALL, CYCLE -> {
         // A wait does not depend on it.
       }
     }

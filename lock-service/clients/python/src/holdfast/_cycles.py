@@ -1,0 +1,52 @@
+"""Detection may name the failure of an acquire, but neither moves nor hastens it.
+
+The service refuses the request that closes a cycle. If any wait in the cycle has a time limit, the
+request is repeated without its waiter, which the service cannot refuse. The other waits learn of
+the cycle from an event, so whichever times out can report it.
+"""
+
+import math
+from typing import Literal
+
+from ._connection import Message
+from ._errors import AcquireTimeoutError, HoldfastError, deadlock
+from ._threads import log
+
+Detection = bool | Literal["at-once"]
+
+
+class Cycles:
+    """What one acquire knows about the cycles that it has been part of."""
+
+    def __init__(self, detection: Detection, names: str, wait: float) -> None:
+        self._detection = detection
+        self._names = names
+        self._wait = wait
+        self._cause: str | None = None
+
+    def closed_by_another(self) -> None:
+        self._cause = self._cause or "a holder of the lock was waiting for this block"
+
+    def refused(self, refusal: Message) -> float:
+        """Raises DeadlockError, or returns for how many seconds to wait without the waiter."""
+        millis, cycle = refusal.get("cycleWaitMillis"), refusal.get("cycle", [])
+        if millis is None and len(cycle) > 1:
+            # Below feature level 7, ordered locks beside a multi-lock look like a cycle.
+            log.warning("waiting for %s despite a possible deadlock: %s", self._names, cycle)
+            return math.inf
+        other_wait = millis / 1000 if millis and millis > 0 else math.inf
+        never_ends = min(self._wait, other_wait) == math.inf
+        if self._detection == "at-once" or (self._detection and never_ends):
+            raise deadlock(refusal["message"], self._wait)
+        self._cause = refusal["message"]
+        log.warning("waiting for %s despite a deadlock: %s", self._names, cycle)
+        if self._detection and self._wait == math.inf:
+            # The service would miss a later cycle through this wait, and that one may never end.
+            return 2 * other_wait + 1
+        return math.inf
+
+    def timeout(self) -> HoldfastError:
+        message = f"{self._names} was not granted in time"
+        if self._detection and self._cause:
+            return deadlock(f"{message}: {self._cause}", self._wait)
+        return AcquireTimeoutError("busy", message)
