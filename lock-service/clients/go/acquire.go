@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,9 @@ type terms struct {
 	owner, mode            string
 	limit, permits         int
 	shared, bounded, timed bool
+	period                 *JobPeriod // or nil
+	limitsAttempts         bool
+	maxAttempts            int
 	keepsAfterFailure      bool
 	wait, maxHold, keep    time.Duration
 	waitEnd                time.Time
@@ -60,9 +64,8 @@ func MaxHold(limit time.Duration) Option {
 }
 
 // KeepFor keeps the lock taken for this time, at most a day, after the function of [Client.Run],
-// [Client.RunAll] or [Client.Lead] has returned nil, even if the process exits. With Wait(0), a job
-// that several hosts start runs once. After an error or a panic the lock is released immediately, so
-// that a retry can run.
+// [Client.RunAll] or [Client.Lead] has returned nil, even if the process exits. After an error or a
+// panic the lock is released immediately. For a job that must run once per period, use [Client.OncePer].
 //
 // [Client.Acquire] cannot know the outcome and refuses this option; see [Lease.ReleaseAndKeep].
 func KeepFor(keep time.Duration) Option { return func(t *terms) { t.keep = keep } }
@@ -106,7 +109,7 @@ func (t *terms) check() error {
 	if t.keep != 0 && !t.scoped {
 		return invalid("KeepFor needs the outcome of the work; use Run or RunAll, or release with ReleaseAndKeep")
 	}
-	if err := checkKeep(t.keep); err != nil {
+	if err := cmp.Or(checkKeep(t.keep), t.checkPeriod()); err != nil {
 		return err
 	}
 	for _, lock := range t.locks {
@@ -156,6 +159,12 @@ func (t *terms) request() fields {
 	}
 	if t.mode == "semaphore" {
 		request["limit"], request["permits"] = t.limit, t.permits
+	}
+	if t.period != nil {
+		t.period.addTo(request)
+	}
+	if t.limitsAttempts {
+		request["maxAttempts"] = t.maxAttempts
 	}
 	return request
 }

@@ -90,7 +90,8 @@ func (a *acquisition) takeLocked(base context.Context, granted *message) []*Leas
 	slices.SortFunc(grants, func(x, y grant) int { return slices.Index(a.locks, x.Lock) - slices.Index(a.locks, y.Lock) })
 	leases, since := make([]*Lease, len(grants)), time.Now().Add(-spent)
 	for i, g := range grants {
-		leases[i] = newLeaseLocked(base, a.client, &hold{grant: g, session: s, waiter: a.named, maxHold: a.maxHold, since: since})
+		leases[i] = newLeaseLocked(base, a.client, &hold{grant: g, session: s, waiter: a.named, maxHold: a.maxHold, since: since,
+			period: granted.Period, attempt: granted.Attempt})
 	}
 	return leases
 }
@@ -98,6 +99,9 @@ func (a *acquisition) takeLocked(base context.Context, granted *message) []*Leas
 // giveBackLocked releases holds of this request that have not become leases.
 func (a *acquisition) giveBackLocked(grants []grant) {
 	for _, g := range grants {
+		if a.period != nil && a.session.loss == "" { // so that it uses up no attempt
+			a.session.startReleaseLocked(g, parting{outcome: RunGivenBack})
+		}
 		if r := a.session.dropLocked(g, ""); r != nil {
 			a.named.addLeftover(r.done)
 		}
@@ -123,7 +127,7 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return nil, err
 	}
 	tooOld := reply.Error == "request-too-old" // never the id of a request that waits or holds
-	isFinal := a.isGrant(reply) || reply.Event == "waitEnded" || reply.Result == "busy" || tooOld
+	isFinal := a.isGrant(reply) || reply.Event == "waitEnded" || reply.Result == "busy" || reply.skip() != nil || tooOld
 	if a.call.uncertain && !isFinal {
 		granted, err := a.settle(ctx)
 		if err != nil {
@@ -134,6 +138,7 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		}
 	}
 	a.call.uncertain = false
+	skipped := reply.skip()
 	switch {
 	case a.isGrant(reply):
 		return reply, nil
@@ -143,6 +148,8 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return nil, a.closeCycle(reply)
 	case reply.Error != "":
 		return nil, failure(reply, false)
+	case skipped != nil && skipped.Reason != PeriodRunning:
+		return nil, skipped
 	case !a.nameAgainAt.IsZero():
 		a.cycles = cycles{}
 		return nil, nil
@@ -150,6 +157,8 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		// The service was ahead of the context, whose error the caller expects. An answer has no
 		// reason, so only the time tells its timeout from a cancellation.
 		return nil, nil
+	case skipped != nil:
+		return nil, skipped
 	}
 	return nil, fmt.Errorf("%w: %s", ErrBusy, a.quoted())
 }
@@ -161,7 +170,11 @@ func (a *acquisition) await(ctx context.Context) (*message, error) {
 	s := a.session
 	var over <-chan time.Time
 	if a.wait > 0 {
-		timer := time.NewTimer(time.Until(a.waitEnd))
+		left := time.Until(a.waitEnd)
+		if a.period != nil { // The service's own end of a standby's wait says who has the lock.
+			left += s.link.config.Timeout / 20
+		}
+		timer := time.NewTimer(left)
 		defer timer.Stop()
 		over = timer.C
 	}
@@ -187,7 +200,7 @@ func (a *acquisition) await(ctx context.Context) (*message, error) {
 	}
 }
 
-// settle makes sure that no attempt waits or will run. It returns the grant if one has got it.
+// settle makes sure that no attempt waits or will run. It returns a grant or skip that one got.
 func (a *acquisition) settle(ctx context.Context) (*message, error) {
 	s := a.session
 	if !a.queued {
@@ -202,7 +215,10 @@ func (a *acquisition) settle(ctx context.Context) (*message, error) {
 	case err != nil:
 		return nil, err
 	case reply.Outcome == "granted" && len(reply.Grants) > 0:
-		return &message{Grants: reply.Grants, Index: reply.Index, Held: reply.Held, Repeated: true}, nil
+		return &message{Grants: reply.Grants, Index: reply.Index, Held: reply.Held, Repeated: true,
+			Period: reply.Period, Attempt: reply.Attempt}, nil
+	case reply.skip() != nil:
+		return reply, nil
 	}
 	return nil, nil // A refusal is the stored answer to the acquire.
 }

@@ -166,7 +166,7 @@ func parseEndpoints(endpoints []string) ([]string, error) {
 
 // Close ends all leases and pending calls, and then the session at the service. If that is not
 // confirmed within a third of the timeout, it returns the cause; the session then expires.
-// Before that, it waits up to one timeout for releases that keep their lock.
+// Before that, it waits up to one timeout for releases that keep their lock or report an outcome.
 func (c *Client) Close() (err error) {
 	c.closing.Do(func() {
 		defer c.link.log.flush()

@@ -44,6 +44,10 @@ type message struct {
 	Holders                              json.RawMessage // a list or a number, by result
 	Cycle                                []string
 	CycleWaitMillis                      int64
+	Period                               time.Time
+	Attempt                              int
+	Run                                  *JobRun
+	Skipped                              *skip
 	Waiting                              int
 	Value                                string
 	Peer, Cluster                        string

@@ -67,7 +67,7 @@ func (c *Client) campaign(ctx context.Context, t *terms, value string) (*Lease, 
 	if err = lease.Publish(ctx, value); err == nil {
 		return lease, nil
 	}
-	_, _ = lease.beginRelease(0)
+	_, _ = lease.beginRelease(parting{})
 	if errors.Is(err, ErrLeaseLost) {
 		return nil, err
 	}

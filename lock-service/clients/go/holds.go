@@ -17,7 +17,9 @@ import (
 type hold struct {
 	grant
 	session *session
-	waiter  *waiter // or nil
+	waiter  *waiter   // or nil
+	period  time.Time // zero without one
+	attempt int
 	// With a maximum hold time: how long, from when, and the timer that ends it.
 	maxHold time.Duration
 	since   time.Time
@@ -29,11 +31,17 @@ type hold struct {
 	release *release // set when the lease ends, unless its session has ended or it is unconfirmed
 }
 
+// A parting is what a release says beyond the end of its hold.
+type parting struct {
+	keep    time.Duration // for which the lock stays taken
+	outcome RunOutcome    // of a period; empty without one
+}
+
 // A release is repeated until its hold is gone.
 type release struct {
 	task
-	keep time.Duration // for which the lock stays taken
-	loss LossReason    // why the hold ended otherwise, if that is known; guarded by session.mu
+	parting
+	loss LossReason // why the hold ended otherwise, if that is known; guarded by session.mu
 }
 
 // remainingLocked is the time for which the lease is certain. It acts on the time that has passed.
@@ -79,7 +87,7 @@ func (s *session) dropLocked(g grant, reason LossReason) *release {
 	if s.loss != "" {
 		return nil
 	}
-	r := s.startReleaseLocked(g, 0)
+	r := s.startReleaseLocked(g, parting{})
 	delete(s.unconfirmed, g)
 	if reason != "" {
 		r.loss = reason
@@ -102,10 +110,10 @@ func (s *session) dropLocked(g grant, reason LossReason) *release {
 }
 
 // startReleaseLocked returns the release of a hold, which it starts if there is none.
-func (s *session) startReleaseLocked(g grant, keep time.Duration) *release {
+func (s *session) startReleaseLocked(g grant, p parting) *release {
 	r := s.releases[g]
 	if r == nil {
-		r = &release{task: task{done: make(chan struct{})}, keep: keep}
+		r = &release{task: task{done: make(chan struct{})}, parting: p}
 		s.releases[g] = r
 		go s.finishRelease(g, r)
 	}
@@ -113,14 +121,14 @@ func (s *session) startReleaseLocked(g grant, keep time.Duration) *release {
 }
 
 // endAfterKeeps ends the session for Close, and reports whether it was alive. It first waits for the
-// releases that keep their lock, which the service would otherwise free with the session.
+// releases that keep their lock or report an outcome, which the end of the session would overtake.
 func (s *session) endAfterKeeps(timeout time.Duration) bool {
 	end := time.Now().Add(timeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for g, r := s.nextKeepLocked(); r != nil && s.remainingLocked() > 0; g, r = s.nextKeepLocked() {
 		if time.Until(end) <= 0 {
-			s.link.log.warn("closing although keeping a lock is not confirmed; its work may run again", "lock", g.Lock)
+			s.link.log.warn("closing although a keep or an outcome is not confirmed; its work may run again", "lock", g.Lock)
 			break
 		}
 		s.mu.Unlock()
@@ -134,7 +142,7 @@ func (s *session) endAfterKeeps(timeout time.Duration) bool {
 
 func (s *session) nextKeepLocked() (grant, *release) {
 	for g, r := range s.releases {
-		if r.keep > 0 {
+		if r.parting != (parting{}) {
 			return g, r
 		}
 	}
@@ -142,7 +150,7 @@ func (s *session) nextKeepLocked() (grant, *release) {
 }
 
 func (s *session) finishRelease(g grant, r *release) {
-	err := s.repeatRelease(g, r.keep)
+	err := s.repeatRelease(g, r.keep, r.outcome)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r.err = err; err != nil && r.loss != "" {
@@ -154,12 +162,15 @@ func (s *session) finishRelease(g grant, r *release) {
 
 // repeatRelease tries until the hold or the session is gone. The token makes a new request id safe.
 // The time spent on refusals counts towards keep, so a refusal to keep the lock ends in a plain release.
-func (s *session) repeatRelease(g grant, keep time.Duration) error {
+func (s *session) repeatRelease(g grant, keep time.Duration, outcome RunOutcome) error {
 	keepEnd := time.Now().Add(keep)
 	for uncertain, logged := false, false; ; keep = time.Until(keepEnd) {
 		request := fields{"op": "release", "lock": g.Lock, "token": g.Token}
 		if keep > 0 {
 			request["keepMillis"] = millis(keep)
+		}
+		if outcome != "" {
+			request["outcome"] = outcome
 		}
 		reply, unanswered, err := s.doNumbered(context.Background(), request)
 		switch {

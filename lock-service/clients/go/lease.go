@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"time"
@@ -94,6 +95,7 @@ func (l *Lease) AtRisk() <-chan struct{} {
 // It returns a [*LostError] if the lease was lost before, and [ErrOutcomeUnknown] if ctx or the
 // request timeout ends first. Either way, the client repeats the release until the hold is gone. A
 // second call waits for the same release. Release a lost lease too: its hold may still exist.
+// For a period it records a failure; see [Lease.Succeed].
 func (l *Lease) Release(ctx context.Context) error { return l.ReleaseAndKeep(ctx, 0) }
 
 // ReleaseAndKeep is [Lease.Release], but the lock stays taken for the time keep, at most a day, even
@@ -103,36 +105,43 @@ func (l *Lease) ReleaseAndKeep(ctx context.Context, keep time.Duration) error {
 	if err := checkKeep(keep); err != nil {
 		return err
 	}
-	r, lost := l.beginRelease(keep)
+	r, lost := l.beginRelease(parting{keep: keep})
 	if lost != nil {
 		return lost
 	}
-	link := l.hold.session.link
-	ctx, cancel := withTimeout(ctx, link.config.Timeout)
+	ctx, cancel := withTimeout(ctx, l.client.config.Timeout)
 	defer cancel()
+	err := l.awaitRelease(ctx, r)
+	if err == nil && keep > 0 && r.keep == 0 {
+		return invalid("%q cannot be kept, because it has already been released", l.Lock())
+	}
+	return err
+}
+
+func (l *Lease) awaitRelease(ctx context.Context, r *release) error {
 	select {
 	case <-r.done:
 	case <-ctx.Done():
 	}
 	if isClosed(r.done) {
-		if r.err == nil && keep > 0 && r.keep == 0 {
-			return invalid("%q cannot be kept, because it has already been released", l.Lock())
-		}
 		return r.err
 	}
-	if _, lost := l.beginRelease(keep); lost != nil {
+	if _, lost := l.beginRelease(parting{}); lost != nil {
 		return lost
 	}
-	return link.interruption(ctx, ErrOutcomeUnknown, "the release is not confirmed yet and continues in the background")
+	return l.client.link.interruption(ctx, ErrOutcomeUnknown, "the release is not confirmed yet and continues in the background")
 }
 
-// beginRelease returns the release of the lease, or its loss.
-func (l *Lease) beginRelease(keep time.Duration) (*release, error) {
+// beginRelease returns the release of the lease, or its loss. Only the first call's parting counts.
+func (l *Lease) beginRelease(p parting) (*release, error) {
+	if !l.Period().IsZero() {
+		p.outcome = cmp.Or(p.outcome, RunFailed)
+	}
 	h := l.hold
 	h.session.mu.Lock()
 	defer h.session.mu.Unlock()
 	if h.remainingLocked() > 0 {
-		h.session.startReleaseLocked(h.grant, keep)
+		h.session.startReleaseLocked(h.grant, p)
 		h.session.dropLocked(h.grant, "")
 	} else if h.session.unconfirmed[h.grant] {
 		h.waiter.addLeftover(h.session.dropLocked(h.grant, "").done)

@@ -100,7 +100,7 @@ func (l *Leases) ReleaseAndKeep(ctx context.Context, keep time.Duration) error {
 		return err
 	}
 	for _, lease := range l.leases {
-		_, _ = lease.beginRelease(keep)
+		_, _ = lease.beginRelease(parting{keep: keep})
 	}
 	ctx, cancel := withTimeout(ctx, l.leases[0].client.config.Timeout)
 	defer cancel()

@@ -23,6 +23,8 @@ const (
 type received struct {
 	ID, RequestID, Acknowledged, Session, TTLMillis, HoldMillis, KeepMillis, Watch int64
 	WaitMillis                                                                     int64
+	Outcome                                                                        RunOutcome
+	At                                                                             string
 	Op, Nonce, Lock, Waiter                                                        string
 	Token                                                                          int64           `json:"-"`
 	AnyToken                                                                       json.RawMessage `json:"token"` // a fencing token, or the bearer token of hello

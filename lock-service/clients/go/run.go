@@ -28,6 +28,41 @@ func (c *Client) Run(ctx context.Context, name string, work func(context.Context
 	if err != nil {
 		return err
 	}
+	return c.runOne(ctx, t, lease, work)
+}
+
+// RunIfFree is [Client.Run] with Wait(0), and reports whether work was called. A busy lock is no
+// error, so [ErrBusy] can only be that of the work.
+func (c *Client) RunIfFree(ctx context.Context, name string, work func(context.Context, *Lease) error, options ...Option) (ran bool, err error) {
+	if work == nil {
+		return false, errNoWork
+	}
+	t, err := newTry(name, options)
+	if err != nil {
+		return false, err
+	}
+	defer c.enterBlock(t)()
+	lease, err := c.acquireOne(ctx, t)
+	if isRefusedAsBusy(err) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	return true, c.runOne(ctx, t, lease, work)
+}
+
+func newTry(name string, options []Option) (*terms, error) {
+	t := newTerms([]string{name}, options)
+	if t.wait != 0 {
+		return nil, invalid("RunIfFree does not wait; remove Wait, or use Run")
+	}
+	t.bounded = true
+	return t, nil
+}
+
+func isRefusedAsBusy(err error) bool { return errors.Is(err, ErrBusy) && !errors.Is(err, ErrDeadlock) }
+
+func (c *Client) runOne(ctx context.Context, t *terms, lease *Lease, work func(context.Context, *Lease) error) error {
 	return joinLoss(c.runUnder(ctx, t, []*Lease{lease}, func(ctx context.Context) error { return work(ctx, lease) }))
 }
 
@@ -47,15 +82,17 @@ func (c *Client) RunAll(ctx context.Context, names []string, work func(context.C
 
 var errNoWork = invalid("the function must not be nil")
 
-// runUnder calls work under ctx and the leases, and releases them. It returns a loss separately,
-// because the error of work may be the loss of another lease.
+// runUnder calls work under ctx and the leases, and releases them. It returns a loss or an
+// unrecorded success separately, because the error of work may be the loss of another lease.
 func (c *Client) runUnder(ctx context.Context, t *terms, leases []*Lease, work func(context.Context) error) (err, lost error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	held := newLeases(ctx, leases...)
 	succeeded := false // also after a panic or runtime.Goexit
 	defer func() {
-		if succeeded || t.keepsAfterFailure {
+		if succeeded && leases[0].beginSuccess() {
+			lost = leases[0].Succeed(context.Background())
+		} else if succeeded || t.keepsAfterFailure {
 			lost = c.releaseAfterWork(held, t.keep)
 		} else {
 			lost = c.releaseAfterWork(held, 0)

@@ -253,7 +253,7 @@ func (s *session) event(c *conn, event *message) {
 	case event.Event == "granted" || event.Event == "grantedAll" || event.Event == "waitEnded":
 		if a := s.pending[event.RequestID]; a == nil {
 			return // The withdrawal finds the grant of a caller that has gone.
-		} else if event.Reason == "cancelled" { // Its result may be a grant that is no longer stored.
+		} else if event.Reason == "cancelled" && event.Skipped == nil { // Its result may be a grant that is no longer stored.
 			signal(a.recheck)
 		} else if len(a.outcome) == 0 {
 			a.outcome <- event

@@ -20,6 +20,8 @@ from ._errors import (
 from ._leader import LeaderLoop
 from ._lease import Lease, LeaseGroup
 from ._lock import Lock, LockGroup
+from ._period_lock import PeriodLock
+from ._periods import JobPeriod, JobRun, PeriodResult
 from ._reads import Holder, Leader, LockInfo
 
 __all__ = [
@@ -29,6 +31,8 @@ __all__ = [
     "DeadlockError",
     "Holder",
     "HoldfastError",
+    "JobPeriod",
+    "JobRun",
     "Leader",
     "LeaderLoop",
     "Lease",
@@ -39,6 +43,8 @@ __all__ = [
     "LockInfo",
     "LossReason",
     "OutcomeUnknownError",
+    "PeriodLock",
+    "PeriodResult",
     "RefusedError",
     "UnavailableError",
 ]

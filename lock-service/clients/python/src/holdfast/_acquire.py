@@ -7,10 +7,11 @@ from dataclasses import dataclass, field
 
 from ._connection import Message
 from ._cycles import Cycles
-from ._errors import HoldfastError, deadlock
-from ._holds import Hold, Keep, Pending, grants_in
+from ._errors import AcquireTimeoutError, HoldfastError, deadlock
+from ._holds import Grant, Hold, Keep, Pending, grants_in
 from ._link import CREDENTIAL_ERRORS, Call, Moment, SessionEndedError, failure
 from ._loop import first
+from ._periods import instant_in
 from ._session import Session
 from ._threads import log
 
@@ -39,6 +40,14 @@ class Terms:
     def names(self) -> str:
         return ", ".join(map(repr, self.locks))
 
+    @property
+    def has_period(self) -> bool:
+        return "period" in self.fields or "every" in self.fields
+
+    @property
+    def needs_outcome(self) -> bool:
+        return bool(self.keep.seconds) or self.has_period
+
     def is_excluded_by(self, held: list["Terms"]) -> bool:
         """Whether the request must wait for as long as these are held."""
         others = [it.fields for it in held if not set(it.locks).isdisjoint(self.locks)]
@@ -54,6 +63,14 @@ class WaitUnnamedError(Exception):
     def __init__(self, seconds: float) -> None:
         self.until = time.monotonic() + seconds
         """When to name the waiter again."""
+
+
+class SkippedError(AcquireTimeoutError):
+    """The period was not granted. It reaches the application as a PeriodResult."""
+
+    def __init__(self, skip: Message) -> None:
+        super().__init__("skipped", skip["reason"])
+        self.skip = skip
 
 
 class Acquisition:
@@ -108,7 +125,7 @@ class Acquisition:
             if self._pending.outcome.done():
                 for grant in grants_in(self._pending.outcome.result()):
                     if grant not in session.holds.leases:
-                        session.holds.give_back(grant)
+                        self._give_back(grant)
             if self._call.uncertain and not session.ended.done():
                 session.link.loop.spawn(self._withdraw())
             else:
@@ -122,10 +139,16 @@ class Acquisition:
         seconds = self._terms.max_hold - max(0, max(before).age() - session.ttl / 2)
         held = reply.get("held", not reply.get("repeated"))
         if held and seconds > 0 and self._pending.lost.isdisjoint(grants):
-            return [session.holds.add(grant, seconds) for grant in grants]
+            holds = [session.holds.add(grant, seconds) for grant in grants]
+            if self._terms.has_period:
+                holds[0].period, holds[0].attempt = instant_in(reply, "period"), reply["attempt"]
+            return holds
         for grant in grants:
-            session.holds.give_back(grant)
+            self._give_back(grant)
         return None
+
+    def _give_back(self, grant: Grant) -> None:
+        self._session.holds.give_back_unseen(grant, self._terms.has_period)
 
     async def _ask(self, deadline: float) -> Message | None:
         reply = await self._wait(deadline)
@@ -134,6 +157,8 @@ class Acquisition:
         self._call.uncertain = False
         if grants_in(reply):
             return reply
+        if skip := _skip_in(reply):
+            raise SkippedError(skip)
         if reply.get("error") == "request-too-old":
             return None  # The id of a request that waits or holds is never forgotten.
         if reply.get("error") == "deadlock" and self._terms.waiter:
@@ -153,7 +178,9 @@ class Acquisition:
                 return reply
             self._queued = self._call.uncertain = True
             pending.not_granted = self._sent
-            until = self._wait_end or deadline
+            # The service's own end of a standby's wait says who has the lock.
+            grace = session.link.settings.timeout / 20 if self._terms.has_period else 0
+            until = self._wait_end + grace if self._wait_end else deadline
             await first(
                 pending.outcome, pending.doubted, connection.closed, session.ended, until=until
             )
@@ -163,7 +190,7 @@ class Acquisition:
                 return reply
 
     async def _settle(self, deadline: float) -> Message | None:
-        """Makes sure that no attempt waits or will run. Returns the grant if one has got it."""
+        """Makes sure that no attempt waits or will run. Returns a grant or skip that one got."""
         session, number = self._session, self._number
         refusal = None
         if not self._queued:
@@ -182,7 +209,7 @@ class Acquisition:
         if reply["ok"]:
             if refusal and reply.get("outcome") == "ended":
                 raise failure(refusal, True)
-            return {"held": False} | reply if grants_in(reply) else None
+            return {"held": False} | reply if grants_in(reply) or _skip_in(reply) else None
         if reply["error"] != "request-too-old" and (
             self._queued or reply["error"] in CREDENTIAL_ERRORS or not reply.get("definite")
         ):
@@ -196,7 +223,7 @@ class Acquisition:
             while True:
                 try:
                     for grant in grants_in(await self._settle(math.inf) or {}):
-                        self._session.holds.give_back(grant)
+                        self._give_back(grant)
                     break
                 except HoldfastError as error:
                     report("the wait for %s is not withdrawn yet: %s", self._terms.names, error)
@@ -205,10 +232,14 @@ class Acquisition:
         self._session.close_number(self._number)
 
 
+def _skip_in(reply: Message) -> Message | None:
+    return reply if reply.get("result") == "skipped" else reply.get("skipped")
+
+
 def _is_final(reply: Message) -> bool:
     """Whether a message that grants nothing speaks for all attempts."""
     return (
         reply.get("event") == "waitEnded"
-        or reply.get("result") == "busy"
+        or reply.get("result") in ("busy", "skipped")
         or reply.get("error") == "request-too-old"
     )

@@ -118,8 +118,8 @@ class Client:
         the lock is released, even if the work or the process hangs.
 
         After work that has succeeded, the lock stays taken for `keep_for` seconds, even if the
-        process exits; with `keep_after_failure`, also after work that has raised. With `wait=0`,
-        a job that every host starts then runs once per period.
+        process exits; with `keep_after_failure`, also after work that has raised. For a job
+        that must run once per period, use `Lock.once_per` instead.
 
         If a decorated function returns a running future, task or thread, the lock is held until
         that has ended, unless `release_on_return` is True. Without a choice, the client warns once.

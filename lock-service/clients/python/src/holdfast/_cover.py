@@ -8,6 +8,7 @@ from weakref import WeakSet
 
 from ._acquire import Terms
 from ._errors import LeaseLostError, deadlock
+from ._holds import RunOutcome
 from ._lease import Holding, end_of_block
 from ._threads import Outcome, Process, log, running_loop, wait, wait_async
 
@@ -66,16 +67,16 @@ class Cover:
         for hold in self.lease._holds:
             await wait_async(hold.gone, timeout=hold.session.link.settings.timeout)
 
-    def keep_for(self, last_failed: bool) -> float:
+    def parting(self, last_failed: bool) -> tuple[float, RunOutcome]:
         if self.function_failed is not None:
-            return self.terms.keep.after(self.function_failed or last_failed)
-        if self.terms.keep.seconds and not (last_failed or self.is_deferred):
+            return self.terms.keep.parting(self.function_failed or last_failed)
+        if self.terms.needs_outcome and not (last_failed or self.is_deferred):
             log.warning(
-                "%s is not kept: a wrapper has returned without running the function in this"
-                " process; put the lock's decorator below it",
+                "%s is not kept or recorded as done: a wrapper has returned without running the"
+                " function in this process; put the lock's decorator below it",
                 self.terms.names,
             )
-        return 0
+        return 0, "failed"
 
 
 class Part:
@@ -88,7 +89,6 @@ class Part:
         self.cover = cover
         self.is_function = False
         """Whether it is the application's own function, as opposed to a wrapper."""
-        self.needs_outcome = bool(cover.terms.keep.seconds)
         self._has_ended = False
 
     def ends_on(self, loop: asyncio.AbstractEventLoop) -> None:
@@ -106,20 +106,20 @@ class Part:
         """Does not wait for the release."""
         if self._is_last(failed):
             with self._releasing(report=False):
-                self.cover.lease._give_back(self.cover.keep_for(failed))
+                self.cover.lease._give_back(*self.cover.parting(failed))
 
     def end_and_wait(self, failed: bool, raised: bool) -> None:
         """Raises LeaseLostError for a lost lease, unless the part itself has `raised`."""
         if self._is_last(failed):
             with self._releasing(report=not raised):
-                self.cover.lease.release(keep_for=self.cover.keep_for(failed))
+                self.cover.lease._end(*self.cover.parting(failed))
         elif self is self.cover.first and not raised:
             self.cover.lease._refuse_if_lost()
 
     async def end_and_wait_async(self, failed: bool, raised: bool) -> None:
         if self._is_last(failed):
             with self._releasing(report=not raised):
-                await self.cover.lease.release_async(keep_for=self.cover.keep_for(failed))
+                await self.cover.lease._end_async(*self.cover.parting(failed))
         elif self is self.cover.first and not raised:
             self.cover.lease._refuse_if_lost()
 
@@ -133,7 +133,7 @@ class Part:
         if self.is_function and failed:
             self.cover.function_failed = True
         if self.is_function:  # The client may be closed before the last part has noticed its end.
-            self.cover.lease._keep_at_close(self.cover.keep_for(failed))
+            self.cover.lease._keep_at_close(self.cover.parting(failed)[0])
         return self.cover.leave()
 
     @contextmanager

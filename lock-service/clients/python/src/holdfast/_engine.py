@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from ._acquire import Acquisition, Terms, WaitUnnamedError
+from ._acquire import Acquisition, SkippedError, Terms, WaitUnnamedError
 from ._connection import Connection, Message
 from ._cycles import Cycles
 from ._errors import (
@@ -55,8 +55,9 @@ class Engine:
             except WaitUnnamedError as unnamed:
                 asked, unnamed_until = replace(terms, waiter=None), unnamed.until
                 continue
-            except AcquireTimeoutError:
-                if unnamed_until == math.inf:
+            except AcquireTimeoutError as error:
+                is_final = isinstance(error, SkippedError) and error.skip["reason"] != "running"
+                if is_final or unnamed_until == math.inf:
                     raise
                 asked, unnamed_until = terms, math.inf
                 continue
@@ -130,7 +131,7 @@ class Engine:
     def _end(self) -> Coroutine[Any, Any, None]:
         """Ends the leases at once, because a loop that has failed may not run again."""
         session = self._session if self._session and self._session.is_alive() else None
-        keeps = session.holds.unconfirmed_keeps() if session else []
+        keeps = session.holds.unconfirmed_releases() if session else []
         if session:
             session.end("closed")
         return self._close(session, keeps)
@@ -152,7 +153,7 @@ class Engine:
             await asyncio.sleep(0)  # The transport closes its socket in a callback.
 
     async def _confirm(self, keeps: list[Message], session: Session, scope: Scope) -> None:
-        """Repeats releases that keep their locks. If one fails, the session is left to expire."""
+        """Repeats releases with a keep or an outcome. If one fails, the session must expire."""
         deadline = time.monotonic() + self._settings.timeout
         for fields in keeps:
             try:
@@ -161,9 +162,8 @@ class Engine:
                 if reply.get("error") not in (None, "not-holder"):
                     raise failure(reply, False)
             except HoldfastError as error:
-                log.warning(
-                    "%r may not be kept, so its job may run again: %s", fields["lock"], error
-                )
+                what = "may not be kept" if "keepMillis" in fields else "may lack its outcome"
+                log.warning("%r %s, so its job may run again: %s", fields["lock"], what, error)
                 raise
 
 

@@ -59,6 +59,17 @@ class OutcomeUnknownError(HoldfastError):
     """The call may have taken effect. The client gives back a late grant and retries a release."""
 
 
+class UnrecordedError(OutcomeUnknownError):
+    """The success of a period may be unrecorded. Unlike other releases, a block reports it."""
+
+    def __init__(self, lock: str, cause: object) -> None:
+        super().__init__(lock, str(cause))
+
+    def __str__(self) -> str:
+        lock, cause = self.args
+        return f"the success of {lock!r} may be unrecorded, so the job may run again: {cause}"
+
+
 class ClientClosedError(HoldfastError):
     """The client was closed before or during the call, or its thread died during the call."""
 

@@ -16,7 +16,7 @@ from contextvars import ContextVar
 from functools import partial
 from threading import Thread
 from types import FrameType
-from typing import Any, NamedTuple, Protocol, cast
+from typing import Any, NamedTuple, NoReturn, Protocol, cast
 
 from . import _results, _returned
 from ._cover import Cover, Part
@@ -38,6 +38,20 @@ class Source(Protocol):
     def _cover(self, claim: Claim) -> Cover: ...
 
     def _cover_async(self, claim: Claim) -> Awaitable[Cover]: ...
+
+
+class NoSecondAcquire:
+    """For work that was granted one lease, and must not run under another."""
+
+    def __init__(self, name: str) -> None:
+        self._name = name
+
+    def _cover(self, claim: object) -> NoReturn:
+        message = f"the work of {self._name} is not run: its wrapper has ended the term or turn"
+        log.warning("%s", message)
+        raise RuntimeError(message)
+
+    _cover_async = _cover
 
 
 def current_lease(lock: object) -> Holding | None:

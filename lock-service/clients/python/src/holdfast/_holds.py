@@ -12,11 +12,12 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import datetime
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from ._connection import Message
-from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError
+from ._errors import HoldfastError, LeaseLostError, LossReason, OutcomeUnknownError, UnrecordedError
 from ._link import Call, Moment, SessionEndedError, failure
 from ._loop import first
 from ._threads import Outcome, log
@@ -27,6 +28,9 @@ if TYPE_CHECKING:
 
 CLOCK_SECONDS_MAX = 1.0
 """Timers stop in a suspended machine, so the clock is read at least this often."""
+
+
+RunOutcome = Literal["succeeded", "failed", "given-back"]
 
 
 class Grant(NamedTuple):
@@ -40,8 +44,10 @@ class Keep(NamedTuple):
     seconds: float = 0
     after_failure: bool = False
 
-    def after(self, failed: bool) -> float:
-        return self.seconds if self.after_failure or not failed else 0
+    def parting(self, failed: bool) -> tuple[float, RunOutcome]:
+        """What the release after such work says: the seconds, and the outcome of a period."""
+        seconds = self.seconds if self.after_failure or not failed else 0
+        return seconds, "failed" if failed else "succeeded"
 
 
 def grants_in(message: Message) -> list[Grant]:
@@ -62,6 +68,11 @@ class Hold:
     released: bool = False
     kept_for: float = 0
     """The seconds for which the lock stays taken after the release."""
+    period: datetime | None = None
+    attempt: int = 0
+    outcome: RunOutcome | None = None
+    """What the release reports of the period."""
+    release: "asyncio.Task[HoldfastError | None] | None" = None
     gone: Outcome[None] = field(default_factory=Outcome)
     """Set when the release is confirmed, or the session has ended."""
     at_risk_callbacks: list[Callable[[], object]] = field(default_factory=list)
@@ -97,9 +108,15 @@ class Hold:
         self.ended.set(reason)
 
     def release_fields(self) -> Message:
-        """A lost lease keeps nothing."""
-        millis = 0 if self.loss() else math.ceil(self.kept_for * 1000)
-        return self.grant._asdict() | ({"keepMillis": millis} if millis else {})
+        """A lost lease keeps nothing, and reports no outcome."""
+        parting = {"keepMillis": math.ceil(self.kept_for * 1000), "outcome": self.outcome}
+        given = {} if self.loss() else {name: it for name, it in parting.items() if it}
+        return self.grant._asdict() | given
+
+    def is_confirmed(self) -> bool:
+        """Whether the service has accepted the release."""
+        task = self.release
+        return bool(task and task.done() and not task.cancelled() and not task.result())
 
     def on_at_risk(self, callback: Callable[[], object]) -> None:
         self.at_risk_callbacks.append(callback)
@@ -149,10 +166,11 @@ class Holds:
             else:
                 self.give_back(grant, "hold-expired")
 
-    def unconfirmed_keeps(self) -> list[Message]:
+    def unconfirmed_releases(self) -> list[Message]:
         """The releases that the end of the session must not overtake."""
         holds = [*self.leases.values(), *self._releasing.values()]
-        return [fields for hold in holds if "keepMillis" in (fields := hold.release_fields())]
+        releases = [hold.release_fields() for hold in holds]
+        return [it for it in releases if it.keys() & {"keepMillis", "outcome"}]
 
     def end_all(self, reason: LossReason) -> None:
         while self.leases:
@@ -210,6 +228,25 @@ class Holds:
             if hold:
                 self._releasing[grant] = hold
             self._releases[grant] = self._session.link.loop.spawn(self._release(grant))
+            if hold:
+                hold.release = self._releases[grant]
+
+    def give_back_unseen(self, grant: Grant, has_period: bool) -> None:
+        """For a grant that has not become a lease, so that it uses up no attempt."""
+        if has_period and grant not in self._releases and not self._session.ended.done():
+            self._releasing[grant] = Hold(self._session, grant, math.inf, outcome="given-back")
+        self.give_back(grant)
+
+    async def succeed(self, hold: Hold) -> None:
+        """Waits until the success is recorded, or the hold or its session is lost."""
+        if self._session.is_alive() and hold.grant in self.leases:
+            self.give_back(hold.grant, hold.loss())
+        if reason := hold.loss():
+            raise LeaseLostError(hold.grant.lock, reason)
+        assert hold.release
+        await first(hold.release)
+        if error := hold.release.result():
+            raise error
 
     async def release(self, holds: list[Hold]) -> None:
         """Gives leases back and waits for the confirmations. Reports a loss before all else."""
@@ -244,7 +281,13 @@ class Holds:
             if hold := self._releasing.pop(grant, None):
                 hold.gone.set(None)
             reason = self._lost_during_release.pop(grant, None)
-        return LeaseLostError(grant.lock, reason) if error and reason else error
+        if error and reason:
+            error = LeaseLostError(grant.lock, reason)
+        if error and hold and hold.outcome == "succeeded":
+            if not isinstance(error, LeaseLostError):
+                error = UnrecordedError(grant.lock, error)
+            log.warning("a job has ended without a confirmed success: %s", error)
+        return error
 
     async def _release_until_gone(self, grant: Grant) -> HoldfastError | None:
         """A refusal may be stored under its request id. The token makes a new id safe."""
@@ -276,7 +319,7 @@ class Holds:
             report = log.debug
             await session.pause()
             if time.monotonic() >= keep_end:  # The refusals have kept the lock for long enough.
-                fields = grant._asdict()
+                fields.pop("keepMillis", None)
 
     async def publish(self, hold: Hold, value: str) -> None:
         if reason := hold.loss():

@@ -4,12 +4,11 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
-from typing import NoReturn
 
 from . import _arguments
 from ._cover import Cover
 from ._errors import ClientClosedError, HoldfastError, LeaseLostError, RefusedError
-from ._guard import Guard, Source
+from ._guard import Guard, NoSecondAcquire, Source
 from ._lease import Lease
 from ._lock import Lock
 from ._results import refuse_unstarted
@@ -25,7 +24,7 @@ class LeaderLoop:
     def __init__(self, campaign: Lock, raise_after_loss: bool = False) -> None:
         self._campaign = campaign
         self._raise_after_loss = raise_after_loss
-        self._source = _NoSecondAcquire(campaign._terms.names)
+        self._source = NoSecondAcquire(campaign._terms.names)
         self._stop: Outcome[None] = Outcome()
 
     def run(self, work: Callable[[Lease], object]) -> None:
@@ -158,20 +157,6 @@ class _Term:
             self._lease._resign()
         else:
             working.result()
-
-
-class _NoSecondAcquire:
-    """Work that begins after its term has the lease of that term as its argument."""
-
-    def __init__(self, name: str) -> None:
-        self._name = name
-
-    def _cover(self, claim: object) -> NoReturn:
-        message = f"the work of {self._name} is not run: its wrapper has ended the term"
-        log.warning("%s", message)
-        raise RuntimeError(message)
-
-    _cover_async = _cover
 
 
 async def _despite_cancellation(outcome: Outcome[None]) -> None:

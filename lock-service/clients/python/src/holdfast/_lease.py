@@ -5,12 +5,19 @@ import os
 import warnings
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from datetime import datetime
 from functools import partial
 from typing import TypeVar
 
 from . import _arguments
-from ._errors import ClientClosedError, LeaseLostError, LossReason, OutcomeUnknownError
-from ._holds import Hold
+from ._errors import (
+    ClientClosedError,
+    LeaseLostError,
+    LossReason,
+    OutcomeUnknownError,
+    UnrecordedError,
+)
+from ._holds import Hold, RunOutcome
 from ._loop import Job
 from ._threads import Callback, Outcome, Process, log, wait, wait_async
 
@@ -78,32 +85,39 @@ class Holding:
     def release(self, *, keep_for: float | None = None) -> None:
         """Gives the lock back and waits for the confirmation. A second call does nothing.
 
-        The lock stays taken for `keep_for` more seconds; by default, for those of its `Lock`.
+        The lock stays taken for `keep_for` more seconds; by default, for those of its `Lock`. For a
+        period it records a failure; see `Lease.succeed`.
 
         Raises LeaseLostError if the lease was lost before, and OutcomeUnknownError if there is no
         confirmation in time; the client then keeps trying.
         """
-        with self._releasing(keep_for) as job:
-            job.run()
+        self._end(keep_for, "failed")
 
     async def release_async(self, *, keep_for: float | None = None) -> None:
         """As `release`. A cancellation does not stop the release."""
-        with self._releasing(keep_for) as job:
-            await job.run_async()
+        await self._end_async(keep_for, "failed")
 
     def __enter__(self: Self) -> Self:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            self.release(keep_for=self._keep.after(is_failure(kind, *details)))
+            self._end(*self._keep.parting(is_failure(kind, *details)))
 
     async def __aenter__(self: Self) -> Self:
         return self
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            await self.release_async(keep_for=self._keep.after(is_failure(kind, *details)))
+            await self._end_async(*self._keep.parting(is_failure(kind, *details)))
+
+    def _end(self, keep_for: float | None, outcome: RunOutcome) -> None:
+        with self._releasing(keep_for, outcome) as job:
+            job.run()
+
+    async def _end_async(self, keep_for: float | None, outcome: RunOutcome) -> None:
+        with self._releasing(keep_for, outcome) as job:
+            await job.run_async()
 
     def _ends(self) -> list[Outcome[LossReason | None]]:
         return [hold.ended for hold in self._holds]
@@ -126,11 +140,11 @@ class Holding:
         for hold in self._holds:
             hold.ended.set(hold.loss())
 
-    def _give_back(self, keep_for: float) -> None:
+    def _give_back(self, keep_for: float, outcome: RunOutcome) -> None:
         """As `release`, without waiting for the confirmation."""
         self._refuse_if_inherited()
         holds = [hold for hold in self._holds if not hold.released]
-        self._mark_released(keep_for)
+        self._mark_released(keep_for, outcome)
         self._loop.post(partial(give_back, holds))
         self._refuse_if_lost()
 
@@ -139,24 +153,32 @@ class Holding:
             if not hold.released:
                 hold.kept_for = keep_for
 
-    def _mark_released(self, keep_for: float) -> None:
+    def _mark_released(self, keep_for: float, outcome: RunOutcome) -> None:
         self._keep_at_close(keep_for)
         for hold in self._holds:
+            if hold.period and not hold.released:
+                hold.outcome = outcome
             hold.released = True
 
     @contextmanager
-    def _releasing(self, keep_for: float | None) -> Iterator[Job[None]]:
+    def _releasing(self, keep_for: float | None, outcome: RunOutcome) -> Iterator[Job[None]]:
         seconds = self._keep.seconds if keep_for is None else _arguments.keep_for(keep_for)
         self._refuse_if_inherited()
         holds = self._holds
         repeated = all(hold.released for hold in holds)
-        self._mark_released(seconds)
+        self._mark_released(seconds, outcome)
+        succeeds = outcome == holds[0].outcome == "succeeded"
         try:
-            yield Job(self._loop, partial(self._session.holds.release, holds), lasting=True)
+            if succeeds:
+                yield Job(self._loop, partial(self._session.holds.succeed, holds[0]), lasting=True)
+            else:
+                yield Job(self._loop, partial(self._session.holds.release, holds), lasting=True)
         except ClientClosedError as error:
             for hold in holds:
                 if reason := hold.ended.value() if hold.ended.done() else "closed":
                     raise LeaseLostError(hold.grant.lock, reason) from None
+            if succeeds and not holds[0].is_confirmed():
+                raise UnrecordedError(holds[0].grant.lock, error) from None
             if not repeated:
                 raise OutcomeUnknownError(f"{error} during the release") from None
         except OutcomeUnknownError:
@@ -186,6 +208,44 @@ class Lease(Holding):
     def token(self) -> int:
         """The fencing token: larger than that of every earlier grant of the lock."""
         return self._holds[0].grant.token
+
+    @property
+    def period(self) -> datetime | None:
+        """When the granted period begins, in UTC; None for a lock without `once_per`."""
+        return self._holds[0].period
+
+    @property
+    def attempt(self) -> int:
+        """The attempt at the period, from 1; 0 without a period."""
+        return self._holds[0].attempt
+
+    def succeed(self) -> None:
+        """Releases the lock and records that its period is done.
+
+        It retries until the service answers or the session is lost. Raises LeaseLostError if the
+        success is not recorded, and OutcomeUnknownError if it may be unrecorded.
+        """
+        self._end(0, self._reportable("succeeded"))
+
+    async def succeed_async(self) -> None:
+        """As `succeed`. A cancellation does not stop the release."""
+        await self._end_async(0, self._reportable("succeeded"))
+
+    def give_back(self) -> None:
+        """As `release`, for a period of which no work was done. The attempt does not count."""
+        self._end(0, self._reportable("given-back"))
+
+    async def give_back_async(self) -> None:
+        """As `give_back`."""
+        await self._end_async(0, self._reportable("given-back"))
+
+    def _reportable(self, outcome: RunOutcome) -> RunOutcome:
+        hold = self._holds[0]
+        if not hold.period:
+            raise RuntimeError(f"the lease of {self.lock!r} has no period; use release()")
+        if hold.released and hold.outcome != outcome:
+            raise RuntimeError(f"{self.lock!r} has already been released as {hold.outcome}")
+        return outcome
 
     def publish(self, value: str) -> None:
         """Sets the value that readers of an exclusive lock see, until the hold ends."""
@@ -224,6 +284,8 @@ class LeaseGroup(Holding):
 def give_back(holds: list[Hold]) -> None:
     """On the client's loop."""
     for hold in holds:
+        if hold.period and not hold.released:  # The application never had the lease.
+            hold.outcome = "given-back"
         hold.session.holds.give_back(hold.grant, hold.loss())
 
 
@@ -238,10 +300,10 @@ def is_failure(kind: type[BaseException] | None, error: object = None, *_: objec
 def end_of_block(failed: bool) -> Iterator[None]:
     try:
         yield
-    except OutcomeUnknownError as error:
-        log.warning("a release is not confirmed: %s", error)  # The work itself was protected.
-    except LeaseLostError as error:
+    except (LeaseLostError, UnrecordedError) as error:
         if not failed:
             raise
         if not Process.exiting:
             log.warning("%s", error)
+    except OutcomeUnknownError as error:
+        log.warning("a release is not confirmed: %s", error)  # The work itself was protected.

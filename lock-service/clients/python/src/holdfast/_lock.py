@@ -2,7 +2,7 @@
 
 import functools
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AsyncExitStack, ExitStack, contextmanager
 from dataclasses import replace
 from typing import Any, Generic, TypeVar, cast
@@ -18,10 +18,14 @@ from ._holds import Hold
 from ._lease import Holding, Lease, LeaseGroup, end_of_block, give_back
 from ._loop import Job
 from ._names import Names
+from ._period_lock import PeriodLock
+from ._periods import JobPeriod
+from ._turn import Turn, guard_of
 from ._waiter import Claim
 from ._wrappers import Kind, kind_of
 
 H = TypeVar("H", bound=Holding)
+Self = TypeVar("Self", bound="Acquirable[Any]")
 F = TypeVar("F", bound=Callable[..., Any])
 
 
@@ -58,6 +62,25 @@ class Acquirable(Generic[H]):
     async def acquire_async(self) -> H:
         """As `acquire`. A cancellation withdraws the wait."""
         return await self._acquire_async(Claim([]))
+
+    def run_if_free(self, work: Callable[[H], object]) -> bool:
+        """Tries once, and calls `work` with the lease under the rules of the decorator.
+
+        Returns whether the work ran. Whatever it raises reaches the caller, also a timeout.
+        """
+        guard = guard_of(self, self._terms, work, awaits_result=False)
+        with Turn(self._trying(), self._terms.names) as turn:
+            if turn.cover:
+                turn.call(guard, work, turn.cover.lease)
+        return turn.cover is not None
+
+    async def run_if_free_async(self, work: Callable[[H], Awaitable[object]]) -> bool:
+        """As `run_if_free`."""
+        guard = guard_of(self, self._terms, work, awaits_result=True)
+        async with Turn(self._trying(), self._terms.names) as turn:
+            if turn.cover:
+                await turn.call(guard, work, turn.cover.lease)
+        return turn.cover is not None
 
     def __enter__(self) -> H:
         place = Place(sys._getframe().f_back)
@@ -123,11 +146,15 @@ class Acquirable(Generic[H]):
             return cast(H, lease)
         raise RuntimeError("current() is called outside a function that this lock decorates")
 
-    def _of_call(
-        self, arguments: tuple[object, ...], options: dict[str, object]
-    ) -> "Acquirable[H]":
+    def _of_call(self: Self, arguments: tuple[object, ...], options: dict[str, object]) -> Self:
         names = self._names.of_call(arguments, options)
         return self if names is self._names else type(self)(self._engine, self._unnamed, names)
+
+    def _with(self: Self, terms: Terms) -> Self:
+        return type(self)(self._engine, terms)
+
+    def _trying(self: Self) -> Self:
+        return self._with(replace(self._terms, wait=0))
 
     def _cover(self, claim: Claim) -> Cover:
         return Cover(self._acquire(claim), self._terms)
@@ -180,6 +207,16 @@ class Lock(Acquirable[Lease]):
     """
 
     _holding = Lease
+
+    def once_per(
+        self, period: JobPeriod | Callable[..., JobPeriod], *, max_attempts: int | None = None
+    ) -> PeriodLock:
+        """This lock for a job that must succeed at most once in each period, on whichever host.
+
+        For a decorator, `period` may be a function, which gets the arguments of each call. After
+        `max_attempts` failures a period counts as done; 1 means at most once.
+        """
+        return PeriodLock(self, period, max_attempts)
 
 
 class LockGroup(Acquirable[LeaseGroup]):

@@ -11,7 +11,7 @@ from traceback import walk_tb
 from typing import Any
 
 from ._cover import Part
-from ._errors import LeaseLostError
+from ._errors import LeaseLostError, UnrecordedError
 from ._threads import log, running_task
 
 
@@ -82,7 +82,7 @@ def when_ended(work: Any, part: Part) -> None:
         def ended(future: Any) -> None:
             abandoned.detach()
             # Asking keeps asyncio from logging an exception that nobody retrieves.
-            failed = part.needs_outcome and _has_failed(future)
+            failed = part.cover.terms.needs_outcome and _has_failed(future)
             if failed and not future.cancelled():
                 log.warning("the work under %s has failed: %r", part.cover.terms.names, future)
             part.end(failed)
@@ -144,7 +144,7 @@ class Relay(Future[Any]):
         error = None if source.cancelled() else source.exception()
         try:
             self._part.end_and_wait(_has_failed(source), raised=_has_failed(source))
-        except LeaseLostError as loss:
+        except (LeaseLostError, UnrecordedError) as loss:
             error = loss
         finally:
             if source.cancelled():

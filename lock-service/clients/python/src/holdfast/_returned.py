@@ -66,7 +66,7 @@ def _make_way(request: _Request) -> None:
                 "%s is no longer held for the returned work, which has asked for it",
                 part.cover.terms.names,
             )
-            part.end(failed=False)
+            part.end(failed=part.cover.terms.has_period)  # It has not succeeded yet.
 
 
 def _running_workers() -> list[object]:

@@ -209,7 +209,7 @@ class Session:
             pending = self.holds.pending.get(event["requestId"])
             if pending is None:
                 return  # Somebody else's request, or one whose withdrawal will find the grant.
-            if event.get("reason") == "cancelled":
+            if event.get("reason") == "cancelled" and "skipped" not in event:
                 pending.doubt()  # Its result may be a grant that the peer no longer stores.
             elif not pending.outcome.done():
                 pending.outcome.set_result(event)

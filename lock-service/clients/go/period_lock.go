@@ -1,0 +1,142 @@
+package holdfast
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"time"
+)
+
+// A PeriodLock runs a job so that at most one success is recorded for each period, on whichever host.
+// It is safe for concurrent use.
+type PeriodLock struct {
+	client *Client
+	name   string
+	period JobPeriod
+}
+
+// OncePer returns the exclusive lock of a job that runs once per period.
+func (c *Client) OncePer(name string, period JobPeriod) PeriodLock {
+	return PeriodLock{c, name, period}
+}
+
+// MaxAttempts makes a period of a [PeriodLock] count as done after so many attempts; 1 means at most once.
+func MaxAttempts(limit int) Option {
+	return func(t *terms) { t.limitsAttempts, t.maxAttempts = true, limit }
+}
+
+// Run calls work as [Client.Run] does if the period is granted. Until then it stands by, for as long as
+// [Wait] and ctx allow. A skip is a result and no error.
+//
+// Run records a success if work returns nil, and a failure after an error or a panic. Work may call
+// [Lease.GiveBack] instead. The error of a granted period is that of work, or of [Lease.Succeed].
+func (p PeriodLock) Run(ctx context.Context, work func(context.Context, *Lease) error, options ...Option) (PeriodResult, error) {
+	return p.run(ctx, work, newTerms([]string{p.name}, options))
+}
+
+// RunIfFree is [PeriodLock.Run] without standing by.
+func (p PeriodLock) RunIfFree(ctx context.Context, work func(context.Context, *Lease) error, options ...Option) (PeriodResult, error) {
+	t, err := newTry(p.name, options)
+	if err != nil {
+		return PeriodResult{Lock: p.name}, err
+	}
+	return p.run(ctx, work, t)
+}
+
+// Acquire asks for the period as [PeriodLock.Run] does. End a granted lease with [Lease.Succeed] or
+// [Lease.GiveBack]; [Lease.Release] records a failure.
+func (p PeriodLock) Acquire(ctx context.Context, options ...Option) (PeriodResult, error) {
+	return p.acquire(ctx, newTerms([]string{p.name}, options))
+}
+
+func (p PeriodLock) run(ctx context.Context, work func(context.Context, *Lease) error, t *terms) (PeriodResult, error) {
+	if work == nil {
+		return PeriodResult{Lock: p.name}, errNoWork
+	}
+	defer p.client.enterBlock(t)()
+	result, err := p.acquire(ctx, t)
+	if !result.Granted() {
+		return result, err
+	}
+	return result, p.client.runOne(ctx, t, result.Lease, work)
+}
+
+func (p PeriodLock) acquire(ctx context.Context, t *terms) (PeriodResult, error) {
+	t.period = p.period.ofCall()
+	lease, err := p.client.acquireOne(ctx, t)
+	skipped := &skip{Reason: PeriodRunning, Period: p.period.beginning}
+	switch {
+	case err == nil:
+		return PeriodResult{Lock: p.name, Status: PeriodGranted, Period: lease.Period(), Lease: lease}, nil
+	case !errors.As(err, &skipped) && !isRefusedAsBusy(err):
+		return PeriodResult{Lock: p.name}, err
+	}
+	result := PeriodResult{Lock: p.name, Status: skipped.Reason, Period: skipped.Period, Run: skipped.Run}
+	if result.Status == PeriodSuperseded {
+		p.client.link.log.warn("the job started very late, or a clock is wrong", "result", result.String())
+	}
+	return result, nil
+}
+
+func (t *terms) checkPeriod() error {
+	switch {
+	case t.period == nil && t.limitsAttempts:
+		return invalid("MaxAttempts needs a period; use OncePer")
+	case t.period == nil:
+		return nil
+	case t.limitsAttempts && t.maxAttempts < 1:
+		return invalid("MaxAttempts must be at least 1; it is %d", t.maxAttempts)
+	case !t.isExclusive():
+		return invalid("the lock of a period must be exclusive; remove Shared or Semaphore")
+	case t.keep != 0:
+		return invalid("OncePer replaces KeepFor; remove that")
+	}
+	return t.period.check()
+}
+
+// Period returns when the granted period begins, or the zero time for a lock without [Client.OncePer].
+func (l *Lease) Period() time.Time { return l.hold.period }
+
+// Attempt returns the attempt at the period, from 1. An earlier one may have had effects.
+func (l *Lease) Attempt() int { return l.hold.attempt }
+
+// Succeed releases the lock and records that its period is done. It waits until the service answers,
+// the session is lost or ctx ends. The error matches [ErrLeaseLost] if the success is not recorded, and
+// [ErrOutcomeUnknown] if it may be unrecorded.
+func (l *Lease) Succeed(ctx context.Context) error { return l.report(ctx, RunSucceeded) }
+
+// GiveBack is [Lease.Release] for a period of which no work was done. The attempt does not count.
+func (l *Lease) GiveBack(ctx context.Context) error {
+	ctx, cancel := withTimeout(ctx, l.client.config.Timeout)
+	defer cancel()
+	return l.report(ctx, RunGivenBack)
+}
+
+func (l *Lease) report(ctx context.Context, outcome RunOutcome) error {
+	defer runtime.KeepAlive(l)
+	if l.Period().IsZero() {
+		return invalid("the lease of %q has no period; use Release", l.Lock())
+	}
+	r, err := l.beginRelease(parting{outcome: outcome})
+	if err != nil {
+		return err
+	}
+	if r.outcome != outcome {
+		return invalid("%q has already been released as %s", l.Lock(), r.outcome)
+	}
+	err = l.awaitRelease(ctx, r)
+	if outcome == RunSucceeded && errors.Is(err, ErrOutcomeUnknown) {
+		return fmt.Errorf("%w; the success of %q may be unrecorded, so the job may run again", err, l.Lock())
+	}
+	return err
+}
+
+// beginSuccess is false without a period, after a loss, and if the work has reported another outcome.
+func (l *Lease) beginSuccess() bool {
+	if l.Period().IsZero() {
+		return false
+	}
+	r, lost := l.beginRelease(parting{outcome: RunSucceeded})
+	return lost == nil && r.outcome == RunSucceeded
+}

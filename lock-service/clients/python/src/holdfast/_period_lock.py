@@ -1,0 +1,174 @@
+"""A lock that is granted until its period has succeeded."""
+
+import functools
+import logging
+from collections.abc import Awaitable, Callable, Coroutine
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast, overload
+
+from . import _arguments
+from ._acquire import SkippedError
+from ._errors import AcquireTimeoutError
+from ._guard import current_lease
+from ._lease import Lease
+from ._periods import JobPeriod, PeriodResult, skipped
+from ._threads import log
+from ._turn import Turn, guard_of
+from ._wrappers import Kind, kind_of, layers
+
+if TYPE_CHECKING:
+    from ._lock import Lock
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+class PeriodLock:
+    """Runs a job so that at most one success is recorded for each period. From `Lock.once_per`.
+
+    `run`, `acquire` and a decorated function stand by for the `wait` of the lock. Each call names
+    its period when it begins. Safe for all threads and tasks.
+    """
+
+    def __init__(
+        self, lock: "Lock", period: JobPeriod | Callable[..., JobPeriod], max_attempts: int | None
+    ) -> None:
+        terms = lock._unnamed
+        if terms.fields.get("mode") != "exclusive":
+            raise ValueError("once_per needs an exclusive lock from client.lock")
+        if terms.keep.seconds:
+            raise ValueError("once_per replaces keep_for; remove that")
+        self._lock = lock
+        self._period = period if callable(period) else _checked(period)
+        self._limit = {}
+        if max_attempts is not None:
+            most = _arguments.PERMITS_MAX
+            self._limit = {"maxAttempts": _arguments.count("max_attempts", max_attempts, most)}
+
+    def run(self, work: Callable[[Lease], T]) -> PeriodResult[T]:
+        """Calls `work` if the period is granted, under the rules of a `Lock`'s decorator.
+
+        Records a success if it returns, and a failure if it raises. It may call `Lease.give_back`
+        instead. Raises LeaseLostError if the success is not recorded, and OutcomeUnknownError if it
+        may be unrecorded.
+        """
+        return self._run(self._request(), work)
+
+    def run_if_free(self, work: Callable[[Lease], T]) -> PeriodResult[T]:
+        """As `run`, without standing by."""
+        return self._run(self._request()._trying(), work)
+
+    async def run_async(self, work: Callable[[Lease], Awaitable[T]]) -> PeriodResult[T]:
+        """As `run`. A cancellation withdraws the wait, or is a failure of the work."""
+        return await self._run_async(self._request(), work)
+
+    async def run_if_free_async(self, work: Callable[[Lease], Awaitable[T]]) -> PeriodResult[T]:
+        """As `run_async`, without standing by."""
+        return await self._run_async(self._request()._trying(), work)
+
+    def acquire(self) -> PeriodResult[None]:
+        """Asks for the period. End a granted lease with `succeed` or `give_back`, or by `with`."""
+        request = self._request()
+        try:
+            return _granted(request.acquire(), None)
+        except AcquireTimeoutError as refusal:
+            return _skip(request, refusal, logging.DEBUG)
+
+    async def acquire_async(self) -> PeriodResult[None]:
+        """As `acquire`. A cancellation withdraws the wait."""
+        request = self._request()
+        try:
+            return _granted(await request.acquire_async(), None)
+        except AcquireTimeoutError as refusal:
+            return _skip(request, refusal, logging.DEBUG)
+
+    @overload
+    def __call__(  # type: ignore[overload-overlap]  # A coroutine is a result, too.
+        self, function: Callable[P, Coroutine[Any, Any, T]]
+    ) -> Callable[P, Coroutine[Any, Any, PeriodResult[T]]]: ...
+
+    @overload
+    def __call__(self, function: Callable[P, T]) -> Callable[P, PeriodResult[T]]: ...
+
+    def __call__(self, function: Callable[..., Any]) -> Callable[..., Any]:
+        """Decorates a plain or `async` function: a call is a `run`, and returns its result."""
+        is_async = Kind.COROUTINE in map(kind_of, layers(function))
+        guard = guard_of(self, self._lock._unnamed, function, awaits_result=is_async)
+        self._lock._names.warn_of_templates(function)
+
+        def plain(*arguments: object, **options: object) -> PeriodResult[object]:
+            request = self._request_of_call(arguments, options)
+            with Turn(request, request._terms.names) as turn:
+                value = turn.cover and turn.call(guard, function, *arguments, **options)
+            return _result(request, turn, value)
+
+        async def asynchronous(*arguments: object, **options: object) -> PeriodResult[object]:
+            request = self._request_of_call(arguments, options)
+            async with Turn(request, request._terms.names) as turn:
+                value = turn.cover and await turn.call(guard, function, *arguments, **options)
+            return _result(request, turn, value)
+
+        return functools.wraps(function)(asynchronous if is_async else plain)
+
+    def current(self) -> Lease:
+        """The lease of the running call of a function that this object decorates."""
+        if lease := current_lease(self):
+            return cast(Lease, lease)
+        raise RuntimeError("current() is called outside a function that this lock decorates")
+
+    def _run(self, request: "Lock", work: Callable[[Lease], T]) -> PeriodResult[T]:
+        guard = guard_of(self, request._terms, work, awaits_result=False)
+        with Turn(request, request._terms.names) as turn:
+            value = turn.cover and turn.call(guard, work, turn.cover.lease)
+        return _result(request, turn, value)
+
+    async def _run_async(
+        self, request: "Lock", work: Callable[[Lease], Awaitable[T]]
+    ) -> PeriodResult[T]:
+        guard = guard_of(self, request._terms, work, awaits_result=True)
+        async with Turn(request, request._terms.names) as turn:
+            value = turn.cover and await turn.call(guard, work, turn.cover.lease)
+        return _result(request, turn, value)
+
+    def _request(self) -> "Lock":
+        if callable(self._period):
+            raise TypeError("a period that is a function of a call's arguments needs the decorator")
+        return self._for_period(self._lock, self._period)
+
+    def _request_of_call(self, arguments: tuple[object, ...], options: dict[str, object]) -> "Lock":
+        period = self._period(*arguments, **options) if callable(self._period) else self._period
+        return self._for_period(self._lock._of_call(arguments, options), _checked(period))
+
+    def _for_period(self, lock: "Lock", period: JobPeriod) -> "Lock":
+        fields = lock._terms.fields | period._of_call() | self._limit
+        return lock._with(replace(lock._terms, fields=fields))
+
+
+def _checked(period: object) -> JobPeriod:
+    if not isinstance(period, JobPeriod):
+        raise TypeError(
+            f'period must be a JobPeriod, such as JobPeriod.every("1h"), not {period!r}'
+        )
+    return period
+
+
+def _result(request: "Lock", turn: Turn, value: Any) -> PeriodResult[Any]:
+    if turn.cover:
+        return _granted(cast(Lease, turn.cover.lease), value)
+    return _skip(request, turn.refusal, logging.INFO)
+
+
+def _granted(lease: Lease, value: T) -> PeriodResult[T]:
+    return PeriodResult(lease.lock, "granted", lease.period, None, value, lease)
+
+
+def _skip(request: "Lock", refusal: AcquireTimeoutError | None, level: int) -> PeriodResult[T]:
+    fields = request._terms.fields
+    unanswered = {"reason": "running", "period": fields.get("period")}
+    skip = refusal.skip if isinstance(refusal, SkippedError) else unanswered
+    result: PeriodResult[T] = skipped(fields["lock"], skip)
+    if result.status == "superseded":
+        log.warning("%s; the job started very late, or a clock is wrong", result)
+    else:
+        log.log(level, "the work was skipped: %s", result)
+    return result
