@@ -97,7 +97,8 @@ jobs:
         part:
           - nightly-tutorials
           - nightly-machines
-          - nightly-defects
+          - nightly-fault-defects
+          - nightly-plain-defects
           - nightly-no-defect
           - nightly-faults
           - nightly-upgrade

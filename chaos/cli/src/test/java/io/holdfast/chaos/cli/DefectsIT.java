@@ -22,12 +22,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -106,25 +105,16 @@ class DefectsIT {
     }
   }
 
-  /**
-   * Runs the descriptor's default night with shorter runs, several at once. A defect's night begins
-   * with the group that is most likely to find it, and ends at its first invalid run. If the short
-   * runs all miss it, as when no fault hits the primary, that group runs again at its full length.
-   */
   @Test
   @Tag("nightly")
-  @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  void defaultNightFindsEveryDefect() throws Exception {
-    List<String> groups = groups();
-    Path out = reports();
-    List<Callable<Row>> nights = new ArrayList<>();
-    for (Defect defect : Defect.values()) {
-      nights.add(() -> untilInvalid(defect, groups, out).printed());
-    }
-    System.out.printf(
-        "Groups %s; runs with %s, or %s if the defect needs no fault; %d at once; a defect's night ends at its first invalid run.%n",
-        groups, SHORT, SHORTER, RUNS_AT_ONCE);
-    assertExpected(nights, out);
+  void defaultNightFindsEveryDefectThatNeedsAFault() throws Exception {
+    assertFound(Defect::needsFault);
+  }
+
+  @Test
+  @Tag("nightly")
+  void defaultNightFindsEveryOtherDefect() throws Exception {
+    assertFound(defect -> !defect.needsFault());
   }
 
   @Test
@@ -136,6 +126,25 @@ class DefectsIT {
     for (String group : groups) {
       nights.add(() -> control(group, out).printed());
     }
+    assertExpected(nights, out);
+  }
+
+  /**
+   * Runs the descriptor's default night with shorter runs, several at once. A defect's night begins
+   * with the group that is most likely to find it, and ends at its first invalid run. If the short
+   * runs all miss it, as when no fault hits the primary, that group runs again at its full length.
+   */
+  private static void assertFound(Predicate<Defect> chosen) throws Exception {
+    List<String> groups = groups();
+    Path out = reports();
+    List<Callable<Row>> nights =
+        Arrays.stream(Defect.values())
+            .filter(chosen)
+            .<Callable<Row>>map(defect -> () -> untilInvalid(defect, groups, out).printed())
+            .toList();
+    System.out.printf(
+        "Groups %s; runs with %s, or %s if the defect needs no fault; %d at once; a defect's night ends at its first invalid run.%n",
+        groups, SHORT, SHORTER, RUNS_AT_ONCE);
     assertExpected(nights, out);
   }
 
@@ -160,7 +169,11 @@ class DefectsIT {
         "| Defect | Verdict | Runs | Last group | Evidence |\n|---|---|---|---|---|");
     List<Row> rows = inParallel(nights);
 
-    assertThat(rows).as("reports in %s", out).filteredOn(row -> !row.isExpected()).isEmpty();
+    assertThat(rows)
+        .as("reports in %s", out)
+        .isNotEmpty()
+        .filteredOn(row -> !row.isExpected())
+        .isEmpty();
   }
 
   private record Row(
