@@ -1,8 +1,8 @@
 package example;
 
 import io.holdfast.client.CurrentLease;
+import io.holdfast.client.Lease;
 import io.holdfast.spring.HoldfastLock;
-import io.holdfast.spring.WhenBusy;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -16,16 +16,12 @@ public class Application {
     SpringApplication.run(Application.class, args);
   }
 
-  /** Every five seconds. A machine whose clock is late by less than three finds the lock taken. */
+  /** Every five seconds. A machine that starts a tick late finds its period done. */
   @Scheduled(cron = "*/5 * * * * *")
-  @HoldfastLock(
-      value = "jobs/report",
-      waitFor = "0s",
-      whenBusy = WhenBusy.SKIP,
-      keepFor = "1s",
-      keepAfterFailure = false)
+  @HoldfastLock(value = "jobs/report", oncePerPeriod = true)
   public void report() throws InterruptedException {
-    System.out.println("report begun under token " + CurrentLease.get().token());
+    Lease lease = CurrentLease.get();
+    System.out.println("report begun under token " + lease.token() + " for " + lease.period());
     Thread.sleep(2000);
     System.out.println("report done");
   }

@@ -14,24 +14,34 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.TriggerTask;
+import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.util.ReflectionUtils;
 
 /** The classes on the pages about other frameworks compile as printed, and the jobs run. */
 @Tag("slow")
 class IntegrationPagesTest {
   private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-  private static final Duration KEPT = Duration.ofMinutes(10);
 
   @TempDir private Path directory;
 
@@ -85,23 +95,44 @@ class IntegrationPagesTest {
             new URLClassLoader(
                 new URL[] {directory.toUri().toURL()},
                 IntegrationPagesTest.class.getClassLoader());
-        InMemoryHoldfast holdfast = new InMemoryHoldfast();
+        InMemoryHoldfast holdfast = new InMemoryHoldfast(Instant.parse("2025-06-03T00:00:00Z"));
         AnnotationConfigApplicationContext one = instance(classes, holdfast);
         AnnotationConfigApplicationContext other = instance(classes, holdfast)) {
-      assertThat(printed(one, "report")).isEqualTo("report under token 1");
-      assertThat(printed(other, "report")).as("an instance whose clock is late").isEmpty();
+      assertThat(night(one, "2025-06-01")).isEqualTo("report for Optional[2025-06-01T03:00:00Z]");
+      assertThat(night(other, "2025-06-01")).as("a late tick").isEmpty();
       assertThat(printed(one, "ship", 7L, null)).isEqualTo("order 7 under token 1");
       assertThat(printed(other, "ship", 7L, null)).isEqualTo("order 7 under token 2");
-      holdfast.advance(KEPT.plusSeconds(1));
-      assertThat(printed(other, "report")).as("next night").isEqualTo("report under token 2");
+      assertThat(night(other, "2025-06-02")).isEqualTo("report for Optional[2025-06-02T03:00:00Z]");
+      assertThat(printed(one, "report")).as("by hand").isEqualTo("report for Optional.empty");
     }
+  }
+
+  /** Runs the page's cron task when a test says so. */
+  static final class Nights extends ThreadPoolTaskScheduler {
+    private static final long serialVersionUID = 1L;
+
+    private final transient List<TriggerTask> tasks = new ArrayList<>();
+
+    @Override
+    public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
+      tasks.add(new TriggerTask(task, trigger));
+      return null;
+    }
+  }
+
+  private static String night(AnnotationConfigApplicationContext instance, String date)
+      throws Exception {
+    TriggerTask task = instance.getBean(Nights.class).tasks.get(0);
+    Clock midnight = Clock.fixed(Instant.parse(date + "T00:00:00Z"), ZoneOffset.UTC);
+    task.getTrigger().nextExecution(new SimpleTriggerContext(midnight));
+    return printed(Executors.callable(task.getRunnable()));
   }
 
   private static AnnotationConfigApplicationContext instance(
       ClassLoader classes, InMemoryHoldfast holdfast) throws ClassNotFoundException {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     context.setClassLoader(classes);
-    context.register(HoldfastGuards.class, classes.loadClass("Jobs"));
+    context.register(HoldfastGuards.class, Nights.class, classes.loadClass("Jobs"));
     context.registerBean(HoldfastClient.class, () -> holdfast.newClient());
     context.refresh();
     return context;
@@ -115,11 +146,15 @@ class IntegrationPagesTest {
     Method method = ReflectionUtils.findMethod(jobs.getClass(), name, (Class<?>[]) null);
     assertThat(method).as(name).isNotNull();
     method.setAccessible(true);
+    return printed(() -> method.invoke(jobs, arguments));
+  }
+
+  private static String printed(Callable<?> call) throws Exception {
     PrintStream console = System.out;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
     try {
-      method.invoke(jobs, arguments);
+      call.call();
     } finally {
       System.setOut(console);
     }
