@@ -53,6 +53,9 @@ final class Judge {
   private final Map<String, Judged> passed = new HashMap<>();
   private final Set<String> doubted = new HashSet<>();
 
+  /** By the names of workload and model. */
+  private final Map<List<String>, Model<?>> ownModels = new HashMap<>();
+
   /**
    * A judge of one run.
    *
@@ -72,6 +75,7 @@ final class Judge {
   /** Judges what one workload did, and leaves the judged histories and pages in the folder. */
   List<Judged> judge(Workload workload) throws IOException {
     List<Judged> verdicts = new ArrayList<>();
+    workload.models().forEach(it -> ownModels.put(List.of(workload.name(), it.name()), it));
     int number = 0;
     for (Judgement judgement : workload.judgements()) {
       String name = workload.name() + (number++ == 0 ? "" : "-" + number);
@@ -167,17 +171,21 @@ final class Judge {
                 wrong);
         return note(history, verdict, wrong.isEmpty() ? Set.copyOf(history.keys()) : Set.of());
       }
-      Model<?> model = Models.named(rule);
+      Model<?> own = ownModels.get(List.of(workload, rule));
+      Model<?> model = own == null ? Models.named(rule) : own;
       // Each lock of the holds is small, and is the evidence for one fault.
       boolean ofHolds =
           Arrays.stream(HoldKind.values()).anyMatch(it -> it.title().equals(workload));
       CheckOptions options = CheckOptions.defaults().withTimeLimit(TIME_LIMIT);
+      // 'holdfast check --all-keys' does not know a workload's own model.
+      boolean allKeys = ofHolds || own != null;
       Verdict verdict =
-          new LinearizabilityChecker(ofHolds ? options.withFailFast(false) : options)
+          new LinearizabilityChecker(allKeys ? options.withFailFast(false) : options)
               .check(model, history);
       String page = "judged/" + name + ".html";
       String launcher = Boolean.getBoolean("holdfast.installed") ? "holdfast" : "./holdfast";
-      String command = launcher + " check --model " + rule + " " + file;
+      String command =
+          launcher + (own == null ? " check --model " + rule + " " + file : " chaos check .");
       HtmlReport.write(
           folder.path().resolve(page),
           history,

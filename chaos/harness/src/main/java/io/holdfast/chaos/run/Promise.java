@@ -19,11 +19,17 @@ enum Promise {
   SHARED("shared", Capability.SHARED),
   SEMAPHORES("semaphores", Capability.SEMAPHORES),
 
+  /** No driver offers periods, so a run has this promise if {@link #ONCE_PER_PERIOD} judged it. */
+  PERIODS("periods", null),
+
   /** Takes the violations of no promise above, such as differing replicas or a stuck lock. */
   OTHER("other checks", null);
 
   /** The workload that tries {@link #FAIRNESS}. */
   static final String FIFO = "fifo";
+
+  /** The model, and the workload, that try {@link #PERIODS}. */
+  static final String ONCE_PER_PERIOD = "once-per-period";
 
   private final String title;
   private final @Nullable Capability capability;
@@ -43,6 +49,9 @@ enum Promise {
 
   /** The promises that a counterexample of the checker breaks. */
   static Set<Promise> brokenBy(String model, String title, Set<Capability> capabilities) {
+    if (model.equals(ONCE_PER_PERIOD)) {
+      return EnumSet.of(PERIODS);
+    }
     Promise ofModel =
         model.equals(HoldKind.SHARED.model())
             ? SHARED
@@ -82,6 +91,7 @@ enum Promise {
     return switch (workload) {
       case FIFO -> FAIRNESS;
       case "session-expiry", "former-holders" -> LEASES;
+      case ONCE_PER_PERIOD -> PERIODS;
       default -> OTHER;
     };
   }

@@ -94,9 +94,12 @@ final class Promises {
     faults.addAll(run.settings().faults());
     run.faults().forEach(it -> faults.add(it.nemesis()));
     run.settings().unsupported().forEach(it -> faults.add(it.name()));
+    boolean hasPeriods =
+        run.judged().stream().anyMatch(it -> it.rule().equals(Promise.ONCE_PER_PERIOD));
     List<Cell> cells = new ArrayList<>();
     for (Promise promise : Promise.values()) {
       if (promise.isMadeBy(capabilities)
+          || (promise == Promise.PERIODS && hasPeriods)
           || breaches.stream().anyMatch(it -> it.promises().contains(promise))) {
         faults.forEach(
             fault -> cells.add(broken(promise, fault).orElseGet(() -> tried(promise, fault))));

@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,7 @@ final class Trials {
       case TOKENS -> tokens(fault);
       case READS -> reads(fault);
       case FAIRNESS -> queue(fault);
+      case PERIODS -> periods(fault);
       case OTHER -> Trial.none("this column lists only violations");
     };
   }
@@ -172,6 +175,38 @@ final class Trials {
         "no queue of two clients waited "
             + (fault == null ? "before the first fault" : "during it")
             + " and was served");
+  }
+
+  /** Each key of the workload is one job. */
+  private Trial periods(@Nullable Fault fault) {
+    long before = fault == null ? calmNanos() : startNanos(fault);
+    Predicate<Operation> isLater =
+        it -> fault == null ? it.returnedNanos() < before : it.invokedNanos() >= stopNanos(fault);
+    return first(
+        history.keys().stream().filter(key -> key.startsWith(Promise.ONCE_PER_PERIOD + "/")),
+        key -> {
+          Set<Object> succeeded =
+              successes(key, "end")
+                  .filter(it -> it.returnedNanos() < before)
+                  .flatMap(it -> periodOf(it.input(), "outcome", "succeeded"))
+                  .collect(Collectors.toSet());
+          return successes(key, "start")
+              .filter(isLater)
+              .flatMap(it -> periodOf(it.output(), "answer", "done"))
+              .anyMatch(succeeded::contains);
+        },
+        fault == null
+            ? "a period of %s was done after its success"
+            : "a period of %s that succeeded before " + named(fault) + " was done after it",
+        fault == null
+            ? "no period succeeded and was asked for again before the first fault"
+            : "no period succeeded before it and was asked for again after it");
+  }
+
+  private static Stream<Object> periodOf(@Nullable Object value, String field, String word) {
+    return value instanceof Map<?, ?> fields && word.equals(fields.get(field))
+        ? Stream.ofNullable(fields.get("period"))
+        : Stream.empty();
   }
 
   private static Trial without(String workload) {

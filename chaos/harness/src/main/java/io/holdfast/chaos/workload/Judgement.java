@@ -15,7 +15,7 @@ public sealed interface Judgement {
    * Linearizable by a model of the checker.
    *
    * @param keys as {@link #keys}
-   * @param model name as in {@code holdfast check --model}
+   * @param model name as in {@code holdfast check --model}, or of one of {@link Workload#models}
    */
   record ByModel(String keys, String model) implements Judgement {
     /** The model for a driver: without leases, every hold must end with a release. */

@@ -2,6 +2,7 @@ package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.model.Model;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +57,11 @@ public interface Workload {
 
   /** How its part of a history is judged; each judgement sees the keys it names. */
   List<Judgement> judgements();
+
+  /** Models of its own, which a {@link Judgement.ByModel} can name like those of the checker. */
+  default List<Model<?>> models() {
+    return List.of();
+  }
 
   /**
    * Any positive value means that an operation must succeed before the healing; 0 that none must.

@@ -36,6 +36,8 @@ public record AnswerListener(Connector.Listener client, String address, Answers 
       answers.note(Call.ACQUIRE, granted.lock(), address);
     } else if (message instanceof Reply.Busy busy) {
       answers.note(Call.ACQUIRE, busy.lock(), address);
+    } else if (message instanceof Reply.Skipped skipped) {
+      answers.note(Call.ACQUIRE, skipped.lock(), address);
     } else if (message instanceof Event.WaitEnded ended) {
       answers.note(Call.ACQUIRE, ended.lock(), address);
     } else if (message instanceof Reply.Released released) {

@@ -25,7 +25,8 @@ public final class HoldfastWorkloads {
               common("availability"),
               new ApplicationWorkload(),
               new ForcedReleaseWorkload(),
-              new CachedWorkload()));
+              new CachedWorkload(),
+              new PeriodWorkload()));
 
   private HoldfastWorkloads() {}
 

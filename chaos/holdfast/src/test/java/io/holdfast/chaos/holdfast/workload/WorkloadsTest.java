@@ -12,6 +12,7 @@ import io.holdfast.checker.LinearizabilityChecker;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.HistoryReader;
+import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
 import io.holdfast.checker.verdict.Conclusion;
 import java.io.StringWriter;
@@ -47,6 +48,7 @@ class WorkloadsTest {
         "long-holds",
         "applications",
         "cached-locks",
+        "once-per-period",
         "guarded-set",
         "guarded-counter"
       })
@@ -96,12 +98,13 @@ class WorkloadsTest {
     environment.runUntilDone(running.finish(), Duration.ofMinutes(2));
     List<Conclusion> conclusions = new ArrayList<>();
     for (Judgement judgement : workload.judgements()) {
-      conclusions.add(judge(judgement, name + "/" + judgement.keys(), text.toString()));
+      conclusions.add(judge(workload, judgement, text.toString()));
     }
     return new Played(text.toString(), recorder.counts().ok(), problems.all(), conclusions);
   }
 
-  private Conclusion judge(Judgement judgement, String keys, String text) throws Exception {
+  private Conclusion judge(Workload workload, Judgement judgement, String text) throws Exception {
+    String keys = workload.prefix() + judgement.keys();
     Path file = folder.resolve("part.jsonl");
     String part =
         text.lines()
@@ -113,8 +116,13 @@ class WorkloadsTest {
       return own.check().violations(history).isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
     }
     String model = ((Judgement.ByModel) judgement).model();
+    Model<?> rule =
+        workload.models().stream()
+            .filter(it -> it.name().equals(model))
+            .findAny()
+            .orElseGet(() -> Models.named(model));
     return new LinearizabilityChecker(CheckOptions.defaults().withThreads(1))
-        .check(Models.named(model), history)
+        .check(rule, history)
         .conclusion();
   }
 }
