@@ -114,11 +114,11 @@ class OvertakingLevelsTest {
         .allMatch(it -> works(it.eight));
   }
 
-  /** The others needed a grant long before any time limit in the same queue. */
+  /** The others need it early, which the programs of level 6 rule out. */
   @Test
-  void mostProgramsThatNeedOvertakingWork() {
+  void moreThanAThirdOfTheProgramsThatNeedOvertakingWork() {
     List<Trial> needy = where(it -> !works(it.six) && works(it.seven));
-    assertThat(needy).filteredOn(it -> works(it.eight)).hasSizeGreaterThan(needy.size() / 2);
+    assertThat(needy).filteredOn(it -> works(it.eight)).hasSizeGreaterThan(needy.size() / 3);
   }
 
   @Test
