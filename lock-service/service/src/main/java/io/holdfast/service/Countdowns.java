@@ -141,11 +141,9 @@ final class Countdowns<K> {
 
   /** How long the timer has yet to run; 0 if it is over, or unknown. */
   long leftMillis(K key) {
-    Timer<K> timer = timers.get(key);
-    return timer == null
-        ? 0
-        : Math.max(
-            0, timer.millis - TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - timer.startNanos));
+    return timers.containsKey(key)
+        ? Math.max(0, TimeUnit.NANOSECONDS.toMillis(untilEndNanos(key)))
+        : 0;
   }
 
   boolean isStarting() {
