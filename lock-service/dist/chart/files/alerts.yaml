@@ -124,6 +124,17 @@ groups:
           description: Its holder may be stuck. The console and 'holdfast top' show which lock it is.
           runbook_url: docs/monitoring.md#holdfastlockheldlong
 
+      # Each peer judges by its own clock and state. The leader's state is current.
+      - alert: HoldfastJobOverdue
+        expr: max by (job) (holdfast_peer_jobs_overdue * holdfast_peer_leader) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} scheduled job(s) of {{ $labels.job }} had no success for a whole period"
+          description: The console and 'holdfast jobs' show which jobs, and how their last attempts ended.
+          runbook_url: docs/monitoring.md#holdfastjoboverdue
+
       # Peers of earlier releases publish neither metric, so one upgraded peer is enough to notice.
       - alert: HoldfastFeatureLevelHeldBack
         expr: max by (job) (holdfast_peer_feature_level_supported) > max by (job) (holdfast_peer_feature_level)

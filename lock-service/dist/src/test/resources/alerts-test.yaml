@@ -90,3 +90,26 @@ tests:
               summary: Cluster holdfast-b has not enabled feature level 8 for an hour
               description: An upgrade is unfinished, or a member is down. 'holdfast status' names the member.
               runbook_url: docs/monitoring.md#holdfastfeaturelevelheldback
+
+  - name: a job that only a peer without the leader takes for overdue, and two that are overdue across an election
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_peer_leader{job="holdfast-a", peer="peer-1"}', values: 1x20}
+      - {series: 'holdfast_peer_jobs_overdue{job="holdfast-a", peer="peer-1"}', values: 0x20}
+      - {series: 'holdfast_peer_leader{job="holdfast-a", peer="peer-2"}', values: 0x20}
+      - {series: 'holdfast_peer_jobs_overdue{job="holdfast-a", peer="peer-2"}', values: 1x20}
+      - {series: 'holdfast_peer_leader{job="holdfast-b", peer="peer-1"}', values: 1x7 0x12}
+      - {series: 'holdfast_peer_jobs_overdue{job="holdfast-b", peer="peer-1"}', values: 0x4 2x10 0x4}
+      - {series: 'holdfast_peer_leader{job="holdfast-b", peer="peer-2"}', values: 0x7 1x12}
+      - {series: 'holdfast_peer_jobs_overdue{job="holdfast-b", peer="peer-2"}', values: 0x4 2x10 0x4}
+    alert_rule_test:
+      - {alertname: HoldfastJobOverdue, eval_time: 9m, exp_alerts: []}
+      - alertname: HoldfastJobOverdue
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: holdfast-b, severity: warning}
+            exp_annotations:
+              summary: 2 scheduled job(s) of holdfast-b had no success for a whole period
+              description: The console and 'holdfast jobs' show which jobs, and how their last attempts ended.
+              runbook_url: docs/monitoring.md#holdfastjoboverdue
+      - {alertname: HoldfastJobOverdue, eval_time: 18m, exp_alerts: []}

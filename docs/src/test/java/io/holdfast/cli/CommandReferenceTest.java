@@ -36,7 +36,7 @@ class CommandReferenceTest {
       | 3 | the outcome is unknown: it may have taken effect |
       | 4 | no peer could be reached, or there is no leader; nothing took effect |
       | 65 | the peer's stored data is damaged |
-      | 75 | `lock`: not granted within `--wait`; the command was not run |
+      | 75 | `lock`: the command was skipped; `--skip-exit-code` chooses another code |
       | 76 | `lock`: the lease was lost while the command ran |
       | 126, 127 | `lock`: the command could not be started |
       """;

@@ -77,6 +77,18 @@ final class ClassTraining {
     }
     run("acquire", "-e", peers, "--ttl", "10s", "classes/one");
     run("lock", "-e", peers, "classes/two", "--", "true");
+    run(
+        "lock",
+        "-e",
+        peers,
+        "--every",
+        "1d",
+        "--zone",
+        "Europe/Berlin",
+        "classes/job",
+        "--",
+        "true");
+    run("jobs", "-e", peers);
     try (HoldfastClient client = HoldfastClient.connect(peers)) {
       for (int entries = 0; entries <= SNAPSHOT_ENTRIES; entries += 2) {
         client.lock("classes/three").acquire().close();

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
       "Rarely needed: at limit.locks the service evicts the least recently used"
           + " idle lock. Afterwards the name of a semaphore can be used for a lock or"
           + " with another limit, and any resize is undone. New tokens are greater"
-          + " than every token that the lock has granted.",
+          + " than every token that the lock has granted. A job with a record of periods"
+          + " needs 'holdfast reset-job' first.",
       "",
       "Exit codes: 0 forgotten or never known, 1 refused, 2 usage, 3 outcome unknown, 4"
           + " unavailable.",

@@ -6,20 +6,28 @@ import io.holdfast.cli.text.Durations;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
+import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.LossReason;
 import io.holdfast.client.OutcomeUnknownException;
+import io.holdfast.client.PeriodLock;
+import io.holdfast.client.PeriodResult;
 import io.holdfast.client.UnavailableException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterConsumer;
@@ -29,7 +37,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast lock}: runs a command under a lock that is renewed while it runs. */
@@ -65,22 +72,26 @@ import picocli.CommandLine.Spec;
           + " through the service manager, or with 'prlimit --locks=unlimited env -u"
           + " HOLDFAST_JOB setsid -f'.",
       "",
-      "To run a cron job once per period on several hosts, use --wait 0s and a --keep-for that is"
-          + " longer than the hosts' start times differ, plus --timeout, and that ends before the"
-          + " next period. Leave a margin, because the timer stops while all peers are down. The other"
-          + " hosts print that they skipped the command and exit with 75.",
+      "To run a cron job once per period on several hosts, name the period with --every or --period."
+          + " Exit code 0 of the command records its success, and then the period is never granted again."
+          + " A host that waits is a standby: it runs the command if the holder fails or dies. The command"
+          + " receives the beginning of its period in HOLDFAST_PERIOD, with the offset of --zone, and"
+          + " the number of its attempt in HOLDFAST_ATTEMPT. See docs/periods.md.",
       "",
       "The command may take further locks with 'holdfast acquire --session $HOLDFAST_SESSION'. They are"
           + " renewed with its own, and released when it exits.",
       "",
-      "Exit codes: that of the command; 75 the lock was not granted within --wait, 76 the"
+      "Exit codes: that of the command; 75 or --skip-exit-code the command was skipped, 76 the"
           + " lease was lost or --max-hold elapsed while the command ran, 126 or 127 the command could not be started,"
           + " 128 + N signal N ended 'holdfast lock' (SIGQUIT only prints its threads); before the"
-          + " command runs also 1 refused, 2 usage, 3 outcome unknown, 4 unavailable.",
+          + " command runs also 1 refused, 2 usage, 3 outcome unknown, 4 unavailable. With a period, 3 can also mean that"
+          + " the command succeeded, but that this may be unrecorded. With a period or --skip-exit-code, a command"
+          + " that fails with the exit code of a skip is reported as 1.",
       "",
       "Examples:",
-      "  holdfast lock jobs/nightly --wait 1m -- ./nightly.sh --full",
-      "  holdfast lock jobs/hourly --wait 0s --keep-for 30m --max-hold 20m -- ./hourly.sh"
+      "  holdfast lock jobs/migrate --wait 1m -- ./migrate.sh --full",
+      "  holdfast lock jobs/hourly --every 1h --wait 0s --skip-exit-code 0 -- ./hourly.sh",
+      "  holdfast lock jobs/nightly --every 1d --zone Europe/Berlin --offset 3h -- ./nightly.sh"
     })
 final class LockCommand implements Callable<Integer> {
   private static final int PROGRAM_CHARACTERS_MAX = 100;
@@ -149,44 +160,88 @@ final class LockCommand implements Callable<Integer> {
               + " take --grace longer (default: ${DEFAULT-VALUE}).")
   private Duration maxHold;
 
+  @Option(
+      names = "--skip-exit-code",
+      paramLabel = "CODE",
+      description =
+          "Exit with this code if the command is skipped: 0, or from 5 to 125 except 76 (default: 75).")
+  private int skipExitCode = ExitCodes.LOCK_NOT_GRANTED;
+
+  @Option(
+      names = "--give-back-exit-code",
+      paramLabel = "CODE",
+      description =
+          "If the command exits with this code, it did none of the work: a standby gets the period,"
+              + " and the attempt does not count.")
+  private @Nullable Integer giveBackExitCode;
+
+  @Mixin private PeriodOptions periodOptions;
   @ArgGroup private LockMode mode = new LockMode();
 
   @Override
   public Integer call() throws InterruptedException {
     warnOfOwnOptions();
+    Optional<JobPeriod> period = period();
+    checkExitCodes(period.isPresent());
     checkDurations();
     HoldfastClient client = connection.client(ttl).ownerName(describeProcess()).build();
     OrderlyExit exit = new OrderlyExit(client);
     try (JobSignals signals = new JobSignals();
         client) {
       exit.install();
-      Optional<Lease> lease = acquire(client);
-      if (lease.isEmpty()) {
-        say(
-            lock
-                + " was not granted within "
-                + Durations.exact(wait.toMillis())
-                + ", so the command was skipped: the lock is in use, or kept after an earlier run");
-        return ExitCodes.LOCK_NOT_GRANTED;
-      }
-      return run(lease.get(), exit, signals);
+      DistributedLock wanted = wanted(client);
+      Optional<Lease> lease =
+          period.isPresent() ? acquire(periodOptions.apply(wanted, period.get())) : acquire(wanted);
+      return lease.isPresent() ? run(lease.get(), exit, signals) : skipExitCode;
     } finally {
       exit.remove();
     }
   }
 
+  /** The clock is read here, before connecting or waiting. */
+  private Optional<JobPeriod> period() {
+    Optional<JobPeriod> period;
+    try {
+      period = periodOptions.resolve(Instant.now());
+    } catch (IllegalArgumentException invalid) {
+      throw usage(String.valueOf(invalid.getMessage()));
+    }
+    for (String option : List.of("--keep-for", "--shared", "--semaphore")) {
+      if (period.isPresent() && isGiven(option)) {
+        throw usage(option + " cannot be combined with a period; remove it");
+      }
+    }
+    return period;
+  }
+
+  private void checkExitCodes(boolean hasPeriod) {
+    if (skipExitCode != ExitCodes.OK && !ExitCodes.isFreeForSkips(skipExitCode)) {
+      throw usage(
+          "--skip-exit-code must be 0, or from 5 to 125 except 76; the other codes report failures");
+    }
+    if (giveBackExitCode != null && !hasPeriod) {
+      throw usage("--give-back-exit-code requires --every or --period");
+    }
+    if (giveBackExitCode != null && (giveBackExitCode < 1 || giveBackExitCode > 255)) {
+      throw usage("--give-back-exit-code must be from 1 to 255");
+    }
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
   private void checkDurations() {
-    ParseResult given = spec.commandLine().getParseResult();
     if (keepFor.compareTo(KEEP_MAX) > 0) {
       throw usage("--keep-for must be at most 24h");
     }
-    if (keepAfterFailure && !given.hasMatchedOption("--keep-for")) {
+    if (keepAfterFailure && !isGiven("--keep-for")) {
       throw usage("--keep-after-failure requires --keep-for");
     }
     if (hasMaxHold() && (maxHold.isZero() || maxHold.compareTo(HOLD_MAX) > 0)) {
       throw usage("--max-hold must be from 1ms to 365 days");
     }
-    if (!keepFor.isZero() && !given.hasMatchedOption("--wait")) {
+    if (!keepFor.isZero() && !isGiven("--wait")) {
       say(
           "warning: without --wait, each host waits for --keep-for to end and then runs the"
               + " command. Add --wait 0s to run it once per period, or else --wait forever");
@@ -250,7 +305,7 @@ final class LockCommand implements Callable<Integer> {
     return file.isBlank() ? "a command" : shown.toString();
   }
 
-  private Optional<Lease> acquire(HoldfastClient client) throws InterruptedException {
+  private DistributedLock wanted(HoldfastClient client) {
     DistributedLock wanted =
         client
             .lock(lock)
@@ -267,18 +322,47 @@ final class LockCommand implements Callable<Integer> {
       Duration longest = maxHold.plus(atMostHoldMax(grace)).plus(HOLD_MARGIN);
       wanted = wanted.maxHold(atMostHoldMax(longest));
     }
-    if (wait.equals(Durations.FOREVER)) {
-      return Optional.of(wanted.acquire());
+    return wanted;
+  }
+
+  private Optional<Lease> acquire(DistributedLock wanted) throws InterruptedException {
+    Optional<Lease> lease =
+        wait.equals(Durations.FOREVER)
+            ? Optional.of(wanted.acquire())
+            : withinWait(wanted::tryAcquire);
+    if (lease.isEmpty()) {
+      say(
+          lock
+              + " was not granted within "
+              + Durations.exact(wait.toMillis())
+              + ", so the command was skipped: the lock is in use, or kept after an earlier run");
     }
+    return lease;
+  }
+
+  private Optional<Lease> acquire(PeriodLock wanted) throws InterruptedException {
+    PeriodResult result = withinWait(wanted::acquire);
+    if (result.granted()) {
+      return Optional.of(result.lease());
+    }
+    say("the command was skipped: " + result);
+    return Optional.empty();
+  }
+
+  private interface Acquire<T> {
+    T within(Duration wait) throws InterruptedException;
+  }
+
+  private <T> T withinWait(Acquire<T> acquire) throws InterruptedException {
     try {
-      return wanted.tryAcquire(wait);
+      return acquire.within(wait);
     } catch (OutcomeUnknownException | UnavailableException late) {
-      if (wait.isZero()) {
+      if (wait.isZero() || wait.equals(Durations.FOREVER)) {
         throw late;
       }
       // A new JVM can spend all of a short wait on connecting. A script needs a definite answer
       // more than a punctual one, and an acquire that does not queue allows the most time for it.
-      return wanted.tryAcquire();
+      return acquire.within(Duration.ZERO);
     }
   }
 
@@ -294,8 +378,8 @@ final class LockCommand implements Callable<Integer> {
           signals.start(
               () -> exit.start(command, variablesOf(lease), terms, () -> keepAfterSignal(lease)));
     } catch (IOException e) {
-      lease.close();
       say("the command could not be started: " + e.getMessage());
+      lease.giveBack();
       return ExitCodes.COMMAND_NOT_STARTED;
     }
     AtomicBoolean lost = new AtomicBoolean();
@@ -318,8 +402,37 @@ final class LockCommand implements Callable<Integer> {
       return ExitCodes.LEASE_LOST;
     }
     int outcome = overdue.get() ? ExitCodes.LEASE_LOST : exitCode;
-    release(lease, outcome == ExitCodes.OK || keepAfterFailure ? keepFor : Duration.ZERO);
-    return outcome;
+    if (outcome == ExitCodes.OK && lease.period().isPresent()) {
+      return recordSuccess(lease);
+    }
+    release(
+        lease,
+        outcome == ExitCodes.OK || keepAfterFailure ? keepFor : Duration.ZERO,
+        !overdue.get() && Objects.equals(giveBackExitCode, exitCode));
+    return unlikeASkip(outcome, lease);
+  }
+
+  private int recordSuccess(Lease lease) {
+    try {
+      lease.succeed();
+      return ExitCodes.OK;
+    } catch (HoldfastException e) {
+      say("the command has succeeded, but " + e.getMessage());
+      return e instanceof LeaseLostException ? ExitCodes.LEASE_LOST : ExitCodes.OUTCOME_UNKNOWN;
+    }
+  }
+
+  /** A command line that earlier releases accept passes every exit code on, as they did. */
+  private int unlikeASkip(int exitCode, Lease lease) {
+    boolean isReserved = lease.period().isPresent() || isGiven("--skip-exit-code");
+    if (!isReserved || exitCode != skipExitCode || exitCode == ExitCodes.OK) {
+      return exitCode;
+    }
+    say(
+        "the command ran and exited with "
+            + exitCode
+            + ", which is the code of a skip; exiting with 1");
+    return ExitCodes.REFUSED;
   }
 
   private void endIfOverdue(Job job, AtomicBoolean overdue) {
@@ -339,15 +452,20 @@ final class LockCommand implements Callable<Integer> {
 
   private void keepAfterSignal(Lease lease) {
     if (keepAfterFailure) {
-      release(lease, keepFor);
+      release(lease, keepFor, false);
     }
   }
 
-  private static Map<String, String> variablesOf(Lease lease) {
-    return Map.of(
-        "HOLDFAST_TOKEN", Long.toString(lease.token()),
-        "HOLDFAST_LOCK", lease.lock(),
-        "HOLDFAST_SESSION", Long.toString(lease.session()));
+  private Map<String, String> variablesOf(Lease lease) {
+    Map<String, String> variables = new HashMap<>();
+    variables.put("HOLDFAST_TOKEN", Long.toString(lease.token()));
+    variables.put("HOLDFAST_LOCK", lease.lock());
+    variables.put("HOLDFAST_SESSION", Long.toString(lease.session()));
+    if (lease.period().isPresent()) {
+      variables.put("HOLDFAST_PERIOD", periodOptions.format(lease.period().get()));
+      variables.put("HOLDFAST_ATTEMPT", Integer.toString(lease.attempt()));
+    }
+    return variables;
   }
 
   private void loseTo(Job job, AtomicBoolean lost, LossReason reason) {
@@ -365,9 +483,13 @@ final class LockCommand implements Callable<Integer> {
     }
   }
 
-  private void release(Lease lease, Duration keep) {
+  private void release(Lease lease, Duration keep, boolean didNoWork) {
     try {
-      lease.release(keep);
+      if (didNoWork) {
+        lease.giveBack();
+      } else {
+        lease.release(keep);
+      }
     } catch (HoldfastException e) {
       String problem =
           keep.isZero()

@@ -26,7 +26,7 @@ final class LockUsers {
           holder.token().value(),
           holder.session(),
           holder.owner(),
-          clientOf(holder.client()));
+          clientOf(holder));
     }
     for (Waiter waiter : state.waiters()) {
       table.row(
@@ -54,6 +54,13 @@ final class LockUsers {
 
   static String rounded(long millis) {
     return Durations.rounded(Duration.ofMillis(millis));
+  }
+
+  /** A holder's client and, for a kept lock, when that becomes free if the peer says so. */
+  static String clientOf(Holder holder) {
+    long secondsLeft = (holder.keptMillisLeft() + 999) / 1_000;
+    return clientOf(holder.client())
+        + (secondsLeft == 0 ? "" : " (ends in " + Durations.exact(secondsLeft * 1_000) + ")");
   }
 
   /** How the client behind a hold or a wait describes itself. */

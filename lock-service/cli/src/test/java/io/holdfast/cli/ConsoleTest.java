@@ -5,21 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.Limits;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.http.HttpApi;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LockInfo;
+import io.holdfast.client.PeriodLock;
+import io.holdfast.client.PeriodResult;
 import io.holdfast.client.Session;
 import io.holdfast.fixtures.Browser;
+import io.holdfast.server.Version;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +87,9 @@ class ConsoleTest {
         dynamicTest("a session is ended", ConsoleTest::endSession),
         dynamicTest("a silent client is not said to be alive", ConsoleTest::silentClient),
         dynamicTest("a cached lock is not said to be in use", ConsoleTest::cachedLock),
+        dynamicTest("jobs are listed, and one is reset", ConsoleTest::jobs),
+        dynamicTest("a kept lock shows its client and its end", ConsoleTest::keptLock),
+        dynamicTest("every peer's build is shown", ConsoleTest::builds),
         dynamicTest("another peer leads", ConsoleTest::handLeadershipOver),
         dynamicTest("a peer is added and removed", ConsoleTest::changeMembers),
         dynamicTest("who holds up whom is drawn", ConsoleTest::waits),
@@ -146,6 +156,60 @@ class ConsoleTest {
       go("#/session/" + session.id());
       browser.await(text("main") + ".includes('(cached)')");
     }
+  }
+
+  private static void jobs() throws Exception {
+    JobPeriod nightly = JobPeriod.every("1d", ZoneId.of("Europe/Berlin")).offset("3h");
+    JobPeriod longAgo = nightly.at(Instant.parse("2025-03-03T12:00:00Z"));
+    client.lock("nightly/backup").oncePer(nightly).runIfFree(lease -> {});
+    client.lock("nightly/invoices").oncePer(longAgo).acquire(PATIENCE).lease().release();
+    client.lock("nightly/report").oncePer(longAgo).runIfFree(lease -> {});
+    PeriodLock report = client.lock("nightly/report").oncePer(nightly);
+    Lease running = report.acquire(PATIENCE).lease();
+    var standby =
+        client.lock("nightly/report").owner("second").oncePer(nightly).acquireAsync(PATIENCE);
+    Queues.await(client, "nightly/report", 1);
+
+    go("#/jobs");
+    browser.await(text("#summary") + " === '3 jobs, 2 overdue.'");
+    browser.screenshot(Path.of("target", "console-jobs.webp"));
+    assertThat(browser.evaluate(text("tbody tr:nth-child(2)")))
+        .contains("overdue", "never", "2025-03-03 03:00:00 Europe/Berlin", "failed after")
+        .contains("attempt 1", "settlement on app-1");
+    assertThat(browser.evaluate(text("tbody tr:nth-child(3)")))
+        .contains("succeeded after", "running", "settlement on app-1 (second)")
+        .doesNotContain("Reset");
+    running.succeed();
+    assertThat(standby.get().status()).isEqualTo(PeriodResult.Status.DONE);
+
+    press("Reset...");
+    browser.type("retired");
+    click("dialog .danger");
+    browser.await(text("dialog") + ".includes('does not match')");
+    browser.type("nightly/backup");
+    click("dialog .danger");
+    browser.await(text("#summary") + " === '2 jobs, 1 overdue.'");
+    assertThat(client.reads().job("nightly/backup")).isEmpty();
+  }
+
+  private static void keptLock() throws Exception {
+    try (Session session = client.newSession()) {
+      session.lock("kept").acquire().release(Duration.ofMinutes(30));
+    }
+    go("#/lock/kept");
+    browser.await(
+        text(".headline")
+            + ".match(/^Released by settlement on app-1 .* another (2.|30) min/) !== null");
+    go("#/locks?prefix=kept");
+    browser.await(text("tbody") + ".match(/by settlement on app-1, ends in (2.|30) min/) !== null");
+  }
+
+  private static void builds() throws Exception {
+    go("#/cluster");
+    browser.await(text("tbody") + ".split('" + Version.current() + "').length === 4");
+    browser.await(
+        text("main") + ".includes('Feature level " + Limits.FEATURE_LEVEL + " is in force')");
+    browser.screenshot(Path.of("target", "console-cluster.webp"));
   }
 
   private static void hostileNames() throws Exception {
@@ -377,6 +441,8 @@ class ConsoleTest {
                   "Locks",
                   "lock/" + STUCK.replace("/", "%2F"),
                   STUCK,
+                  "jobs",
+                  "Jobs",
                   "waits",
                   "Wait graph",
                   "sessions",

@@ -84,6 +84,14 @@ class MonitoringTest {
             "SessionsExpire",
             () -> call(plan, "/v1/sessions", HttpApi.object().put("ttlMillis", 1_000)));
         fires(prometheus, "LockHeldLong", () -> contend(plan));
+        call(
+            plan,
+            "/v1/locks/missed/acquire",
+            HttpApi.object()
+                .put("ttlMillis", 1_000)
+                .put("period", "2020-01-01T00:00:00Z")
+                .put("next", "2020-01-02T00:00:00Z"));
+        fires(prometheus, "JobOverdue", () -> {});
         fires(prometheus, "RequestsRefused", () -> crowd(plan));
         fires(prometheus, "DiskSlow", () -> disk.stall(150));
         disk.fill();

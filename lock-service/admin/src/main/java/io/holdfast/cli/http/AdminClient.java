@@ -2,6 +2,7 @@ package io.holdfast.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.JobRow;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.LockOrder;
 import io.holdfast.api.LockRow;
@@ -245,6 +246,25 @@ public final class AdminClient {
       passOn(rows, page.body().path("locks"), each);
       after = next(page.reply().more(), rows, LockRow::lock);
     }
+  }
+
+  /** Passes on every job with this prefix, page by page. */
+  public void eachJob(String prefix, Consumer<Response<JobRow>> each) throws InterruptedException {
+    String path = "/v1/jobs?prefix=" + HttpApi.encode(prefix) + "&";
+    Optional<String> after = Optional.of("");
+    while (after.isPresent()) {
+      Response<Reply.JobPage> page = page(path, after.get(), Reply.JobPage.class);
+      List<JobRow> rows = page.reply().jobs();
+      passOn(rows, page.body().path("jobs"), each);
+      after = next(page.reply().more(), rows, JobRow::lock);
+    }
+  }
+
+  /** Removes the record of a job's periods. */
+  public Response<Reply.JobReset> resetJob(String lock, @Nullable String reason)
+      throws InterruptedException {
+    String path = withReason("/v1/jobs/" + HttpApi.encodeName(lock) + "/reset", reason);
+    return post(path, withRequestId(), Reply.JobReset.class);
   }
 
   /** The first locks with this prefix in an order. */

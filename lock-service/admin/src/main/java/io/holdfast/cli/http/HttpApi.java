@@ -122,8 +122,11 @@ public final class HttpApi {
 
   /** A lock's path; the name's own slashes stay. */
   public static String lockPath(String name) {
-    return "/v1/locks/"
-        + Arrays.stream(name.split("/", -1)).map(HttpApi::encode).collect(Collectors.joining("/"));
+    return "/v1/locks/" + encodeName(name);
+  }
+
+  static String encodeName(String name) {
+    return Arrays.stream(name.split("/", -1)).map(HttpApi::encode).collect(Collectors.joining("/"));
   }
 
   /** One value as it stands in a path or a query. */

@@ -30,6 +30,7 @@ public record ConfigSources(
    */
   static final Set<String> NOT_CONFIGURATION =
       Set.of(
+          "HOLDFAST_ATTEMPT",
           "HOLDFAST_CONFIG",
           "HOLDFAST_DETECT_DEADLOCKS",
           "HOLDFAST_ENDPOINTS",
@@ -39,6 +40,7 @@ public record ConfigSources(
           "HOLDFAST_LOCK",
           "HOLDFAST_RAISE_AFTER_LOSS",
           "HOLDFAST_RELEASE_ON_RETURN",
+          "HOLDFAST_PERIOD",
           "HOLDFAST_SESSION",
           "HOLDFAST_TLS_CA",
           "HOLDFAST_TLS_CERTIFICATE",

@@ -41,6 +41,7 @@ public final class ConsoleFiles {
     "lock.js",
     "past.js",
     "sessions.js",
+    "jobs.js",
     "waits.js",
     "cluster.js",
     "dialog.js",

@@ -5,7 +5,7 @@ import { circle, curl, heldFor, link, liveness, lockLink, sessionLink, state, ta
 import { past } from "./past.js";
 import { ask, lockPath, read } from "./peer.js";
 import { h } from "./view.js";
-import { count, forAtLeast, name, shell, some } from "./words.js";
+import { count, forAtLeast, name, shell, some, span } from "./words.js";
 
 const LINKS_MAX = 12;
 const EVENTS_KEPT = 200;
@@ -97,7 +97,7 @@ export function open(app, lock) {
     }
     const others = known.holders.length > 1 ? ` and ${some(known.holders.length - 1, "other")}` : "";
     return holder.kept
-      ? ["Released by ", who(holder), " and kept locked for the time that it requested. ", queue]
+      ? ["Released by ", who(holder), ` and kept locked for ${holder.keptMillisLeft > 0 ? `another ${span(holder.keptMillisLeft)}` : "the time that it requested"}. `, queue]
       : [holder.cached ? "Cached by " : "Held by ", who(holder), others, `${forAtLeast(holder.heldMillis)}. `, queue];
   }
 

@@ -1,6 +1,6 @@
 // The list of locks: find one by a part of its name, the busiest first.
 import { follow } from "./live.js";
-import { curl, heldFor, holderOf, link, lockLink, state, table, terminal, waitedFor } from "./parts.js";
+import { curl, heldFor, holderOf, link, lockLink, readable, state, table, terminal, waitedFor } from "./parts.js";
 import { path, read } from "./peer.js";
 import { matching } from "./search.js";
 import { h } from "./view.js";
@@ -87,13 +87,6 @@ export function open(app, unused, query) {
       }))));
   }
 
-  /** Who may read only some locks begins with those. */
-  function allowed() {
-    const prefixes = (app.me?.permissions ?? []).filter((grant) => grant.allow.includes("read")).map((grant) => grant.prefix);
-    return prefixes.length === 0 ? null : h("p", null, "You can read locks with the prefix ",
-      prefixes.map((each, place) => [place > 0 ? ", " : "", h("a", { href: link("locks", "", { prefix: each }) }, name(each))]), ".");
-  }
-
   function nothing() {
     if (prefix !== "" || text !== "") {
       return [h("p", null, "No lock matches."),
@@ -116,7 +109,7 @@ export function open(app, unused, query) {
             "aria-current": key === order ? "true" : null }, title)))),
       prefix === "" ? null : h("p", { key: "prefix" }, "Only locks with the prefix ", name(prefix), ". ", h("a", { href: link("locks", "", { q: text }) }, "Clear")),
       state(shown),
-      shown.problem?.status === 403 ? allowed() : null,
+      shown.problem?.status === 403 ? readable(app, "locks") : null,
       h("p", { class: "quiet", id: "summary" }, summary(shown.data)),
       shown.data === null ? null : shown.data.locks.length === 0 ? h("div", { class: "empty" }, nothing()) : rows(shown.data),
       shown.data?.more && max < ROWS_MAX

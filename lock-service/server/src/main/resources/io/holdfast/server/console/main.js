@@ -14,10 +14,11 @@ const PAGES = {
   lock: async () => (await import("./lock.js")).open,
   sessions: async () => (await import("./sessions.js")).openList,
   session: async () => (await import("./sessions.js")).openOne,
+  jobs: async () => (await import("./jobs.js")).open,
   waits: async () => (await import("./waits.js")).open,
   cluster: async () => (await import("./cluster.js")).open,
 };
-const MENU = [["locks", "Locks"], ["waits", "Waits"], ["sessions", "Sessions"], ["cluster", "Cluster"]];
+const MENU = [["locks", "Locks"], ["jobs", "Jobs"], ["waits", "Waits"], ["sessions", "Sessions"], ["cluster", "Cluster"]];
 
 const top = document.getElementById("top");
 const main = document.getElementById("main");

@@ -69,6 +69,13 @@ export function state({ data, problem, at }) {
       h("a", { href: link("cluster") }, "the cluster"), ".")) : null;
 }
 
+/** Who may read only some locks begins with those. */
+export function readable(app, page) {
+  const prefixes = (app.me?.permissions ?? []).filter((grant) => grant.allow.includes("read")).map((grant) => grant.prefix);
+  return prefixes.length === 0 ? null : h("p", null, "You can read locks with the prefix ",
+    prefixes.map((each, place) => [place > 0 ? ", " : "", h("a", { href: link(page, "", { prefix: each }) }, name(each))]), ".");
+}
+
 /** A table that stays one on a narrow screen, where each row becomes a block with its column's names. */
 export function table(label, columns, rows) {
   return h("table", { "aria-label": label, role: "table", class: "rows" },
@@ -95,7 +102,8 @@ export function holderOf(row) {
     return h("span", { class: "quiet" }, row.holders > 0 ? some(row.holders, "holder") : "free");
   }
   if (row.holder.kept) {
-    return h("div", null, h("span", { class: "quiet" }, "kept after release by "), who(row.holder));
+    return h("div", null, h("span", { class: "quiet" }, "kept after release by "), who(row.holder),
+      row.holder.keptMillisLeft > 0 ? h("span", { class: "quiet" }, `, ends in ${span(row.holder.keptMillisLeft)}`) : null);
   }
   return h("div", { class: "inline" }, row.holder.cached ? h("span", { class: "quiet" }, "cached by") : null,
     h("span", null, who(row.holder)), h("span", { class: "quiet" }, sessionLink(row.holder.session)),
