@@ -289,6 +289,7 @@ class PeriodOutcomesContractTest extends PeriodFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @SuppressWarnings("FutureReturnValueIgnored") // The script hands futures on as objects.
   void aPeriodHasTheOutcomeOfTheMethodsFuture(boolean succeeds) {
     Runnable work = succeeds ? () -> {} : FAILURE;
     Outcome outcome = succeeds ? Outcome.SUCCEEDED : Outcome.FAILED;
