@@ -25,8 +25,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -61,9 +59,6 @@ public final class SimulateCommand
           "reordering", "reorder",
           "disk-stall", "disk-hang",
           "clock-jump", "clock");
-
-  /** Simulated clients warn of what faults cause. The field keeps the logger, and so its level. */
-  private static final Logger CLIENT_LOG = Logger.getLogger("io.holdfast.client");
 
   private static final long SEEDS_MAX = 100_000_000L;
   private static final int STARTS_MAX = 100;
@@ -205,7 +200,6 @@ public final class SimulateCommand
 
   @Override
   public Integer call() throws IOException {
-    CLIENT_LOG.setLevel(Level.OFF);
     long[] range = range();
     SimOptions options = options();
     List<SimAttack> chosen = attacks();

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * state, so runs are independent.
  */
 public final class SimRun {
+  /** Simulated clients warn of what faults cause. The field keeps the logger, and so its level. */
+  private static final Logger CLIENT_LOG = Logger.getLogger("io.holdfast.client");
+
+  static {
+    CLIENT_LOG.setLevel(Level.OFF);
+  }
+
   private final long seed;
   private final SimOptions options;
   private final @Nullable ExternalWorkload external;

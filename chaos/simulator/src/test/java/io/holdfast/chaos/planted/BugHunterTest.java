@@ -20,7 +20,10 @@ class BugHunterTest {
   private static final BugHunter HUNTER =
       new BugHunter(Planter.of(CATALOGUE), 1, System.err::println);
 
-  /** Most seeds, or most with cached locks, find these, so it does not matter if seeds shift. */
+  /**
+   * Most seeds, or most with cached locks or jobs, find these, so it does not matter if seeds
+   * shift.
+   */
   @ParameterizedTest
   @CsvSource({
     "M04, I12",
@@ -31,6 +34,8 @@ class BugHunterTest {
     "L25, ordered",
     "B06, quorum",
     "C07, applications",
+    "J02, period",
+    "J04, period-answer",
     "K01, cached-recall",
     "K03, cached-recall",
     "K04, cached-lease"

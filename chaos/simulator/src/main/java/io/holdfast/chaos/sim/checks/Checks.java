@@ -10,6 +10,7 @@ import io.holdfast.client.Lease;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The checks that follow a cluster and its clients throughout a run. */
@@ -34,6 +35,7 @@ public final class Checks {
   private final ReleaseCheck releases;
   private final WorkCheck work;
   private final @Nullable CatchUpCheck catchUp;
+  private final @Nullable PeriodCheck periods;
   private final List<ClientHost> hosts = new ArrayList<>();
 
   /** Connects the checks to a cluster that has not started. */
@@ -64,13 +66,12 @@ public final class Checks {
     shares = new ShareCheck(world, cluster, cluster.tenancy(), ledger);
     cache = new CacheCheck(world, ledger, clocks, sessions, calm);
     work = new WorkCheck(world, ledger, plan, calm, cache);
-    releases =
-        new ReleaseCheck(
-            world,
-            ledger,
-            calm,
-            sessions,
-            it -> history.isUnwanted(it) || leases.isUnwanted(it) || cache.isUnwanted(it));
+    periods =
+        cluster
+            .jobs()
+            .map(jobs -> new PeriodCheck(world, cluster, jobs, calm, sessions, progress))
+            .orElse(null);
+    releases = new ReleaseCheck(world, ledger, calm, sessions, this::isUnwanted);
     catchUp = plan.quiet() ? new CatchUpCheck(world, cluster) : null;
     QuorumCheck quorum = new QuorumCheck(world, cluster);
 
@@ -100,6 +101,13 @@ public final class Checks {
         .forEach(cluster.clientNetwork()::tap);
   }
 
+  private boolean isUnwanted(Ledger.Stake stake) {
+    return history.isUnwanted(stake)
+        || leases.isUnwanted(stake)
+        || cache.isUnwanted(stake)
+        || (periods != null && periods.isUnwanted(stake));
+  }
+
   /** Runs the periodic checks, from now on. */
   public void tick() {
     ends.tick(cluster.peers());
@@ -109,6 +117,7 @@ public final class Checks {
     sessions.tick();
     releases.tick();
     work.tick();
+    periods().ifPresent(PeriodCheck::tick);
     if (catchUp != null) {
       catchUp.tick();
     }
@@ -139,6 +148,11 @@ public final class Checks {
 
   public WorkCheck work() {
     return work;
+  }
+
+  /** Empty in a run without jobs that have periods. */
+  public Optional<PeriodCheck> periods() {
+    return Optional.ofNullable(periods);
   }
 
   public ReplicaCheck replicas() {

@@ -115,6 +115,15 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     return life != null && life.leftNanos() <= 0;
   }
 
+  /** Whether its client has a cause to give the session up. */
+  boolean mayBeGivenUp(long session, ClientHost host) {
+    Life life = lives.get(session);
+    return hasLapsed(session)
+        || !ledger.isLiving(session)
+        || (life != null && life.reportedExpired)
+        || clusters.getOrDefault(host, Set.of()).size() > 1;
+  }
+
   /** An application gets a lease. */
   void leased(Lease lease, Stake hold) {
     Life life = lives.get(hold.session.id());

@@ -6,10 +6,12 @@ import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.checks.HistoryRecorder;
 import io.holdfast.chaos.sim.checks.LeaseCheck;
 import io.holdfast.chaos.sim.checks.Observers;
+import io.holdfast.chaos.sim.checks.PeriodCheck;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.cluster.WallClocks;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
@@ -46,6 +48,9 @@ public final class Clients {
   private static final int WORK_FIBERS = 4;
   private static final int WORKING_CLIENTS = 3;
 
+  /** In a run with jobs, the first clients also run so many {@link PeriodFiber}s, in turn. */
+  private static final int PERIOD_FIBERS = 4;
+
   /** Long enough for a client to become steady, and then to show that it stays so. */
   private static final long ENDURANCE_MILLIS = 6_000;
 
@@ -61,6 +66,8 @@ public final class Clients {
   private final List<String> endpoints;
   private final List<Place> places = new ArrayList<>();
   private final Observers observers;
+  private final WallClocks wallClocks;
+  private final JobFaults jobFaults;
   private final Set<Integer> begun = new TreeSet<>();
   private final Map<Integer, Integer> operationsOfFiber = new HashMap<>();
   private @Nullable LeaseCheck leases;
@@ -95,6 +102,8 @@ public final class Clients {
     this.history = checks.history();
     this.observers = checks.observers();
     this.endpoints = cluster.endpoints();
+    this.wallClocks = cluster.wallClocks();
+    this.jobFaults = new JobFaults(this, cluster);
     TimedFiber.EXCLUSIVE.forEach(cluster.ledger()::follow);
     cluster.ledger().follow(TimedFiber.PERMITS);
     CachedFiber.LOCKS.forEach(cluster.ledger()::follow);
@@ -117,7 +126,8 @@ public final class Clients {
             endpoints,
             Duration.ofMillis(plan.client().ttlMillis()),
             Duration.ofMillis(plan.client().requestTimeoutMillis()),
-            clock),
+            clock,
+            wallClocks.aheadOfClient(number)),
         random,
         new Marks(number));
   }
@@ -147,6 +157,13 @@ public final class Clients {
       if (i % Math.min(WORKING_CLIENTS, places.size()) == place.number) {
         int number = places.size() * FIBERS_MAX + TIMED_CLIENTS * CACHED_FIBERS + i;
         place.fibers.add(new WorkFiber(this, place.host, number));
+      }
+    }
+    PeriodCheck periods = checks.periods().orElse(null);
+    for (int i = 0; periods != null && i < PERIOD_FIBERS; i++) {
+      if (i % places.size() == place.number) {
+        int number = places.size() * FIBERS_MAX + TIMED_CLIENTS * CACHED_FIBERS + WORK_FIBERS + i;
+        place.fibers.add(new PeriodFiber(this, place.host, number, periods, jobFaults));
       }
     }
     place.fibers.forEach(Fiber::start);
@@ -285,6 +302,10 @@ public final class Clients {
   public void crash(Random choices, long lastsNanos) {
     Place place = drawn(choices);
     crash(place, place.host, lastsNanos);
+  }
+
+  void crash(ClientHost host, long lastsNanos) {
+    crash(places.get(host.number()), host, lastsNanos);
   }
 
   /** The application closes its client in the middle of its operations, and then exits. */

@@ -33,13 +33,25 @@ public final class ClientHost implements ClientRuntime, Connector {
    * The settings of a client process.
    *
    * @param number of the client, the same for all its lives
+   * @param wallAheadMillis how wrong its wall clock is, besides the faults of {@code clock}
    */
   public record Settings(
       int number,
       List<String> endpoints,
       Duration sessionTtl,
       Duration requestTimeout,
-      PeerClock clock) {}
+      PeerClock clock,
+      long wallAheadMillis) {
+    /** Settings with a wall clock that is set correctly. */
+    public Settings(
+        int number,
+        List<String> endpoints,
+        Duration sessionTtl,
+        Duration requestTimeout,
+        PeerClock clock) {
+      this(number, endpoints, sessionTtl, requestTimeout, clock, 0);
+    }
+  }
 
   /** A moment by the clocks of the client's machine. */
   public record Time(long monotonicNanos, long wallNanos) {}
@@ -222,7 +234,7 @@ public final class ClientHost implements ClientRuntime, Connector {
 
   @Override
   public long wallClockMillis() {
-    return wallNanos() / 1_000_000;
+    return WallClocks.START_MILLIS + settings.wallAheadMillis() + wallNanos() / 1_000_000;
   }
 
   /** This machine's time including its sleep, which counts against {@code maxHold}. */

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim.cluster;
 
 import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.Tenancy;
 import io.holdfast.locks.Limit;
@@ -21,6 +22,7 @@ import io.holdfast.raft.sim.SimStorage;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.raft.sim.TimingRules;
 import io.holdfast.service.PeerServiceSettings;
+import io.holdfast.service.PeriodSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The peers and networks of one cluster, with the operations on them. */
 public final class Cluster {
@@ -50,6 +53,8 @@ public final class Cluster {
   private final Ledger ledger;
   private final RaftInvariants invariants;
   private final Tenancy tenancy;
+  private final @Nullable Jobs jobs;
+  private final WallClocks wallClocks;
   private final List<ServicePeer.Listener> listeners = new ArrayList<>();
   private ListedAddresses listed = ListedAddresses.NONE;
   private final List<ServicePeer> peers = new ArrayList<>();
@@ -78,6 +83,8 @@ public final class Cluster {
         ownClients && !large ? Tenancy.draw(limits.of("tenancy", 0), forgetful) : Tenancy.UNLIMITED;
     tenancy =
         plan.client().ttlMillis() > Tenancy.TTL_CEILING_MILLIS ? drawn.withoutTtlCeiling() : drawn;
+    jobs = ownClients ? Jobs.draw(limits.of("jobs", 0), plan).orElse(null) : null;
+    wallClocks = new WallClocks(world, plan.peers(), jobs);
     boolean far = SeededRandom.chance(world.random().of("client-link", 0), 0.12);
     long farNanos = Math.max(10_000_000, Math.min(75_000_000, plan.tolerableDelayNanos()));
     clientNetwork =
@@ -193,7 +200,12 @@ public final class Cluster {
     if (forgetful) {
       service = service.withLimits(Map.of(Limit.LOCKS, FEW_LOCKS)); // idle ones are forgotten
     }
-    service = tenancy.applyTo(service);
+    long aheadMillis = jobs == null ? PeriodSettings.AHEAD_MILLIS_DEFAULT : jobs.aheadMillisMax();
+    service =
+        tenancy
+            .applyTo(service)
+            .withPeriods(
+                new PeriodSettings(wallClocks.of(member.id()), aheadMillis, (lock, skip) -> {}));
     boolean wrong = plan.faults().contains(Fault.CLOCK_RATE);
     long rate = SeededRandom.between(random, -plan.clockMillionths(), plan.clockMillionths());
     boolean fills = plan.faults().contains(Fault.FULL_SEGMENT) && peers.isEmpty();
@@ -236,6 +248,15 @@ public final class Cluster {
     listed = addresses;
   }
 
+  /** Empty if the clients of this run start no jobs with periods. */
+  public Optional<Jobs> jobs() {
+    return Optional.ofNullable(jobs);
+  }
+
+  public WallClocks wallClocks() {
+    return wallClocks;
+  }
+
   public Tenancy tenancy() {
     return tenancy;
   }
@@ -272,6 +293,7 @@ public final class Cluster {
 
   public void beginHealing() {
     healing = true;
+    wallClocks.correctPeers();
   }
 
   /** The peer that leads the highest term and is ready. */

@@ -11,6 +11,7 @@ import io.holdfast.locks.HoldRef;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.LockView;
+import io.holdfast.locks.PeriodClaim;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
@@ -44,7 +45,8 @@ public final class Ledger implements ServicePeer.Listener {
       long waitMillis,
       long holdMillis,
       @Nullable String actor,
-      List<HoldRef> using) {
+      List<HoldRef> using,
+      @Nullable PeriodClaim period) {
     public static Optional<Asked> by(Command command) {
       if (command instanceof Command.Acquire one) {
         List<Command.Item> items = List.of(new Command.Item(one.lock(), one.mode()));
@@ -58,7 +60,8 @@ public final class Ledger implements ServicePeer.Listener {
                 one.waitMillis(),
                 one.holdMillis(),
                 one.actor(),
-                one.using()));
+                one.using(),
+                one.period()));
       }
       if (command instanceof Command.AcquireAll all) {
         long session = all.request().session();
@@ -71,7 +74,8 @@ public final class Ledger implements ServicePeer.Listener {
                 all.waitMillis(),
                 all.holdMillis(),
                 all.actor(),
-                all.using()));
+                all.using(),
+                null));
       }
       return Optional.empty();
     }

@@ -1,0 +1,77 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.api.RunOutcome;
+import io.holdfast.chaos.sim.cluster.ClientHost;
+import io.holdfast.chaos.sim.cluster.Ledger.Stake;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One start of a job on a host: what it asked for, what the log did, and what it was told. */
+public final class JobStart {
+  /** Unique, so that the log's entries name their start. */
+  public final String owner;
+
+  final ClientHost host;
+  final String lock;
+  final long periodMillis;
+  final long askedNanos;
+
+  /** How long it stands by; negative without a limit. */
+  final long waitMillis;
+
+  /** When it asked, by its host's clock. */
+  final long askedAtHostNanos;
+
+  /** Whether a leader may refuse it, for its feature level or by its clock. */
+  boolean refusable;
+
+  /** Its grants in the log, by token, as they began. */
+  final Map<Long, PeriodModel.Try> grants = new HashMap<>();
+
+  /** The log's other answers; several if it asked again in another session. */
+  final List<PeriodModel.Refusal> refusals = new ArrayList<>();
+
+  /** When the log refused its latest request; 0 if it has not. */
+  long refusedNanos;
+
+  /** Whether the log has queued or granted it, so that its client may withdraw it as overdue. */
+  boolean hadStake;
+
+  /** Whether the application has the answer to its acquire, or has withdrawn it. */
+  boolean answered;
+
+  /** The hold under which its work began. */
+  @Nullable Stake hold;
+
+  /** How the application ended that work. */
+  @Nullable RunOutcome reported;
+
+  /** How the log ended that hold. */
+  @Nullable RunOutcome recorded;
+
+  boolean toldUnrecorded;
+
+  JobStart(
+      String owner,
+      ClientHost host,
+      String lock,
+      long periodMillis,
+      long waitMillis,
+      long askedNanos) {
+    this.owner = owner;
+    this.host = host;
+    this.lock = lock;
+    this.periodMillis = periodMillis;
+    this.waitMillis = waitMillis;
+    this.askedNanos = askedNanos;
+    this.askedAtHostNanos = host.nanoTime();
+  }
+
+  @Override
+  public String toString() {
+    return owner + " of " + host.name() + " for period " + periodMillis + " of " + lock;
+  }
+}

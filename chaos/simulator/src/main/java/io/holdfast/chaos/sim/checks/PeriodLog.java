@@ -1,0 +1,250 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.api.JobRecord;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Skip;
+import io.holdfast.chaos.sim.checks.PeriodModel.Refusal;
+import io.holdfast.chaos.sim.checks.PeriodModel.Try;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.Ledger;
+import io.holdfast.chaos.sim.cluster.Ledger.Asked;
+import io.holdfast.chaos.sim.cluster.Ledger.Entry;
+import io.holdfast.chaos.sim.cluster.Ledger.Stake;
+import io.holdfast.chaos.sim.plan.Jobs;
+import io.holdfast.locks.Command;
+import io.holdfast.locks.CommandResult;
+import io.holdfast.locks.JobView;
+import io.holdfast.locks.LockStateMachine;
+import io.holdfast.locks.PeriodClaim;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Follows the log with a {@link PeriodModel} for each job. Every grant, refusal and record must be
+ * the model's, and a standby is answered by the entry that decides its period. It notes in each
+ * {@link JobStart} what the log did with it.
+ */
+final class PeriodLog implements Ledger.Listener {
+  private static final String CHECK = "period";
+
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final Jobs jobs;
+  private final Function<Asked, JobStart> starts;
+  private final Map<String, PeriodModel> models = new LinkedHashMap<>();
+
+  /** What the current entry did, with periods. */
+  private final List<Stake> ended = new ArrayList<>();
+
+  private final List<Stake> began = new ArrayList<>();
+  private int level;
+  private int upgradedFrom;
+
+  PeriodLog(SimWorld world, Cluster cluster, Jobs jobs, Function<Asked, JobStart> starts) {
+    this.world = world;
+    this.cluster = cluster;
+    this.jobs = jobs;
+    this.starts = starts;
+    Jobs.LOCKS.forEach(lock -> models.put(lock, new PeriodModel()));
+  }
+
+  void restoredFrom(LockStateMachine backup) {
+    models.forEach(
+        (lock, model) ->
+            recordOf(backup, lock)
+                .ifPresent(
+                    record -> {
+                      world.coverage().mark("period: record restored from a backup");
+                      model.restore(record);
+                    }));
+  }
+
+  private static Optional<JobRecord> recordOf(LockStateMachine state, String lock) {
+    return state.jobs(lock, "", 1).stream().map(JobView::record).findFirst();
+  }
+
+  private PeriodModel modelOf(Asked asked) {
+    return Objects.requireNonNull(models.get(asked.items().get(0).lock().value()));
+  }
+
+  private static PeriodClaim claimOf(Asked asked) {
+    return Objects.requireNonNull(asked.period());
+  }
+
+  @Override
+  public void ended(Stake stake, Entry entry) {
+    if (stake.asked.period() != null) {
+      ended.add(stake);
+    }
+  }
+
+  @Override
+  public void began(Stake stake, Entry entry) {
+    if (stake.asked.period() != null) {
+      began.add(stake);
+    }
+  }
+
+  /** An entry first ends holds and then grants, and each step may answer standbys. */
+  @Override
+  public void reached(Entry entry, LockStateMachine state) {
+    ended.stream().filter(Stake::isHold).forEach(hold -> endRun(hold, entry));
+    ended.removeIf(it -> it.isHold() || isGranted(it) || isRefused(it.asked, "standby"));
+    began.forEach(this::begin);
+    ended.removeIf(it -> isRefused(it.asked, "standby"));
+    ended.forEach(wait -> endWait(wait, entry));
+    ended.clear();
+    began.clear();
+    upgradedFrom = state.level() == level ? upgradedFrom : level;
+    level = state.level();
+    if (entry.command() instanceof Command.ResetJob reset) {
+      reset(reset, entry.result());
+    } else if (entry.result() instanceof CommandResult.Skipped) {
+      Asked.by(entry.command()).ifPresent(this::skip);
+    }
+    cluster.ledger().open().forEach(stake -> requireGrantable(stake, entry));
+    models.forEach((lock, model) -> compare(lock, model, entry, state));
+  }
+
+  private boolean isGranted(Stake wait) {
+    return began.stream().anyMatch(it -> it.asked.equals(wait.asked));
+  }
+
+  private void endRun(Stake hold, Entry entry) {
+    RunOutcome outcome =
+        entry.command() instanceof Command.Release release
+            ? Objects.requireNonNullElse(release.outcome(), RunOutcome.FAILED)
+            : RunOutcome.LOST;
+    modelOf(hold.asked).end(hold.token, outcome);
+    world.coverage().mark("period: run " + outcome.wireName());
+    world.note("log", () -> entry.index() + " ends " + hold + " as " + outcome);
+    JobStart start = starts.apply(hold.asked);
+    boolean worked = start.hold == hold;
+    if (worked) {
+      start.recorded = outcome;
+    }
+    RunOutcome meant = worked ? start.reported : RunOutcome.GIVEN_BACK;
+    // A client reports no outcome for a lease that it gave up: at its maximum, or as unconfirmed.
+    boolean mayHaveLapsed =
+        outcome == RunOutcome.FAILED
+            && (hold.asked.holdMillis() > 0 || start.host.access().wasEverRefused());
+    if (outcome != RunOutcome.LOST && outcome != meant && !mayHaveLapsed) {
+      world.violate(CHECK, "%s is recorded as %s instead of %s".formatted(start, outcome, meant));
+    } else if (outcome == RunOutcome.SUCCEEDED && start.toldUnrecorded) {
+      world.violate(CHECK, start + " was told that its success is not recorded, but it is");
+    } else if (outcome == RunOutcome.GIVEN_BACK && !worked) {
+      world.coverage().mark("period: unseen grant given back");
+    }
+  }
+
+  private void begin(Stake stake) {
+    JobStart start = starts.apply(stake.asked);
+    PeriodClaim claim = claimOf(stake.asked);
+    start.hadStake = true;
+    start.refusedNanos = 0;
+    if (claim.periodMillis() != start.periodMillis) {
+      world.violate(CHECK, start + " names period " + claim.periodMillis() + " in the log");
+    } else if (claim.periodMillis() > cluster.wallClocks().latestMillis() + jobs.aheadMillisMax()) {
+      world.violate(CHECK, start + " is admitted, although it is far ahead of every peer's clock");
+    }
+    if (stake.isHold()) {
+      PeriodModel model = modelOf(stake.asked);
+      Refusal refusal = model.refusal(claim);
+      if (refusal != null) {
+        world.violate(CHECK, start + " is granted in spite of " + refusal);
+      }
+      Try begun = model.begin(claim.periodMillis(), stake.token);
+      start.grants.put(stake.token, begun);
+      world.note("log", () -> stake.index + " grants " + begun + " to " + start);
+      world.coverage().mark("period: granted after level " + upgradedFrom);
+      if (begun.number() > 1) {
+        world.coverage().mark("period: further attempt");
+      }
+    }
+  }
+
+  /** Answers the request if the model refuses its period. */
+  private boolean isRefused(Asked asked, String who) {
+    Refusal refusal = modelOf(asked).refusal(claimOf(asked));
+    if (refusal != null) {
+      answer(asked, refusal);
+      Try cause = Objects.requireNonNull(refusal.cause());
+      boolean usedUp =
+          refusal.reason() == Skip.Reason.DONE && cause.outcome() != RunOutcome.SUCCEEDED;
+      String what = usedUp ? "out of attempts" : refusal.reason().name().toLowerCase(Locale.ROOT);
+      world.coverage().mark("period: " + who + " " + what);
+    }
+    return refusal != null;
+  }
+
+  private void answer(Asked asked, Refusal refusal) {
+    JobStart start = starts.apply(asked);
+    start.refusals.add(refusal);
+    start.refusedNanos = world.now();
+  }
+
+  private void answerRunning(Asked asked) {
+    answer(asked, new Refusal(Skip.Reason.RUNNING, modelOf(asked).running()));
+  }
+
+  private void endWait(Stake wait, Entry entry) {
+    if (entry.command() instanceof Command.CancelWait cancel
+        && cancel.session() == wait.session.id()
+        && cancel.waiting().equals(wait.asked.id())) {
+      answerRunning(wait.asked);
+    } else if (!Ledger.endsSession(entry, wait.session.id())) {
+      world.violate(CHECK, entry.command() + " ends " + wait + ", whose period is open");
+    }
+  }
+
+  private void skip(Asked asked) {
+    if (isRefused(asked, "start")) {
+      return;
+    }
+    if (cluster.ledger().open().stream()
+        .noneMatch(it -> it.lock.equals(asked.items().get(0).lock()))) {
+      world.violate(CHECK, starts.apply(asked) + " is skipped, but open and its lock is free");
+    }
+    answerRunning(asked);
+  }
+
+  private void reset(Command.ResetJob reset, CommandResult result) {
+    PeriodModel model = Objects.requireNonNull(models.get(reset.lock().value()));
+    boolean refused = result instanceof CommandResult.InUse;
+    if ((refused || result instanceof CommandResult.JobReset)
+        && refused != (model.running() != null)) {
+      world.violate(CHECK, reset + " gets " + result + " after " + model.lastAttempt());
+    } else if (result instanceof CommandResult.JobReset) {
+      world.coverage().mark("period: reset");
+      model.reset();
+    }
+  }
+
+  private void requireGrantable(Stake stake, Entry entry) {
+    PeriodClaim claim = stake.isHold() ? null : stake.asked.period();
+    Refusal refusal = claim == null ? null : modelOf(stake.asked).refusal(claim);
+    if (refusal != null) {
+      world.violate(
+          CHECK, "%s outlasts entry %d in spite of %s".formatted(stake, entry.index(), refusal));
+    }
+  }
+
+  private void compare(String lock, PeriodModel model, Entry entry, LockStateMachine state) {
+    JobRecord record = recordOf(state, lock).orElse(null);
+    if (!Objects.equals(Try.of(record == null ? null : record.lastAttempt()), model.lastAttempt())
+        || !Objects.equals(
+            Try.of(record == null ? null : record.lastSuccess()), model.lastSuccess())) {
+      world.violate(
+          CHECK,
+          "after %s, %s has the record %s instead of %s and the success %s"
+              .formatted(entry.command(), lock, record, model.lastAttempt(), model.lastSuccess()));
+    }
+  }
+}

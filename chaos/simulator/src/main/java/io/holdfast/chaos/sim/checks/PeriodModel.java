@@ -1,0 +1,119 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.api.JobRecord;
+import io.holdfast.api.Run;
+import io.holdfast.api.RunOutcome;
+import io.holdfast.api.Skip;
+import io.holdfast.locks.PeriodClaim;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of periods for one lock, decided from all attempts since its last reset. The state
+ * machine keeps only two of them.
+ */
+final class PeriodModel {
+  /** An attempt at one moment. */
+  record Try(long periodMillis, int number, long token, RunOutcome outcome) {
+    static @Nullable Try of(@Nullable Run run) {
+      return run == null
+          ? null
+          : new Try(run.periodMillis(), run.attempt(), run.token(), run.outcome());
+    }
+
+    Try ended(RunOutcome how) {
+      return new Try(periodMillis, number, token, how);
+    }
+  }
+
+  /**
+   * Why a period is not granted.
+   *
+   * @param cause null if the lock is taken without a period
+   */
+  record Refusal(Skip.Reason reason, @Nullable Try cause) {
+    Refusal anonymous() {
+      return cause == null
+          ? this
+          : new Refusal(reason, new Try(cause.periodMillis(), cause.number(), 0, cause.outcome()));
+    }
+  }
+
+  private final List<Try> tries = new ArrayList<>();
+
+  /** Begins with the record of a backup. A run that was in progress then is lost. */
+  void restore(JobRecord record) {
+    Try success = Try.of(record.lastSuccess());
+    Run last = record.lastAttempt();
+    if (success != null && last.outcome() != RunOutcome.SUCCEEDED) {
+      tries.add(success);
+    }
+    for (int number = 1; number < last.attempt(); number++) {
+      tries.add(new Try(last.periodMillis(), number, 0, RunOutcome.FAILED));
+    }
+    RunOutcome outcome = last.outcome() == RunOutcome.RUNNING ? RunOutcome.LOST : last.outcome();
+    tries.add(new Try(last.periodMillis(), last.attempt(), last.token(), outcome));
+  }
+
+  void reset() {
+    tries.clear();
+  }
+
+  private @Nullable Try latest(Predicate<Try> which) {
+    for (int at = tries.size() - 1; at >= 0; at--) {
+      if (which.test(tries.get(at))) {
+        return tries.get(at);
+      }
+    }
+    return null;
+  }
+
+  @Nullable Try lastAttempt() {
+    return latest(any -> true);
+  }
+
+  @Nullable Try lastSuccess() {
+    return latest(it -> it.outcome() == RunOutcome.SUCCEEDED);
+  }
+
+  @Nullable Try running() {
+    return latest(it -> it.outcome() == RunOutcome.RUNNING);
+  }
+
+  private int counted(long periodMillis) {
+    return (int)
+        tries.stream()
+            .filter(it -> it.periodMillis() == periodMillis)
+            .filter(it -> it.outcome() != RunOutcome.GIVEN_BACK)
+            .count();
+  }
+
+  /** Null if the period may be granted once the lock is free. */
+  @Nullable Refusal refusal(PeriodClaim claim) {
+    long period = claim.periodMillis();
+    Try success = lastSuccess();
+    if (success != null && success.periodMillis() == period) {
+      return new Refusal(Skip.Reason.DONE, success);
+    }
+    Try later = latest(it -> it.periodMillis() > period);
+    if (later != null) {
+      return new Refusal(Skip.Reason.SUPERSEDED, later);
+    }
+    // A running attempt may yet be given back.
+    return claim.maxAttempts() > 0 && counted(period) >= claim.maxAttempts() && running() == null
+        ? new Refusal(Skip.Reason.DONE, lastAttempt())
+        : null;
+  }
+
+  Try begin(long periodMillis, long token) {
+    Try begun = new Try(periodMillis, counted(periodMillis) + 1, token, RunOutcome.RUNNING);
+    tries.add(begun);
+    return begun;
+  }
+
+  void end(long token, RunOutcome outcome) {
+    tries.replaceAll(it -> it.token() == token ? it.ended(outcome) : it);
+  }
+}
