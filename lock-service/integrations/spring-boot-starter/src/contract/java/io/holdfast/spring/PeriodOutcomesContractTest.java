@@ -39,10 +39,11 @@ import reactor.core.publisher.Mono;
 /** What is recorded for a period, and what its standbys do. */
 @Timeout(120)
 class PeriodOutcomesContractTest extends PeriodFixture {
-  private static final Runnable FAILURE =
-      () -> {
-        throw new ArithmeticException("the work failed");
-      };
+  private static final Runnable FAILURE = PeriodOutcomesContractTest::fail;
+
+  private static void fail() {
+    throw new ArithmeticException("the work failed");
+  }
 
   /** What the jobs of one instance do. */
   static class Script {

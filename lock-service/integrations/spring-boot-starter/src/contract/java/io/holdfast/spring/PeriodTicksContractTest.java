@@ -132,6 +132,7 @@ class PeriodTicksContractTest extends PeriodFixture {
 
   @Test
   @Tag("slow")
+  @Timeout(600) // It may have to run Kotlin's compiler.
   void suspendFunctionsAndFlowsHaveThePeriodOfTheirTick() throws Exception {
     Class<?> work = KotlinWork.load();
     Instance suspending = start(work.getClassLoader().loadClass("SuspendingJob"));
