@@ -379,7 +379,7 @@ final class LockCommand implements Callable<Integer> {
               () -> exit.start(command, variablesOf(lease), terms, () -> keepAfterSignal(lease)));
     } catch (IOException e) {
       say("the command could not be started: " + e.getMessage());
-      lease.giveBack();
+      release(lease, Duration.ZERO, true);
       return ExitCodes.COMMAND_NOT_STARTED;
     }
     AtomicBoolean lost = new AtomicBoolean();
