@@ -174,10 +174,10 @@ class ConsoleTest {
     browser.await(text("#summary") + " === '3 jobs, 2 overdue.'");
     browser.screenshot(Path.of("target", "console-jobs.webp"));
     assertThat(browser.evaluate(text("tbody tr:nth-child(2)")))
-        .contains("overdue", "never", "2025-03-03 03:00:00 Europe/Berlin", "failed after")
+        .contains("overdue", "never", "2025-03-03 03:00:00 Europe/Berlin", "failed, took")
         .contains("attempt 1", "settlement on app-1");
     assertThat(browser.evaluate(text("tbody tr:nth-child(3)")))
-        .contains("succeeded after", "running", "settlement on app-1 (second)")
+        .contains("succeeded, took", "running", "settlement on app-1 (second)")
         .doesNotContain("Reset");
     running.succeed();
     assertThat(standby.get().status()).isEqualTo(PeriodResult.Status.DONE);
@@ -201,7 +201,8 @@ class ConsoleTest {
         text(".headline")
             + ".match(/^Released by settlement on app-1 .* another (2.|30) min/) !== null");
     go("#/locks?prefix=kept");
-    browser.await(text("tbody") + ".match(/by settlement on app-1, ends in (2.|30) min/) !== null");
+    browser.await(
+        text("tbody") + ".match(/by settlement on app-1 .*, ends in (2.|30) min/) !== null");
   }
 
   private static void builds() throws Exception {

@@ -32,7 +32,7 @@ function runOf(run) {
   return h("div", null,
     h("div", null, "Period ", time(run.period, run.zone)),
     h("div", null, h("span", { class: SIGNS[run.outcome] }, run.outcome.replace("-", " ")),
-      took >= 0 ? ` after ${span(took)}` : "", `, attempt ${count(run.attempt)}`),
+      took >= 0 ? `, took ${span(took)}` : "", `, attempt ${count(run.attempt)}`),
     h("div", { class: "quiet" }, run.client === undefined ? name(run.owner ?? "") : who(run)),
     run.startedAt === undefined ? null : h("div", { class: "quiet" }, "started ", time(run.startedAt, run.zone)));
 }
@@ -78,7 +78,7 @@ export function open(app, unused, query) {
     const reset = (job) => (!app.may("admin", job.lock) || job.lastAttempt.outcome === "running" ? ""
       : h("div", { class: "inline small" },
         h("button", { onclick: () => askToReset(app, job, shown.refresh), "aria-label": `Reset ${job.lock}` }, "Reset...")));
-    return h("div", { class: "card flush jobs", key: "jobs" }, table("Jobs", mayReset ? [...COLUMNS, ACTIONS] : COLUMNS, jobs.map((job) => ({
+    return h("div", { class: "card flush", key: "jobs" }, table("Jobs", mayReset ? [...COLUMNS, ACTIONS] : COLUMNS, jobs.map((job) => ({
       key: job.lock,
       cells: [
         h("div", null, lockLink(job.lock), job.overdue ? h("div", null, h("span", { class: "sign bad" }, "overdue"),
