@@ -75,9 +75,10 @@ func (a *acquisition) closeCycle(refusal *message) error {
 	return nil
 }
 
-// noteCycleLocked records a cycle that another request has closed.
+// noteCycleLocked records a cycle that another request has closed. With DetectAtOnce, only that
+// request names it.
 func (a *acquisition) noteCycleLocked() {
-	if a.inCycle && a.client.config.DetectDeadlocks != DetectNever {
+	if a.inCycle && a.client.config.DetectDeadlocks == DetectAtLimit {
 		a.cause = cmp.Or(a.cause, "a holder of the lock was waiting for this call")
 	}
 }

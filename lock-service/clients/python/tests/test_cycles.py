@@ -114,6 +114,32 @@ class CycleTest(WithService):
             asyncio.run(asyncio.wait_for(nested(), TIMEOUT))
         self.assertRegex(str(raised.exception), "^deadlock: ")
 
+    def test_no_other_deadlock_reaches_a_handler_of_timeouts(self) -> None:
+        async def nested(client: holdfast.Client, wait: float | None) -> None:
+            async with client.lock(self.name), client.lock(self.name, wait=wait):
+                pass
+
+        at_once, lock = self.connect(detect_deadlocks="at-once"), self.client.lock(self.name)
+        for program in (
+            lambda: statements(lock, lambda: None, lock),
+            lambda: asyncio.run(nested(self.client, 0.2)),
+            lambda: asyncio.run(nested(at_once, None)),
+        ):
+            with self.assertRaises(holdfast.DeadlockError) as raised:
+                program()
+            self.assertNotIsInstance(raised.exception, asyncio.TimeoutError)
+
+    def test_at_once_leaves_the_other_wait_a_plain_timeout(self) -> None:
+        client, a, b = self.connect(detect_deadlocks="at-once"), self.name, self.name + "/b"
+        with ThreadPoolExecutor() as threads, client.lock(a):
+            first = threads.submit(
+                statements, client.lock(b), lambda: None, client.lock(a, wait=SHORT)
+            )
+            self.await_waiting(1)
+            with self.assertRaises(holdfast.DeadlockError), client.lock(b):
+                pass
+            self.assertIs(type(first.exception(TIMEOUT)), holdfast.AcquireTimeoutError)
+
     def test_the_variable_applies_unless_the_program_chooses(self) -> None:
         with mock.patch.dict(os.environ, HOLDFAST_DETECT_DEADLOCKS="false"):
             clients = {"busy": self.connect(), "deadlock": self.connect(detect_deadlocks=True)}

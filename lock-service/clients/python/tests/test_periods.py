@@ -177,7 +177,7 @@ class PeriodTest(WithService):
     def test_returned_work_decides_the_outcome(self) -> None:
         for complete, status in (Future.cancel, "granted"), (lambda it: it.set_result(1), "done"):
             pending: Future[int] = Future()
-            job = self.client.lock(self.name, release_on_return=False).once_per(PERIOD)
+            job = self.client.lock(self.name, release_on_return=True).once_per(PERIOD)
             job.run(lambda _, pending=pending: pending)
             self.assertEqual(job.run_if_free(self.fail).status, "running")
             complete(pending)

@@ -25,7 +25,8 @@ class Cycles:
         self._cause: str | None = None
 
     def closed_by_another(self) -> None:
-        self._cause = self._cause or "a holder of the lock was waiting for this block"
+        if self._detection is True:  # With "at-once", only the block that closes a cycle names it.
+            self._cause = self._cause or "a holder of the lock was waiting for this block"
 
     def refused(self, refusal: Message) -> float:
         """Raises DeadlockError, or returns for how many seconds to wait without the waiter."""

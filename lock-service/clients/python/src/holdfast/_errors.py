@@ -35,12 +35,15 @@ class AcquireTimeoutError(RefusedError):
     """The lock was not granted within the time to wait. `code` is `busy`."""
 
 
-class DeadlockError(RefusedError, asyncio.TimeoutError):
+class DeadlockError(RefusedError):
     """A nested block waits for itself, or for a holder that waits for it.
 
-    `code` is `deadlock`. If the wait is bounded, the error is also an AcquireTimeoutError. It is an
-    `asyncio.TimeoutError` because the client cannot see the limit of `asyncio.wait_for`.
+    `code` is `deadlock`. If the wait is bounded, the error is also an AcquireTimeoutError.
     """
+
+
+class AwaitedDeadlockError(DeadlockError, asyncio.TimeoutError):
+    """Reaches the handler of `asyncio.wait_for`, whose limit the client cannot see."""
 
 
 class _BoundedDeadlockError(DeadlockError, AcquireTimeoutError):

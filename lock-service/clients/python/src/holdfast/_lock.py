@@ -12,7 +12,7 @@ from ._acquire import Terms
 from ._blocks import Blocks, Place
 from ._cover import Cover, Part
 from ._engine import Engine
-from ._errors import RefusedError
+from ._errors import AcquireTimeoutError, AwaitedDeadlockError, DeadlockError, RefusedError
 from ._guard import Guard, current_lease
 from ._holds import Hold
 from ._lease import Holding, Lease, LeaseGroup, end_of_block, give_back
@@ -171,7 +171,13 @@ class Acquirable(Generic[H]):
 
     async def _acquire_async(self, claim: Claim) -> H:
         with self._requesting(claim):
-            holds = await self._acquiring(claim.waiter).run_async()
+            try:
+                holds = await self._acquiring(claim.waiter).run_async()
+            except DeadlockError as error:
+                detection = self._engine().link.settings.detect_deadlocks
+                if detection is True and not isinstance(error, AcquireTimeoutError):
+                    raise AwaitedDeadlockError(*error.args) from None
+                raise
         claim.holds = [hold.gone for hold in holds]
         return self._granted(holds)
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast, overload
 from . import _arguments
 from ._acquire import SkippedError
 from ._errors import AcquireTimeoutError
-from ._guard import current_lease
+from ._guard import Guard, current_lease
 from ._lease import Lease
 from ._periods import JobPeriod, PeriodResult, skipped
 from ._threads import log
@@ -93,7 +93,7 @@ class PeriodLock:
     def __call__(self, function: Callable[..., Any]) -> Callable[..., Any]:
         """Decorates a plain or `async` function: a call is a `run`, and returns its result."""
         is_async = Kind.COROUTINE in map(kind_of, layers(function))
-        guard = guard_of(self, self._lock._unnamed, function, awaits_result=is_async)
+        guard = self._guard(function, awaits_result=is_async)
         self._lock._names.warn_of_templates(function)
 
         def plain(*arguments: object, **options: object) -> PeriodResult[object]:
@@ -116,8 +116,13 @@ class PeriodLock:
             return cast(Lease, lease)
         raise RuntimeError("current() is called outside a function that this lock decorates")
 
+    def _guard(self, work: Callable[..., object], awaits_result: bool) -> Guard:
+        """A release on return would record the success of work that may still fail."""
+        terms = replace(self._lock._unnamed, release_on_return=False)
+        return guard_of(self, terms, work, awaits_result)
+
     def _run(self, request: "Lock", work: Callable[[Lease], T]) -> PeriodResult[T]:
-        guard = guard_of(self, request._terms, work, awaits_result=False)
+        guard = self._guard(work, awaits_result=False)
         with Turn(request, request._terms.names) as turn:
             value = turn.cover and turn.call(guard, work, turn.cover.lease)
         return _result(request, turn, value)
@@ -125,7 +130,7 @@ class PeriodLock:
     async def _run_async(
         self, request: "Lock", work: Callable[[Lease], Awaitable[T]]
     ) -> PeriodResult[T]:
-        guard = guard_of(self, request._terms, work, awaits_result=True)
+        guard = self._guard(work, awaits_result=True)
         async with Turn(request, request._terms.names) as turn:
             value = turn.cover and await turn.call(guard, work, turn.cover.lease)
         return _result(request, turn, value)
