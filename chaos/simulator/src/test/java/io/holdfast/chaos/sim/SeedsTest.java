@@ -68,7 +68,9 @@ class SeedsTest {
         List.of(
             "protocol: upgrade from level 3",
             "protocol: upgrade from level 5",
-            "protocol: upgrade from level 6"));
+            "protocol: upgrade from level 6",
+            "protocol: upgrade from level 7",
+            "period: granted after level 7"));
   }
 
   @Test
@@ -161,6 +163,20 @@ class SeedsTest {
             "move: restart first",
             "multi-lock: overtaken",
             "pause: peer noticed that it stood still",
+            "period: further attempt",
+            "period: record restored from a backup",
+            "period: refused as ahead",
+            "period: refused below its feature level",
+            "period: reset",
+            "period: run lost",
+            "period: standby done",
+            "period: standby out of attempts",
+            "period: standby superseded",
+            "period: success confirmed",
+            "period: success reported as unknown",
+            "period: success reported as unrecorded",
+            "period: told running",
+            "period: unseen grant given back",
             "probe: a job holds a lock in a client's session",
             "probe: session with an unheard grant not renewed",
             "progress: call of a steady client",
