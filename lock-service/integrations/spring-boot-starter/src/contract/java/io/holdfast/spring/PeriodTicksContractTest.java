@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
@@ -128,6 +129,32 @@ class PeriodTicksContractTest extends PeriodFixture {
   @Test
   void aTickReachesTheGuardFromAnAsynchronousProxyAroundIt() {
     ticksHaveTheirPeriods(Asynchronous.class, Wrapper.class);
+  }
+
+  static class Hidden extends Job implements Runnable {
+    @Override
+    @Scheduled(cron = NIGHTLY)
+    @HoldfastLock(value = "job", oncePerPeriod = true)
+    public void run() {
+      runs.run();
+    }
+  }
+
+  static class ForeignWrapper extends Wrapper {
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+      return bean instanceof Runnable job && AopUtils.getTargetClass(bean) == Hidden.class
+          ? (Runnable) job::run
+          : bean;
+    }
+  }
+
+  @Test
+  void aJobThatNoTickCanReachFailsInsteadOfRunningByHand() {
+    Runnable job = start(Hidden.class, ForeignWrapper.class).context().getBean(Runnable.class);
+
+    assertThatThrownBy(job::run).hasMessageContaining("its ticks cannot reach it");
+    assertThat(runs.all).isEmpty();
   }
 
   @Test

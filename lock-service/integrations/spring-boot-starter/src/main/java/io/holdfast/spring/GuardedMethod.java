@@ -184,6 +184,12 @@ final class GuardedMethod {
   }
 
   @Nullable Object outside(ProxyMethodInvocation invocation) throws Throwable {
+    if (plan.oncePerPeriod() && TickCarrier.of(invocation).isEmpty()) {
+      throw JobSchedule.refusal(
+          method,
+          "its ticks cannot reach it through a proxy that is frozen or not Spring's. Move it to a"
+              + " bean without that proxy");
+    }
     // Clones of an invocation share its attributes, which are a plain map.
     synchronized (this) {
       if (invocation.getUserAttribute(annotation.getName()) == null) {
