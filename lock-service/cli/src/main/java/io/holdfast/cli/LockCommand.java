@@ -244,7 +244,8 @@ final class LockCommand implements Callable<Integer> {
     if (!keepFor.isZero() && !isGiven("--wait")) {
       say(
           "warning: without --wait, each host waits for --keep-for to end and then runs the"
-              + " command. Add --wait 0s to run it once per period, or else --wait forever");
+              + " command. Add --wait 0s to skip it, or else --wait forever. To run it once per"
+              + " period, replace --keep-for with --every");
     }
   }
 

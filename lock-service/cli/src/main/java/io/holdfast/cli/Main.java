@@ -157,6 +157,10 @@ public final class Main {
     }
     Integer helped = CommandLine.executeHelpRequest(parsed);
     if (helped != null) {
+      if (parsed.asCommandLineList().stream().anyMatch(CommandLine::isVersionHelpRequested)) {
+        // Scripts compare the whole of standard output with a version.
+        parsed.commandSpec().commandLine().getErr().println(Version.details());
+      }
       return helped;
     }
     maskOutput(parsed.asCommandLineList());
@@ -181,8 +185,7 @@ public final class Main {
   static final class ProgramVersion implements CommandLine.IVersionProvider {
     @Override
     public String[] getVersion() {
-      // Indented, so that "cut -d' ' -f2" still yields the version alone.
-      return new String[] {"holdfast " + Version.current(), "  " + Version.details()};
+      return new String[] {"holdfast " + Version.current()};
     }
   }
 

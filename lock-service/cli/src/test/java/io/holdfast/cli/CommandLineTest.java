@@ -46,9 +46,9 @@ class CommandLineTest {
   @ValueSource(strings = {"--version", "server --version", "lock -V", "member add -V"})
   void everyCommandTellsTheVersion(String line) {
     assertThat(run(line.split(" "))).isEqualTo(ExitCodes.OK);
-    assertThat(out.toString())
-        .matches(
-            "holdfast \\S+\\R  commit ([0-9a-f]{40}(-dirty)?|unknown), supports feature level \\d+\\R");
+    assertThat(out.toString()).matches("holdfast \\S+\\R");
+    assertThat(err.toString())
+        .matches("commit ([0-9a-f]{40}(-dirty)?|unknown), supports feature level \\d+\\R");
   }
 
   @ParameterizedTest

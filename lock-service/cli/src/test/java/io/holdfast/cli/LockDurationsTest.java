@@ -129,7 +129,7 @@ class LockDurationsTest {
     "--keep-for=forever,   2, --keep-for must be at most 24h",
     "--keep-after-failure, 2, requires --keep-for",
     "--max-hold=0s,        2, --max-hold must be from 1ms",
-    "--keep-for=1s,        0, Add --wait 0s to run it once per period"
+    "--keep-for=1s,        0, Add --wait 0s to skip it"
   })
   void aMistakeIsExplained(String options, int exitCode, String message) throws Exception {
     RunningCommand job = new RunningCommand(line(options, "true"));

@@ -23,9 +23,7 @@ record Build(Path launcher, String version, String clientJars) {
     if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
       throw new IOException(checkout + " is not a checkout of Holdfast: it has no ./holdfast");
     }
-    String version =
-        output(launcher.toString(), "--version")
-            .replaceFirst("(?s)^holdfast( \\S+).*", "Holdfast$1");
+    String version = output(launcher.toString(), "--version").replaceFirst("^holdfast", "Holdfast");
     if (Files.exists(checkout.resolve(".git"))) {
       version += " " + output("git", "-C", checkout.toString(), "describe", "--always", "--dirty");
     }
