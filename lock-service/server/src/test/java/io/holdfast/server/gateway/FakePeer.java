@@ -16,6 +16,7 @@ import io.holdfast.api.LockRow;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.MemberRole;
 import io.holdfast.api.MemberRow;
+import io.holdfast.api.PeerBuild;
 import io.holdfast.api.PeerRole;
 import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply;
@@ -325,8 +326,18 @@ final class FakePeer implements PeerPort, AutoCloseable {
               5,
               42,
               41,
-              List.of(new PeerRow("peer-1", "127.0.0.1:7070", PeerRole.LEADER, 42, 0, 1)),
-              "storage failed");
+              List.of(
+                  new PeerRow(
+                      "peer-1",
+                      "127.0.0.1:7070",
+                      PeerRole.LEADER,
+                      42,
+                      0,
+                      1,
+                      8,
+                      new PeerBuild("1.0", "abc"))),
+              "storage failed",
+              8);
       case FORCE_RELEASE ->
           new Reply.ForceReleased(((Request.ForceRelease) request).lock(), 1, true);
       case RESIZE ->
