@@ -21,7 +21,8 @@ public class Application {
   @HoldfastLock(value = "jobs/report", oncePerPeriod = true)
   public void report() throws InterruptedException {
     Lease lease = CurrentLease.get();
-    System.out.println("report begun under token " + lease.token() + " for " + lease.period());
+    String period = lease.period().map(Object::toString).orElse("no period");
+    System.out.println("report begun under token " + lease.token() + " for " + period);
     Thread.sleep(2000);
     System.out.println("report done");
   }

@@ -98,12 +98,12 @@ class IntegrationPagesTest {
         InMemoryHoldfast holdfast = new InMemoryHoldfast(Instant.parse("2025-06-03T00:00:00Z"));
         AnnotationConfigApplicationContext one = instance(classes, holdfast);
         AnnotationConfigApplicationContext other = instance(classes, holdfast)) {
-      assertThat(night(one, "2025-06-01")).isEqualTo("report for Optional[2025-06-01T03:00:00Z]");
+      assertThat(night(one, "2025-06-01")).isEqualTo("report for 2025-06-01T03:00:00Z");
       assertThat(night(other, "2025-06-01")).as("a late tick").isEmpty();
       assertThat(printed(one, "ship", 7L, null)).isEqualTo("order 7 under token 1");
       assertThat(printed(other, "ship", 7L, null)).isEqualTo("order 7 under token 2");
-      assertThat(night(other, "2025-06-02")).isEqualTo("report for Optional[2025-06-02T03:00:00Z]");
-      assertThat(printed(one, "report")).as("by hand").isEqualTo("report for Optional.empty");
+      assertThat(night(other, "2025-06-02")).isEqualTo("report for 2025-06-02T03:00:00Z");
+      assertThat(printed(one, "report")).as("by hand").isEqualTo("report for null");
     }
   }
 

@@ -131,6 +131,13 @@ class PeriodTicksContractTest extends PeriodFixture {
     ticksHaveTheirPeriods(Asynchronous.class, Wrapper.class);
   }
 
+  @Test
+  void twoJobsWithOneLockAreWarnedOf() {
+    start(Plain.class, OfMono.class);
+
+    assertThat(warnings()).singleElement().asString().contains("shares the periods of 'job'");
+  }
+
   static class Hidden extends Job implements Runnable {
     @Override
     @Scheduled(cron = NIGHTLY)

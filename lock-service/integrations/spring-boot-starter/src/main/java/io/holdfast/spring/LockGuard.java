@@ -9,6 +9,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,7 @@ final class LockGuard implements Guard<HoldfastLock> {
   private final UnaryOperator<String> placeholders;
   private final ScheduledJobs jobs;
   private final Set<Method> warnedOfKeepFor = ConcurrentHashMap.newKeySet();
+  private final Map<String, Method> jobsByLock = new ConcurrentHashMap<>();
 
   LockGuard(
       Supplier<HoldfastClient> client,
@@ -73,7 +75,7 @@ final class LockGuard implements Guard<HoldfastLock> {
       risk.accept("keepFor must be from 0s to 1d; " + keepFor + " counts as " + nearest);
       keepFor = nearest;
     }
-    prepareSchedule(method, wish, keepFor);
+    prepareSchedule(method, wish, keepFor, risk);
     return new LockPlan(
         instance,
         method,
@@ -89,7 +91,8 @@ final class LockGuard implements Guard<HoldfastLock> {
         wish.maxAttempts());
   }
 
-  private void prepareSchedule(Method method, HoldfastLock wish, Duration keepFor) {
+  private void prepareSchedule(
+      Method method, HoldfastLock wish, Duration keepFor, Consumer<String> risk) {
     if (wish.maxAttempts() < 0 || (wish.maxAttempts() > 0 && !wish.oncePerPeriod())) {
       throw new IllegalArgumentException(
           "@HoldfastLock on %s: maxAttempts must be positive and needs oncePerPeriod = true; it is %d"
@@ -101,6 +104,13 @@ final class LockGuard implements Guard<HoldfastLock> {
             method, "a kept lock could block the next period. Remove keepFor");
       }
       jobs.add(method);
+      String lock = placeholders.apply(wish.value());
+      Method first = jobsByLock.computeIfAbsent(lock, name -> method);
+      if (!first.equals(method)) {
+        risk.accept(
+            "it shares the periods of '%s' with %s, so only one of them runs in each. Give each job its own lock"
+                .formatted(lock, first));
+      }
     } else if (!keepFor.isZero()
         && !JobSchedule.annotations(method).isEmpty()
         && warnedOfKeepFor.add(method)) {
