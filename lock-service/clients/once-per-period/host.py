@@ -1,38 +1,30 @@
 """A host that uses the Python client. experiment.py describes its protocol."""
 
 import sys
-import threading
-import time
+from datetime import datetime, timezone
 
 import holdfast
 
-
-def say(line: str) -> None:
-    sys.stdout.write(line + "\n")
-    sys.stdout.flush()
+from hosts import Died, job, serve
 
 
-def start(client: holdfast.Client, period: str, keep_for: float) -> None:
-    try:
-        with client.lock("python", wait=0, keep_for=keep_for):
-            say(f"run {period}")
-            time.sleep(0.1)
-        say(f"done {period}")
-    except holdfast.AcquireTimeoutError:
-        say(f"skip {period}")
-    except holdfast.HoldfastError as error:
-        say(f"error {period} {error}")
+def main(timeout: float) -> None:
+    with holdfast.Client.from_environment(timeout=timeout, ttl=timeout) as client:
 
+        def start(now: int, mode: str) -> str:
+            def work(lease: holdfast.Lease) -> None:
+                assert lease.period is not None
+                job(int(lease.period.timestamp()), lease.attempt, mode)
 
-def main() -> None:
-    keep_for, timeout = (int(millis) / 1000 for millis in sys.argv[1:])
-    with holdfast.Client.from_environment(timeout=timeout) as client:
-        say("ready")
-        for line in sys.stdin:
-            period, mode = line.split()
-            arguments = (client, period, keep_for if mode == "keep" else 0)
-            threading.Thread(target=start, args=arguments).start()
+            hour = holdfast.JobPeriod.every("1h", at=datetime.fromtimestamp(now, timezone.utc))
+            try:
+                result = client.lock("python", wait=timeout).once_per(hour).run(work)
+            except Died:
+                return "failed"
+            return "succeeded" if result.granted else result.status
+
+        serve(start, lambda: client.lock("python-kept", keep_for=3600).run_if_free(lambda _: None))
 
 
 if __name__ == "__main__":
-    main()
+    main(float(sys.argv[1]))

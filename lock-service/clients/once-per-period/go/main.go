@@ -8,49 +8,73 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
 	holdfast "github.com/holdfast/holdfast/lock-service/clients/go"
 )
 
+var errDied = errors.New("the job died")
+
 func main() {
-	keepFor, timeout := millis(os.Args[1]), millis(os.Args[2])
-	client, err := holdfast.FromEnvironment(holdfast.Config{Timeout: timeout})
+	timeout := time.Duration(number(os.Args[1])) * time.Second
+	client, err := holdfast.FromEnvironment(holdfast.Config{Timeout: timeout, TTL: timeout})
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println("ready")
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		period, mode, _ := strings.Cut(lines.Text(), " ")
-		options := []holdfast.Option{holdfast.Wait(0)}
-		if mode == "keep" {
-			options = append(options, holdfast.KeepFor(keepFor))
+		if words := strings.Fields(lines.Text()); words[0] == "keep" {
+			go keep(client)
+		} else {
+			go start(client, timeout, words[1], time.Unix(number(words[2]), 0), words[3])
 		}
-		go start(client, period, options)
 	}
 }
 
-func start(client *holdfast.Client, period string, options []holdfast.Option) {
-	err := client.Run(context.Background(), "go", func(context.Context, *holdfast.Lease) error {
-		fmt.Println("run", period)
+func start(client *holdfast.Client, wait time.Duration, period string, now time.Time, mode string) {
+	job := client.OncePer("go", holdfast.Every("1h", "").At(now))
+	result, err := job.Run(context.Background(), func(_ context.Context, lease *holdfast.Lease) error {
+		fmt.Println("run", lease.Period().Unix(), lease.Attempt())
 		time.Sleep(100 * time.Millisecond)
+		if lease.Attempt() == 1 && mode == "hang" {
+			time.Sleep(time.Hour)
+		}
+		if lease.Attempt() == 1 && mode == "die" {
+			return errDied
+		}
 		return nil
-	}, options...)
+	}, holdfast.Wait(wait))
 	switch {
-	case err == nil:
-		fmt.Println("done", period)
-	case errors.Is(err, holdfast.ErrBusy):
-		fmt.Println("skip", period)
-	default:
+	case errors.Is(err, errDied):
+		fmt.Println("failed", period)
+	case err != nil:
 		fmt.Println("error", period, err)
+	case result.Granted():
+		fmt.Println("succeeded", period)
+	default:
+		fmt.Println(result.Status, period)
 	}
 }
 
-func millis(text string) time.Duration {
-	duration, err := time.ParseDuration(text + "ms")
+func keep(client *holdfast.Client) {
+	nothing := func(context.Context, *holdfast.Lease) error { return nil }
+	ran, err := client.RunIfFree(context.Background(), "go-kept", nothing, holdfast.KeepFor(time.Hour))
+	switch {
+	case err != nil:
+		fmt.Println("error", err)
+	case ran:
+		fmt.Println("kept")
+	default:
+		fmt.Println("busy")
+	}
+}
+
+func number(text string) int64 {
+	value, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
 		log.Fatal(err)
 	}
-	return duration
+	return value
 }

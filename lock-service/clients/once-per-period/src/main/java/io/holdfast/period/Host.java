@@ -2,37 +2,57 @@ package io.holdfast.period;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.client.Lease;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.time.Duration;
+import java.time.Instant;
 
 /** The protocol of a host, which {@code experiment.py} describes. */
-final class Host {
-  /** Runs the job of a period if its lock is free, and returns whether it ran. */
-  interface Start {
-    boolean runIfFree(String period, boolean keep) throws InterruptedException;
+interface Host {
+  /** Ends a job in the mode {@code die}. */
+  final class Died extends RuntimeException {
+    private static final long serialVersionUID = 1L;
   }
 
-  private Host() {}
+  /** Asks for the period, and returns the outcome. */
+  String start(Instant period, Instant now, String mode) throws InterruptedException;
 
-  static void job(String period) throws InterruptedException {
-    System.out.println("run " + period);
-    Thread.sleep(100);
+  /** Tries the lock with a keep-for, and returns whether it was free. */
+  boolean keep() throws InterruptedException;
+
+  static void job(Lease lease, String mode) throws InterruptedException {
+    long period = lease.period().orElseThrow().getEpochSecond();
+    System.out.println("run " + period + " " + lease.attempt());
+    boolean isFirst = lease.attempt() == 1;
+    Thread.sleep(isFirst && mode.equals("hang") ? Duration.ofHours(1).toMillis() : 100);
+    if (isFirst && mode.equals("die")) {
+      throw new Died();
+    }
   }
 
-  static void serve(Start start) {
+  default void serve() {
     System.out.println("ready");
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()
-        .map(line -> line.split(" ", -1))
-        .forEach(words -> new Thread(() -> report(start, words[0], words[1])).start());
+        .map(line -> new Thread(() -> System.out.println(answer(line.split(" ", -1)))))
+        .forEach(Thread::start);
   }
 
-  private static void report(Start start, String period, String mode) {
+  private String answer(String[] words) {
     try {
-      System.out.println(
-          (start.runIfFree(period, mode.equals("keep")) ? "done " : "skip ") + period);
+      if (words[0].equals("keep")) {
+        return keep() ? "kept" : "busy";
+      }
+      return start(instant(words[1]), instant(words[2]), words[3]) + " " + words[1];
+    } catch (Died died) {
+      return "failed " + words[1];
     } catch (InterruptedException | RuntimeException e) {
-      System.out.println("error " + period + " " + e);
+      return "error " + String.join(" ", words) + " " + e;
     }
+  }
+
+  private static Instant instant(String seconds) {
+    return Instant.ofEpochSecond(Long.parseLong(seconds));
   }
 }

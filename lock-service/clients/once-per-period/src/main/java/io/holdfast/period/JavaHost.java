@@ -1,23 +1,39 @@
 package io.holdfast.period;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.JobPeriod;
+import io.holdfast.client.PeriodResult;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Locale;
 
 /** A host that uses the Java client. */
-public final class JavaHost {
-  private JavaHost() {}
-
+public record JavaHost(HoldfastClient client, Duration standby) implements Host {
   public static void main(String[] arguments) {
-    Duration keepFor = Duration.ofMillis(Long.parseLong(arguments[0]));
-    Duration timeout = Duration.ofMillis(Long.parseLong(arguments[1]));
+    Duration timeout = Duration.ofSeconds(Long.parseLong(arguments[0]));
     try (HoldfastClient client =
-        HoldfastClient.builder().environment(System.getenv()).requestTimeout(timeout).build()) {
-      Host.serve(
-          (period, keep) ->
-              client
-                  .lock("java")
-                  .keepFor(keep ? keepFor : Duration.ZERO)
-                  .runIfFree(lease -> Host.job(period)));
+        HoldfastClient.builder()
+            .environment(System.getenv())
+            .requestTimeout(timeout)
+            .sessionTtl(timeout)
+            .build()) {
+      new JavaHost(client, timeout).serve();
     }
+  }
+
+  @Override
+  public String start(Instant period, Instant now, String mode) throws InterruptedException {
+    PeriodResult result =
+        client
+            .lock("java")
+            .oncePer(JobPeriod.every("1h", ZoneOffset.UTC).at(now))
+            .run(standby, lease -> Host.job(lease, mode));
+    return result.granted() ? "succeeded" : result.status().name().toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public boolean keep() throws InterruptedException {
+    return client.lock("java-kept").keepFor(Duration.ofHours(1)).runIfFree(lease -> {});
   }
 }
