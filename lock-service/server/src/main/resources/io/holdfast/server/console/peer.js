@@ -73,7 +73,7 @@ async function askOne(peer, method, where, body) {
   try {
     response = await fetch(peer + where, {
       method,
-      headers: headers(body === undefined ? {} : { "content-type": "application/json" }),
+      headers: headers(body === undefined ? { accept: "application/json; countdown=true" } : { "content-type": "application/json" }),
       body: body === undefined ? undefined : JSON.stringify(body),
       signal: AbortSignal.timeout(PATIENCE_MILLIS),
       cache: "no-store",

@@ -62,6 +62,18 @@ class HttpRoutesTest {
   }
 
   @Test
+  void readsOfLocksCountDownOnlyOnRequest() throws Exception {
+    for (String path : List.of("/v1/locks/a", "/v1/locks")) {
+      var asking = harness.request(path).header("Accept", "application/json; countdown=true");
+
+      assertThat(harness.send(asking.build()).body()).contains("\"keptMillisLeft\":900");
+      assertThat(harness.get(path).body())
+          .contains("\"kept\":true")
+          .doesNotContain("keptMillisLeft");
+    }
+  }
+
+  @Test
   void aNameMayHoldSlashesPlainOrEscaped() throws Exception {
     harness.post("/v1/locks/orders/42/acquire", "{\"session\":7}");
     assertAsked(acquire("orders/42", null));
