@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
       "  holdfast jobs",
       "  holdfast jobs reports/ --json"
     })
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
 final class JobsCommand implements Callable<Integer> {
   private static final String NOTHING = "-";
 

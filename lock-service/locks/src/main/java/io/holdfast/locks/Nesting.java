@@ -63,7 +63,7 @@ final class Nesting {
           enclosing.add(hold);
         } else if (session != wait.requester.session()
             || wait.using.contains(hold.ref())
-            || (waiter == null || hold.actor == null
+            || ((waiter == null || hold.actor == null)
                 ? assumed.test(wait.entries[0].lock.name, hold.lock.name)
                 : waiter.equals(hold.actor))) {
           enclosing.add(hold);

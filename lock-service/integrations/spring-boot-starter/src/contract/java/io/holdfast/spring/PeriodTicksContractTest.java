@@ -151,7 +151,7 @@ class PeriodTicksContractTest extends PeriodFixture {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
       return bean instanceof Runnable job && AopUtils.getTargetClass(bean) == Hidden.class
-          ? (Runnable) job::run
+          ? new Thread(job)
           : bean;
     }
   }

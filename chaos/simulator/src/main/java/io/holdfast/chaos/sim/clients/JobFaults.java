@@ -7,6 +7,7 @@ import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Aims the kinds of faults that a run has at the runs of its jobs, and at their releases. */
 final class JobFaults {
@@ -50,7 +51,8 @@ final class JobFaults {
 
   /** The release or its answer is lost, and the session may end before a retry gets through. */
   void atRelease(ClientHost host, RandomGenerator random) {
-    if (strikes(Fault.CLIENT_CUT, random) || strikes(Fault.CLIENT_CUT, random)) {
+    // Twice as often as the other faults.
+    if (IntStream.range(0, 2).anyMatch(draw -> strikes(Fault.CLIENT_CUT, random))) {
       long silentNanos = random.nextLong(ttlNanos * 5 / 4);
       cluster.later(
           random.nextLong(2 * MILLI),
