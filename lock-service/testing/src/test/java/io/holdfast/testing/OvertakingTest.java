@@ -90,7 +90,7 @@ class OvertakingTest {
     CompletableFuture<Lease> inner = (ofHolder ? client : stranger).lock("d").acquireAsync();
     holdfast.advance(Duration.ofMillis(8_900));
     assertThat(inner).isNotDone();
-    holdfast.advance(Duration.ofMillis(1_000));
+    holdfast.advance(Duration.ofSeconds(1));
     assertThat(inner.isDone()).isEqualTo(ofHolder);
   }
 
