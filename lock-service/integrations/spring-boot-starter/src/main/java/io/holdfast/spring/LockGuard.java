@@ -75,7 +75,7 @@ final class LockGuard implements Guard<HoldfastLock> {
       risk.accept("keepFor must be from 0s to 1d; " + keepFor + " counts as " + nearest);
       keepFor = nearest;
     }
-    prepareSchedule(method, wish, keepFor, risk);
+    prepareSchedule(method, wish, keepFor);
     return new LockPlan(
         instance,
         method,
@@ -91,8 +91,7 @@ final class LockGuard implements Guard<HoldfastLock> {
         wish.maxAttempts());
   }
 
-  private void prepareSchedule(
-      Method method, HoldfastLock wish, Duration keepFor, Consumer<String> risk) {
+  private void prepareSchedule(Method method, HoldfastLock wish, Duration keepFor) {
     if (wish.maxAttempts() < 0 || (wish.maxAttempts() > 0 && !wish.oncePerPeriod())) {
       throw new IllegalArgumentException(
           "@HoldfastLock on %s: maxAttempts must be positive and needs oncePerPeriod = true; it is %d"
@@ -107,9 +106,11 @@ final class LockGuard implements Guard<HoldfastLock> {
       String lock = placeholders.apply(wish.value());
       Method first = jobsByLock.computeIfAbsent(lock, name -> method);
       if (!first.equals(method)) {
-        risk.accept(
-            "it shares the periods of '%s' with %s, so only one of them runs in each. Give each job its own lock"
-                .formatted(lock, first));
+        // Not a risk: jobs whose ticks differ may share a lock to exclude each other.
+        LOG.log(
+            Level.WARNING,
+            "@HoldfastLock on %s: it shares the periods of '%s' with %s, so only one of them runs in each. Give each job its own lock"
+                .formatted(method, lock, first));
       }
     } else if (!keepFor.isZero()
         && !JobSchedule.annotations(method).isEmpty()
