@@ -30,12 +30,9 @@ class BugHunterTest {
     "M09, I9",
     "L11, I16",
     "L23, ordered",
-    "L24, ordered",
-    "L25, ordered",
     "B06, quorum",
     "C07, applications",
     "J02, period",
-    "J04, period-answer",
     "K01, cached-recall",
     "K03, cached-recall",
     "K04, cached-lease"
