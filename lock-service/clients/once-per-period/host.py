@@ -3,9 +3,9 @@
 import sys
 from datetime import datetime, timezone
 
-import holdfast
-
 from hosts import Died, job, serve
+
+import holdfast
 
 
 def main(timeout: float) -> None:
