@@ -19,8 +19,10 @@ import java.util.function.ToLongFunction;
  * <p>Nothing here is replicated: any choice is safe, and a new leader starts afresh.
  */
 public final class OvertakingPolicy {
+  /** The shortest time for which a multi-lock is protected. */
+  public static final long PAUSE_NANOS = 1_000_000_000;
+
   private static final long MILLI = 1_000_000;
-  private static final long PROTECTION_NANOS_MIN = 1_000 * MILLI;
   private static final long MARGIN_NANOS_MAX = 1_000 * MILLI;
   private static final long NEVER = Long.MAX_VALUE;
   private static final int COMMANDS_MAX = 256;
@@ -48,6 +50,11 @@ public final class OvertakingPolicy {
     this.machine = machine;
     this.pauseMillis = Math.min(pauseMillis, Command.WAIT_MILLIS_MAX);
     this.untilTimeout = untilTimeout;
+  }
+
+  /** A policy with a pause of 0, which knows no time limits. */
+  public OvertakingPolicy(LockStateMachine machine) {
+    this(machine, 0, request -> NEVER);
   }
 
   /** The time until {@link #takeDue} has work, if no entry is applied meanwhile. */
@@ -120,7 +127,7 @@ public final class OvertakingPolicy {
   /** A multi-lock is protected at first, and whenever only overtakers keep it waiting. */
   private final class Turn {
     final long beganNanos = lookedNanos;
-    long protectedUntilNanos = lookedNanos + PROTECTION_NANOS_MIN;
+    long protectedUntilNanos = lookedNanos + PAUSE_NANOS;
     boolean wasLost;
     long firstLostNanos;
 
@@ -145,7 +152,7 @@ public final class OvertakingPolicy {
         lastGrantAhead = newest;
         firstLostNanos = wasLost ? firstLostNanos : lookedNanos;
         wasLost = true;
-        long doubled = Math.max(PROTECTION_NANOS_MIN, lookedNanos - firstLostNanos);
+        long doubled = Math.max(PAUSE_NANOS, lookedNanos - firstLostNanos);
         protectedUntilNanos = lookedNanos + Math.max(pauseNanos(), doubled);
       }
     }

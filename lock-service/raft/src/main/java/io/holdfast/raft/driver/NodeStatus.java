@@ -98,5 +98,16 @@ public record NodeStatus(
       long nextIndex,
       long lag,
       long silentNanos,
-      int featureLevel) {}
+      int featureLevel) {
+    /** Of a peer whose feature level is unknown. */
+    public PeerStatus(
+        PeerId peer,
+        PeerTracker.State state,
+        long matchIndex,
+        long nextIndex,
+        long lag,
+        long silentNanos) {
+      this(peer, state, matchIndex, nextIndex, lag, silentNanos, 0);
+    }
+  }
 }
