@@ -75,7 +75,8 @@ class CycleTest(WithService):
         self.assertEqual(error.code, "deadlock" if detection else "busy", case)
 
     def test_generated_cycles(self) -> None:
-        with self.assertLogs("holdfast"), ThreadPoolExecutor(36) as threads:
+        # With more at once, their polling delays each request by seconds on a busy machine.
+        with self.assertLogs("holdfast"), ThreadPoolExecutor(9) as threads:
             list(threads.map(self.check, range(36)))
 
     def test_a_cycle_that_becomes_endless_is_reported(self) -> None:

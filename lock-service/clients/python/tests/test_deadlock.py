@@ -94,8 +94,9 @@ class DeadlockTest(WithService):
                 self.threads.submit(nesting, client.lock(a), both_hold.wait, client.locks(b))
                 for client, (a, b) in ((self.client, names), (other, names[::-1]))
             ]
-            errors = [type(error) for it in runs if (error := it.exception(TIMEOUT))]
-            self.assertEqual(errors, [holdfast.DeadlockError], nesting)
+            [error] = [error for it in runs if (error := it.exception(TIMEOUT))]
+            self.assertIsInstance(error, holdfast.DeadlockError, nesting)
+            self.assertNotIsInstance(error, holdfast.AcquireTimeoutError, nesting)
 
     def test_a_bounded_wait_for_oneself_is_both_a_deadlock_and_a_timeout(self):
         def finish_another_block():

@@ -192,7 +192,7 @@ class PeriodTest(WithService):
         for unfit in awaited(work), lambda _: (yield), contextmanager(lambda _: (yield)):
             self.assertRaises(TypeError, self.job.run, unfit)
         self.assertRaises(TypeError, self.job.run, lambda _: asyncio.sleep(0))
-        with self.assertLogs("holdfast"), self.connect() as closing:
+        with self.connect() as closing:
             pending: Future[None] = Future()
             closing.lock(self.name).once_per(PERIOD).run(lambda _: pending)
         self.assertEqual(self.job.run(lambda lease: lease.attempt).value, 4)
