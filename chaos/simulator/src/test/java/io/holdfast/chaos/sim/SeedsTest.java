@@ -39,6 +39,13 @@ class SeedsTest {
     assertClean(SimRun.run(seed, SimOptions.DRAWN));
   }
 
+  /** Its backup has a job's holder and a standby in different batches of sessions. */
+  @Test
+  @Tag("slow")
+  void aRestoreGrantsNoPeriodToAStandby() {
+    assertClean(SimRun.run(9_200_103, SimOptions.DRAWN));
+  }
+
   @Test
   @Tag("slow")
   void theNextSeedsFindNothingAndSomeHaveQuietPeriods() {

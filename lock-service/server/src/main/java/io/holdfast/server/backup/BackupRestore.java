@@ -9,6 +9,7 @@ import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.MachineCounts;
 import io.holdfast.locks.SessionView;
 import io.holdfast.locks.TimedHold;
+import io.holdfast.locks.WaitView;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.HardState;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -213,7 +215,34 @@ public final class BackupRestore {
     return result;
   }
 
+  /**
+   * Sessions end in batches, so a standby of a later batch would be granted a period that it never
+   * runs. The newest wait goes first, so that no cancellation lets another through.
+   */
+  private void cancelWaits() {
+    record Queued(long at, Command.CancelWait cancel) {}
+    List<Queued> waits = new ArrayList<>();
+    List<SessionView> page = machine.sessions(0, SESSIONS_AT_ONCE);
+    while (!page.isEmpty()) {
+      for (SessionView session : page) {
+        for (WaitView wait : machine.waits(session.id())) {
+          waits.add(
+              new Queued(
+                  wait.queuedAt(),
+                  new Command.CancelWait(
+                      session.id(), wait.request(), Command.CancelReason.CANCELLED)));
+        }
+      }
+      page = machine.sessions(page.get(page.size() - 1).id(), SESSIONS_AT_ONCE);
+    }
+    waits.sort(Comparator.comparingLong(Queued::at).reversed());
+    waits.forEach(wait -> apply(wait.cancel()));
+  }
+
   private void endSessions() {
+    if (Feature.PERIODS.isIn(machine.level())) {
+      cancelWaits();
+    }
     List<Long> sessions = someSessions();
     while (!sessions.isEmpty()) {
       apply(new Command.ExpireSessions(last.term(), sessions));
