@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -95,7 +96,7 @@ public final class OvertakingPolicy {
           && entries.stream()
               .map(it -> fronts.computeIfAbsent(it.lock, lock -> new Front(lock, nesting)))
               .allMatch(front -> front.letsPass(wait, nesting))) {
-        entries.forEach(it -> fronts.get(it.lock).firstImpassable = 0);
+        entries.forEach(it -> Objects.requireNonNull(fronts.get(it.lock)).firstImpassable = 0);
         chosen.add(new Command.Overtake(wait.requester.session().id, wait.request));
       }
     }
