@@ -109,6 +109,12 @@ public final class Limits {
   /** Most peers in a cluster's description. */
   public static final int PEERS_MAX = 64;
 
+  /**
+   * A session that never exists. A keep-alive for it is a probe: the answer {@code session-expired}
+   * needs a quorum and no permission, so it shows that the peer serves.
+   */
+  public static final long PROBE_SESSION = (1L << 53) - 1;
+
   /** The owner of a hold when the request names none. */
   public static final String OWNER_DEFAULT = "main";
 
