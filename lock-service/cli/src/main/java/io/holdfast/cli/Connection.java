@@ -88,7 +88,7 @@ final class Connection {
       names = "--tls-key",
       paramLabel = "FILE",
       description =
-          "Private key of the client certificate (PEM, PKCS #8). Default: HOLDFAST_TLS_KEY.")
+          "Private key of the client certificate (PEM, unencrypted). Default: HOLDFAST_TLS_KEY.")
   private @Nullable Path tlsKey;
 
   List<String> addresses() {

@@ -256,7 +256,7 @@ public final class ClientBuilder {
    * do not match, the previous pair stays in use.
    *
    * @param certificate PEM: the client's certificate, followed by any intermediate CAs
-   * @param key PEM: its private key, in PKCS #8 without a password; may be the same file
+   * @param key PEM: its private key, without a password; may be the same file
    */
   public ClientBuilder tlsFiles(Path ca, Path certificate, Path key) {
     Objects.requireNonNull(certificate, "certificate");

@@ -369,7 +369,10 @@ public final class ConfigKeys {
       optional(
           "tls.certificate-file", path(), "Certificate chain, PEM. Needed with `tls.enabled`.");
   public static final ConfigKey<Path> TLS_KEY_FILE =
-      optional("tls.key-file", path(), "Private key, PEM (PKCS #8). Needed with `tls.enabled`.");
+      optional(
+          "tls.key-file",
+          path(),
+          "Private key, PEM (PKCS #8, PKCS #1 or SEC 1). Needed with `tls.enabled`.");
   public static final ConfigKey<ClientCertificates> TLS_CLIENT_CERTIFICATES =
       defaulted(
           "tls.client-certificates",

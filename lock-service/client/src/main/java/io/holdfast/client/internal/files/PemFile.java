@@ -121,7 +121,7 @@ public final class PemFile {
             .findFirst()
             .orElseThrow(() -> missing("private key"));
     if (key.label().startsWith("ENCRYPTED") || key.base64().contains("Proc-Type:")) {
-      throw notPlainPkcs8();
+      throw encrypted();
     }
     try {
       key.der();
@@ -131,11 +131,10 @@ public final class PemFile {
     return key;
   }
 
-  /** The error for a key in a form that cannot be used. */
-  public IOException notPlainPkcs8() {
+  private IOException encrypted() {
     return new IOException(
         file
-            + " holds no private key in PKCS #8 without a password; 'openssl pkcs8 -topk8"
+            + " holds no private key without a password; 'openssl pkcs8 -topk8"
             + " -nocrypt -in "
             + file
             + "' writes one");

@@ -29,7 +29,7 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
    * The files of a client's own identity, which may be one file.
    *
    * @param certificate the certificate to present, followed by its intermediate CAs
-   * @param key its private key, PKCS #8 without a password
+   * @param key its private key, in PKCS #8, PKCS #1 or SEC 1, without a password
    */
   public record Own(Path certificate, Path key) {}
 
@@ -151,12 +151,13 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
   }
 
   private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-    PemFile pem = PemFile.read(file);
-    PemFile.Block block = pem.privateKey();
-    if (!block.label().equals("PRIVATE KEY")) {
-      throw pem.notPlainPkcs8();
+    PKCS8EncodedKeySpec key;
+    try {
+      key = new PKCS8EncodedKeySpec(Pkcs8.of(PemFile.read(file).privateKey()));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          file + " holds no key in PKCS #8, PKCS #1 or SEC 1: " + e.getMessage(), e);
     }
-    PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(block.der());
     for (String algorithm : KEY_ALGORITHMS) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(key);
