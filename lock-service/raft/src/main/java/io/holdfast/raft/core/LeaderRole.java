@@ -57,6 +57,11 @@ final class LeaderRole {
   private long unappliedBytes;
   private long nextHeartbeatNanos;
   private int strainedHeartbeats;
+
+  /** When this peer's disk last made progress, or had all that is committed. */
+  private long diskKeptUpNanos;
+
+  private long diskKeptUpIndex;
   private boolean commitNotifyPending;
   private long commitNotifyNanos;
 
@@ -79,6 +84,7 @@ final class LeaderRole {
     trackMembers(lastBefore + 1);
     levels.start();
     firstOwnIndex = lastBefore + 1;
+    diskKeptUpNanos = state.now();
     state.append(Entry.noOp(new EntryId(state.currentTerm(), firstOwnIndex)));
     nextHeartbeatNanos = state.now() + state.timing.heartbeatNanos();
   }
@@ -230,7 +236,8 @@ final class LeaderRole {
    * A leader applies nothing before its own disk has it. If that disk is slow, all clients wait
    * although a majority is done. If the leader runs short of something, it refuses what needs more.
    * Either way a peer that is fit leads better. Without one the leader stays, so that leadership
-   * does not go round among strained peers.
+   * does not go round among strained peers. A disk that hangs for an election timeout is not waited
+   * for any longer: the leader would soon step down, and an election costs another timeout.
    */
   private void handOverIfStrained() {
     boolean othersAreDone = state.commitIndex() > state.persist().durableIndex();
@@ -240,7 +247,12 @@ final class LeaderRole {
     int change = slow || isShort(state.self) ? 1 : -1;
     strainedHeartbeats =
         Math.max(0, Math.min(strainedHeartbeats + change, STRAINED_HEARTBEATS_MAX));
-    if (strainedHeartbeats == STRAINED_HEARTBEATS_MAX && transfer.target() == null) {
+    if (!othersAreDone || state.persist().durableIndex() != diskKeptUpIndex) {
+      diskKeptUpNanos = state.now();
+      diskKeptUpIndex = state.persist().durableIndex();
+    }
+    boolean hangs = state.now() - diskKeptUpNanos >= state.timing.electionTimeoutMaxNanos();
+    if ((hangs || strainedHeartbeats == STRAINED_HEARTBEATS_MAX) && transfer.target() == null) {
       Optional<PeerId> successor = successor().filter(best -> isFit(trackers.get(best)));
       if (successor.isPresent()) {
         strainedHeartbeats = 0;
