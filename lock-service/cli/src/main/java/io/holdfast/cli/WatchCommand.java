@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
 final class WatchCommand implements Callable<Integer> {
   private static final String DATA = "data:";
   private static final String ID = "id:";
+  private static final String GOING_AWAY = "event: goingAway";
   private static final long REFUSED_RETRY_MILLIS = 1_000;
 
   @Spec private CommandSpec spec;
@@ -64,6 +65,8 @@ final class WatchCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Optional<String> lastEventId = Optional.empty();
     long printed = 0;
+    // A goingAway and the next stream's opening must not use up the count during an outage.
+    int uncounted = 0;
     for (boolean running = false; ; running = true) {
       InputStream events =
           running ? resume(admin, lastEventId) : admin.watch(prefix, from, lastEventId);
@@ -75,10 +78,13 @@ final class WatchCommand implements Callable<Integer> {
             id = Optional.of(line.substring(ID.length()).strip());
           } else if (line.isEmpty()) {
             lastEventId = id; // An event that breaks off after its id has not been seen.
+          } else if (line.equals(GOING_AWAY)) {
+            uncounted = 2;
           } else if (line.startsWith(DATA)) {
             out.println(line.substring(DATA.length()).strip());
-            printed++;
-            if (printed == count) {
+            if (uncounted > 0) {
+              uncounted--;
+            } else if (++printed == count) {
               return ExitCodes.OK;
             }
           }

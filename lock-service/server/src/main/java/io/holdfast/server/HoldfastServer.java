@@ -208,14 +208,14 @@ public final class HoldfastServer implements AutoCloseable {
   }
 
   /**
-   * Stops gracefully: tells clients to go elsewhere, answers what was accepted, hands leadership
-   * over and closes the files. Blocks. Does nothing the second time.
+   * Stops gracefully: hands leadership over, tells clients to go elsewhere, answers what was
+   * accepted and closes the files. Blocks. Does nothing the second time.
    */
   @Override
   public void close() {
     Cleanup.run(
         upkeep::close,
-        gateway::beginStop,
+        () -> peer.leave(gateway::beginStop),
         peer::close,
         gateway::close,
         metrics::close,

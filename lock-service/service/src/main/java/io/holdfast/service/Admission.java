@@ -7,7 +7,16 @@ import io.holdfast.api.Request;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this peer takes requests, and why not. */
+/**
+ * Whether this peer takes requests, and why not.
+ *
+ * <p>A peer that has reached no leader for two election timeouts is <em>cut off</em>: it refuses at
+ * once what needs a leader, and sends its clients away.
+ *
+ * <p>Without a majority all peers are cut off, and clients have nowhere to go. So the peer sends
+ * them away only now and then, and a request that is repeated again and again waits for a leader as
+ * it does during an election.
+ */
 final class Admission {
   /** A busy disk may answer late, and the peer still serves. */
   private static final long STALL_NANOS_MAX = 5_000_000_000L;
@@ -15,17 +24,35 @@ final class Admission {
   /** Clients are sent away again and again, because new ones connect. */
   private static final long SEND_AWAY_EVERY_NANOS = 1_000_000_000L;
 
+  /** A cut-off peer does so once in this many times for which a request waits for a leader. */
+  private static final int SEND_AWAY_EVERY_HOLDS = 4;
+
+  /** Before its first leader a peer waits this many of them, because the others may be starting. */
+  private static final int START_HOLDS = 8;
+
   private final PeerContext context;
+  private final Forwarder forwarder;
+  private final PromptRefusals promptRefusals;
+  private final long holdNanos;
   private final PendingCalls calls;
   private final Subscriptions subscriptions;
   private final ApplyLag lag = new ApplyLag();
   private @Nullable Long sentAwayNanos;
+  private @Nullable Long leaderlessSinceNanos;
+  private boolean hadLeader;
+  private boolean cutOff;
+  private long cutOffNoticeNanos;
   private boolean stopping;
   private @Nullable String degradedReason;
   private volatile @Nullable String shortage;
 
-  Admission(PeerContext context, PendingCalls calls, Subscriptions subscriptions) {
+  Admission(
+      PeerContext context, PendingCalls calls, Subscriptions subscriptions, Forwarder forwarder) {
     this.context = context;
+    this.forwarder = forwarder;
+    this.holdNanos = context.settings().times().holdNanos();
+    // A repetition may first wait for one hold, and its client pause for another.
+    this.promptRefusals = new PromptRefusals(2 * holdNanos);
     this.calls = calls;
     this.subscriptions = subscriptions;
   }
@@ -90,6 +117,9 @@ final class Admission {
           ErrorCode.UNAVAILABLE,
           context.self() + " would not hear the outcome of its own move; send it to another peer");
     }
+    if (isCutOff() && promptRefusals.admit(client, request, context.nowNanos())) {
+      return Refusals.cutOff().withLeader(context.leaderHint());
+    }
     if (calls.count() >= bounds.callsMax()) {
       return Refusals.notTaken(ErrorCode.OVERLOADED);
     }
@@ -108,6 +138,49 @@ final class Admission {
     }
     boolean isFull = calls.count() >= bounds.callsMax() + bounds.forwardedMax();
     return isFull || degradedReason != null ? ErrorCode.OVERLOADED : null;
+  }
+
+  /** Follows the contact with the leader, and ends the calls that wait for it in vain. */
+  void endTurn() {
+    long now = context.nowNanos();
+    if (context.leader() != null) {
+      hadLeader = true;
+      leaderlessSinceNanos = null;
+    } else if (leaderlessSinceNanos == null) {
+      leaderlessSinceNanos = now;
+    }
+    boolean was = cutOff;
+    cutOff = isCutOff();
+    if (cutOff && !was) {
+      cutOffNoticeNanos = now;
+      calls.abandonForwarded();
+    } else if (was && !cutOff) {
+      promptRefusals.clear();
+      calls.leadershipChanged();
+    }
+    if (!context.isReady() && context.node().core().diskWaitNanos() >= holdNanos) {
+      calls.tries().abandonOlderThan(holdNanos, "this peer is waiting for its disk");
+    }
+  }
+
+  boolean isCutOff() {
+    if (context.leader() != null) {
+      return forwarder.isLeaderUnreachable();
+    }
+    Long since = leaderlessSinceNanos;
+    return since != null && context.nowNanos() - since >= holdNanos * (hadLeader ? 1 : START_HOLDS);
+  }
+
+  /** Whether clients must be sent away in this turn, because this peer is cut off. */
+  boolean announcesCutOff() {
+    if (!cutOff
+        || context.nowNanos() - cutOffNoticeNanos < 0
+        || degradedReason != null
+        || !context.isMember()) {
+      return false;
+    }
+    cutOffNoticeNanos = context.nowNanos() + SEND_AWAY_EVERY_HOLDS * holdNanos;
+    return true;
   }
 
   /** A client got an answer that knows the log up to this index. */
@@ -177,6 +250,9 @@ final class Admission {
           true,
           false,
           waitsFor.map(it -> "is not participating: " + it).orElse("has no leader" + moved));
+    }
+    if (cutOff) {
+      return new PeerState(true, false, "hears " + context.leader() + " but cannot reach it");
     }
     return new PeerState(true, true, "follows " + context.leader(), Optional.ofNullable(shortage));
   }

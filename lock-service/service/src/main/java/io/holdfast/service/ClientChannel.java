@@ -42,6 +42,11 @@ public interface ClientChannel {
     return "";
   }
 
+  /** Whether the client could resume its wait at another peer, which takes the request's id. */
+  default boolean canResume() {
+    return true;
+  }
+
   /** The turn that delivered replies or events is over. */
   void flush();
 }

@@ -45,6 +45,7 @@ final class Forwarder {
   private final CallSink sink;
   private final Consumer<Call> taker;
   private final long life;
+  private final LeaderPing ping;
   private final Map<Long, Call> underWay = new LinkedHashMap<>();
   private final Map<PeerId, List<ForwardFrame.Ask>> asks = new TreeMap<>();
   private final Map<PeerId, Long> askTerms = new TreeMap<>();
@@ -63,6 +64,7 @@ final class Forwarder {
     this.sink = sink;
     this.taker = taker;
     this.life = context.random().nextLong();
+    this.ping = new LeaderPing(context.settings().times().holdNanos());
   }
 
   /** One life of a peer that asks. */
@@ -81,6 +83,7 @@ final class Forwarder {
     call.setForwarded(correlation, leader);
     call.setMayHaveEffect(true);
     underWay.put(correlation, call);
+    ping.sent(leader, context.nowNanos());
     byte[] bytes = ProtocolCodec.encodeRequest(new RequestMessage(correlation, call.request()));
     String address = Feature.ADDRESSES.isIn(context.machine().level()) ? call.address() : "";
     Long term = askTerms.put(leader, context.term());
@@ -107,6 +110,16 @@ final class Forwarder {
 
   int underWayCount() {
     return underWay.size();
+  }
+
+  /** Whether this peer hears a leader that has long answered neither requests nor pings. */
+  boolean isLeaderUnreachable() {
+    PeerId leader = context.leader();
+    return leader != null && ping.isUnanswered(leader);
+  }
+
+  void leadershipChanged() {
+    ping.reset();
   }
 
   /** Answers a request of another peer. A null reply means that it was not taken. */
@@ -138,6 +151,7 @@ final class Forwarder {
       take(from, requests);
     } else if (frame instanceof ForwardFrame.Answers answered && answered.origin() == life) {
       answered.answers().forEach(answer -> takeAnswer(from, answer));
+      ping.answered(from, !underWay.isEmpty(), context.nowNanos());
     } else if (frame instanceof ForwardFrame.Answers builds
         && builds.origin() == PeerBuilds.ORIGIN) {
       builds.answers().forEach(build -> context.builds().received(from, build));
@@ -152,6 +166,10 @@ final class Forwarder {
       sendAsks(leader, askTerms.getOrDefault(leader, context.term()));
     }
     askTerms.clear();
+    PeerId current = context.leader();
+    if (current != null && ping.isDue(current, context.nowNanos())) {
+      sendPing(current);
+    }
     for (Map.Entry<Addressee, List<ForwardFrame.Answer>> entry : answers.entrySet()) {
       Addressee to = entry.getKey();
       split(
@@ -160,6 +178,17 @@ final class Forwarder {
           part -> send(to.peer(), new ForwardFrame.Answers(to.life(), part)));
     }
     answers.clear();
+  }
+
+  /** Nobody leads term 0, so a peer of any release answers "not taken" at once. */
+  private void sendPing(PeerId leader) {
+    long correlation = nextCorrelation++;
+    byte[] any =
+        ProtocolCodec.encodeRequest(new RequestMessage(correlation, new Request.Cluster()));
+    send(
+        leader,
+        new ForwardFrame.Requests(
+            life, 0, List.of(new ForwardFrame.Ask(correlation, "", "", any))));
   }
 
   private void sendAsks(PeerId leader, long term) {

@@ -186,7 +186,9 @@ final class LeaderRequests {
         () -> {
           Optional<SessionView> view = context.machine().session(session);
           if (view.isEmpty() || !clock.isLive(session)) {
-            context.metrics().add(PeerCounter.KEEP_ALIVES_REFUSED);
+            if (!call.isProbe()) {
+              context.metrics().add(PeerCounter.KEEP_ALIVES_REFUSED);
+            }
             finish(call, Replies.sessionEnded(session, view.isEmpty() ? "is not open" : "expires"));
           } else if (!isOwn(call, view.get())) {
             finish(call, foreign(session));

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * of the node's turns, and has no thread, clock or socket of its own.
  *
  * <p>A leader serves a request, and a follower forwards it to the leader. Without a leader the
- * request waits for about two election timeouts and is then refused. If a request certainly had no
- * effect, the peer may try it again. If its outcome is unknown, the peer never repeats it but tells
- * the client, because only the client knows whether it still wants it.
+ * request waits for about two election timeouts and is then refused; see also {@link Admission}. If
+ * a request certainly had no effect, the peer may try it again. If its outcome is unknown, the peer
+ * never repeats it but tells the client, because only the client knows whether it still wants it.
  */
 public final class PeerService implements EventLoop {
   private static final long MEASURE_EVERY_NANOS = 100_000_000L;
@@ -93,7 +94,7 @@ public final class PeerService implements EventLoop {
     this.subscriptions = new Subscriptions(context, replies, this::push, calls::isAsking);
     this.answers = new ClientAnswers(context, subscriptions, queries, replies, connections);
     this.watches = new Watches(context, this::push);
-    this.admission = new Admission(context, calls, subscriptions);
+    this.admission = new Admission(context, calls, subscriptions, forwarder);
     this.backups = new Backups(context, (asker, request) -> accept(asker, "", 1, request));
   }
 
@@ -304,6 +305,15 @@ public final class PeerService implements EventLoop {
     }
   }
 
+  /** Whether sessions are attached here, and another peer leads and is reachable. On the loop. */
+  public boolean forwardsForSessions() {
+    PeerId leader = context.leader();
+    return leader != null
+        && !context.isSelf(leader)
+        && state.ready()
+        && subscriptions.hasAttachments();
+  }
+
   /** Whether every request that was taken is answered. On the loop. */
   public boolean isDrained() {
     return calls.count() == 0 && turns.count() == 0;
@@ -352,6 +362,7 @@ public final class PeerService implements EventLoop {
     context.clearNodeAsked();
     limits = context.machine().limits();
     tellLeader();
+    admission.endTurn();
     calls.endTurn();
     turns.endTurn(context.node().isTurnLong(), context.nowNanos());
     if (context.isReady() && context.node().isHeardOut()) {
@@ -362,6 +373,8 @@ public final class PeerService implements EventLoop {
     backups.endTurn();
     if (admission.sendsClientsAway()) {
       sendClientsAway();
+    } else if (admission.announcesCutOff()) {
+      sendAway(ClientChannel::canResume);
     }
     connections.flush();
     state = admission.state();
@@ -422,7 +435,7 @@ public final class PeerService implements EventLoop {
     }
     if (context.isReady()) {
       leaderRequests.serve(call);
-    } else if (leader != null && !context.isSelf(leader) && !isForwarded) {
+    } else if (leader != null && !context.isSelf(leader) && !isForwarded && !admission.isCutOff()) {
       forward(call, leader);
     } else if (isForwarded && context.role() != Role.LEADER) {
       calls.notTaken(call, ErrorCode.NO_LEADER);
@@ -440,12 +453,16 @@ public final class PeerService implements EventLoop {
     }
   }
 
-  /** Also long polls and event streams over HTTP, which would wait in vain. */
   private void sendClientsAway() {
+    sendAway(channel -> true);
+  }
+
+  /** Also long polls and event streams over HTTP, which would wait in vain. */
+  private void sendAway(Predicate<ClientChannel> chosen) {
     Set<ClientChannel> all = new LinkedHashSet<>(connections.channels());
     all.addAll(subscriptions.waitingChannels());
     all.addAll(watches.channels());
-    all.forEach(channel -> push(channel, new Event.GoingAway()));
+    all.stream().filter(chosen).forEach(channel -> push(channel, new Event.GoingAway()));
   }
 
   private void takeForwarded(Call call) {
@@ -570,6 +587,7 @@ public final class PeerService implements EventLoop {
         leaderRequests.rest();
       }
       context.metrics().add(PeerCounter.LEADER_CHANGES);
+      forwarder.leadershipChanged();
       calls.leadershipChanged();
     }
 

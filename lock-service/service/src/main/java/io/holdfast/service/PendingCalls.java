@@ -108,7 +108,7 @@ final class PendingCalls implements CallSink {
     if (trace != null) {
       context.settings().traces().served(call.traced(trace, reply, context.nowNanos()));
     }
-    if (reply instanceof Reply.Failed failed) {
+    if (reply instanceof Reply.Failed failed && !call.isProbe()) {
       boolean unknown = failed.error() == ErrorCode.OUTCOME_UNKNOWN;
       context.metrics().add(unknown ? PeerCounter.OUTCOMES_UNKNOWN : PeerCounter.REQUESTS_FAILED);
     }
@@ -228,6 +228,12 @@ final class PendingCalls implements CallSink {
         refuseForwarded(call, ErrorCode.NO_LEADER);
       }
     }
+  }
+
+  /** No response of the leader will come, and this peer will apply nothing. */
+  void abandonForwarded() {
+    forwarder().underWay().forEach(this::timeOut);
+    tries.abandonOlderThan(0, "this peer is cut off from the leader");
   }
 
   /** Answers every call that is left. */

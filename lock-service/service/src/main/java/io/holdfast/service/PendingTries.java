@@ -83,6 +83,15 @@ final class PendingTries {
     List.copyOf(byCall.values()).forEach(this::review);
   }
 
+  /** This peer applies nothing. A retry gets the outcome from the leader. */
+  void abandonOlderThan(long nanos, String reason) {
+    for (Try pending : List.copyOf(byCall.values())) {
+      if (context.nowNanos() - pending.call().begunNanos() >= nanos) {
+        finish(pending, Refusals.outcomeUnknown(reason));
+      }
+    }
+  }
+
   private List<Try> triesOf(RequestRef request) {
     return List.copyOf(byRequest.getOrDefault(request, List.of()));
   }

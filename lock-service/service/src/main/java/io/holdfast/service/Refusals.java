@@ -30,6 +30,12 @@ final class Refusals {
     return Reply.Failed.of(error, message);
   }
 
+  static Reply.Failed cutOff() {
+    return Reply.Failed.of(
+        ErrorCode.NO_LEADER,
+        "no leader is reachable from this peer; the request was not applied, retry or try another peer");
+  }
+
   /** Memory, disk or descriptors run short. The peer still serves releases. */
   static Reply.Failed shortage(String what) {
     return Reply.Failed.of(

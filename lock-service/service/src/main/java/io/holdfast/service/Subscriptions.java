@@ -166,6 +166,10 @@ final class Subscriptions {
     return waitersOf.keySet();
   }
 
+  boolean hasAttachments() {
+    return !attached.isEmpty();
+  }
+
   int waiterCount() {
     return waiters.size();
   }

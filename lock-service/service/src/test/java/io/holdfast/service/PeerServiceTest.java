@@ -191,7 +191,7 @@ class PeerServiceTest {
     ServiceCluster.Client client = cluster.client(cluster.settledLeader());
     long session = client.openSession("a", 60_000);
     cluster.ids().forEach(id -> cluster.world.isolate(id, cluster.ids()));
-    cluster.world.runMillis(2_000);
+    cluster.world.runMillis(1_000);
 
     long start = cluster.world.now();
     Reply reply = client.call(acquire(session, 1, "x", 0));

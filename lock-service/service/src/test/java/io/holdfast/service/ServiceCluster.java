@@ -147,6 +147,7 @@ final class ServiceCluster {
     private int unflushed;
     private int doubledReplies;
     String address = "";
+    boolean canResume = true;
 
     private Client(ServicePeer peer) {
       this.peer = peer;
@@ -180,6 +181,11 @@ final class ServiceCluster {
     @Override
     public void flush() {
       unflushed = 0;
+    }
+
+    @Override
+    public boolean canResume() {
+      return canResume;
     }
 
     void setReady(boolean value) {

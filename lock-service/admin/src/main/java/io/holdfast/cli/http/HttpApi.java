@@ -20,6 +20,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -66,6 +67,9 @@ public final class HttpApi {
 
   /** The peer that answered last: the next request goes there at once. */
   private volatile @Nullable URI answering;
+
+  /** The peer that served the last stream of events. */
+  private volatile @Nullable URI streaming;
 
   /**
    * @param endpoints {@code http://host:port} or {@code https://host:port}
@@ -200,6 +204,7 @@ public final class HttpApi {
   private List<URI> inTurn() {
     URI first = answering;
     List<URI> inTurn = new ArrayList<>(endpoints);
+    Collections.rotate(inTurn, -(inTurn.indexOf(streaming) + 1));
     if (first != null) {
       inTurn.remove(first);
       inTurn.add(0, first);
@@ -350,6 +355,9 @@ public final class HttpApi {
    * @param lastEventId resumes behind this log index
    */
   public InputStream events(String path, Optional<String> lastEventId) throws InterruptedException {
+    if (streaming != null) {
+      answering = null; // A peer that is cut off ends a stream, but would accept the next one.
+    }
     return firstAnswer(
         Duration.ZERO,
         false,
@@ -358,7 +366,9 @@ public final class HttpApi {
             HttpURLConnection request = request(endpoint, "GET", path, EVENTS_SILENCE_MAX);
             request.setRequestProperty("accept", "text/event-stream");
             lastEventId.ifPresent(id -> request.setRequestProperty("last-event-id", id));
-            return body(request);
+            InputStream events = body(request);
+            streaming = endpoint;
+            return events;
           } catch (IOException e) {
             throw new Problem(
                 Problem.Kind.UNAVAILABLE,

@@ -33,11 +33,13 @@ public final class Gateway implements AutoCloseable {
 
   private final GatewayParts parts;
   private final Vertx vertx;
+  private final Handshakes handshakes;
   private final List<GatewayLoop> loops = new ArrayList<>();
   private boolean closed;
 
   private Gateway(GatewayParts parts) {
     this.parts = parts;
+    this.handshakes = new Handshakes(parts.settings().eventLoops());
     VertxOptions options =
         new VertxOptions()
             .setEventLoopPoolSize(parts.settings().eventLoops())
@@ -74,6 +76,7 @@ public final class Gateway implements AutoCloseable {
     Gateway gateway = new Gateway(parts);
     try {
       if (options.isSsl()) {
+        options.setSslEngineOptions(new HandshakeEngine(gateway.handshakes));
         gateway.requireMatchingKey(options.getKeyCertOptions());
         gateway.noteExpiry(options.getKeyCertOptions());
       }
@@ -85,10 +88,10 @@ public final class Gateway implements AutoCloseable {
         options.setPort(loop.port());
       }
     } catch (GatewayException e) {
-      gateway.vertx.close();
+      gateway.abort();
       throw e;
     } catch (ExecutionException | TimeoutException e) {
-      gateway.vertx.close();
+      gateway.abort();
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new GatewayException(
           "the client port "
@@ -210,11 +213,17 @@ public final class Gateway implements AutoCloseable {
         await(loop.onLoop(loop::close).compose(closing -> closing), CLOSE_SECONDS_MAX);
       }
       await(vertx.close(), CLOSE_SECONDS_MAX);
+      handshakes.close();
       LOG.info("the client port is closed");
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the client port was not closed cleanly", e);
-      vertx.close();
+      abort();
     }
+  }
+
+  private void abort() {
+    vertx.close();
+    handshakes.close();
   }
 
   private void drain() throws ExecutionException, TimeoutException {

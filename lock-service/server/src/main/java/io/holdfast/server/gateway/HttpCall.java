@@ -1,7 +1,9 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.api.Event;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
+import io.holdfast.api.Op;
 import io.holdfast.api.ProtocolCodec;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -88,6 +90,10 @@ final class HttpCall extends LoopClient {
   /** Written by the peer before an answer crosses, so the outbox publishes it. */
   private long answeredIndex;
 
+  /** Written before the peer gets the request, so its mailbox publishes it. */
+  private boolean resumable = true;
+
+  private boolean isProbe;
   private String reason = "";
   private long bodyBytes;
 
@@ -116,6 +122,16 @@ final class HttpCall extends LoopClient {
   @Override
   public String address() {
     return connection.address();
+  }
+
+  @Override
+  public boolean canResume() {
+    return resumable;
+  }
+
+  /** The client does not know the id of its request, so it cannot repeat it. */
+  void cannotResume() {
+    resumable = false;
   }
 
   HttpServerRequest request() {
@@ -236,6 +252,7 @@ final class HttpCall extends LoopClient {
     }
     responder = with;
     state = State.ASKED;
+    isProbe = asked.op() == Op.KEEP_ALIVE && asked.session() == Limits.PROBE_SESSION;
     unanswered = true;
     remembered = asked.op().isFollowedByEvents();
     audited = parts.isAudited(principal(), asked) ? asked : null;
@@ -349,7 +366,9 @@ final class HttpCall extends LoopClient {
   /** Answers with a problem. */
   void end(HttpProblem problem) {
     abort(problem.failure());
-    parts.metrics().add(GatewayCounter.HTTP_PROBLEMS);
+    if (!isProbe) {
+      parts.metrics().add(GatewayCounter.HTTP_PROBLEMS);
+    }
     int status = problem.status();
     byte[] body = ProtocolCodec.encodeProblem(problem.failure(), status);
     end(status, PROBLEM, Buffer.buffer(body));

@@ -48,6 +48,9 @@ final class LongPoll implements HttpCall.Responder {
     }
     RequestId given = asked.requestId();
     RequestId id = given == null ? idFor(call, waitMillis) : given;
+    if (given == null) {
+      call.cannotResume();
+    }
     call.ask(
         given == null ? asked.identified(id, 0) : asked,
         new LongPoll(vertx, asked.session(), id, given == null, patience(call, waitMillis)));

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,17 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
   /** A shorter gap is an ordinary scheduling delay. */
   private static final long STALL_LOGGED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** An ordinary change of leader is over sooner, and is no reason for a warning. */
+  static final long GAP_LOGGED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final PeerId self;
+  private long nowNanos;
+
+  /** The loss of the leader, while it is not logged yet. */
+  private @Nullable Gap gap;
+
+  private record Gap(PeerId previousLeader, long term, long sinceNanos) {}
+
   private Optional<PeerId> knownLeader = Optional.empty();
 
   /** Before the first leader is known, the JVM still loads classes, and the loop is often late. */
@@ -126,11 +137,25 @@ final class LoggedEvents extends ForwardingListener<CommandResult> {
         LOG.info("{} leads term {}", leader.get(), term);
       }
     } else if (leader.isEmpty() && knownLeader.isPresent()) {
-      LOG.warn(
-          "no leader is known in term {}; the previous leader was {}", term, knownLeader.get());
+      gap = new Gap(knownLeader.get(), term, nowNanos);
+    }
+    if (leader.isPresent()) {
+      gap = null;
     }
     knownLeader = leader;
     hasStarted |= leader.isPresent();
+  }
+
+  /** Before each turn of the loop. */
+  void turn(long turnNanos) {
+    nowNanos = turnNanos;
+    if (gap != null && nowNanos - gap.sinceNanos() >= GAP_LOGGED_NANOS) {
+      LOG.warn(
+          "no leader is known in term {}; the previous leader was {}",
+          gap.term(),
+          gap.previousLeader());
+      gap = null;
+    }
   }
 
   @Override

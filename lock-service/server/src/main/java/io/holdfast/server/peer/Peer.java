@@ -63,6 +63,7 @@ public final class Peer implements PeerPort, AutoCloseable {
   private final NodeRunner runner;
   private final Readiness readiness;
   private final RolloutGate rollout;
+  private final Departure departure;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final CountDownLatch settled = new CountDownLatch(1);
   private boolean stopped;
@@ -95,6 +96,7 @@ public final class Peer implements PeerPort, AutoCloseable {
             (client, question) -> service.submit(client, "", List.of(question)),
             () -> node.core().appliedIndex());
     this.rollout = new RolloutGate(settings.node().self(), transport::reach);
+    this.departure = new Departure(node, service, settings.stopMillisMax());
     this.runner =
         new NodeRunner(new GuardedLoop(onFailure), "holdfast-" + settings.node().self(), visits);
     node.endTurnsWhen(runner::isTurnLong);
@@ -304,6 +306,22 @@ public final class Peer implements PeerPort, AutoCloseable {
   }
 
   /**
+   * Prepares {@link #close}, and serves meanwhile. Hands leadership over before the clients are
+   * sent away, so that each connects only once, to the next leader. Then gives them time to move.
+   * Blocks; that time counts towards the limit of the stop.
+   */
+  public synchronized void leave(Runnable sendClientsAway) {
+    boolean serves = !stopped && isRunning();
+    if (serves) {
+      departure.handOver();
+    }
+    sendClientsAway.run();
+    if (serves) {
+      departure.awaitClients();
+    }
+  }
+
+  /**
    * Stops: takes no more requests, tells clients to go elsewhere, hands leadership over, waits for
    * requests under way, answers what is left with a definite refusal or an unknown outcome, writes
    * what was handed to storage, and closes. Blocks, at most for the time in the settings and what
@@ -335,7 +353,7 @@ public final class Peer implements PeerPort, AutoCloseable {
 
   private boolean awaitSettled() {
     try {
-      return settled.await(settings.stopMillisMax(), TimeUnit.MILLISECONDS);
+      return settled.await(departure.remainingNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -363,7 +381,9 @@ public final class Peer implements PeerPort, AutoCloseable {
         return;
       }
       try {
+        events.turn(nowNanos);
         service.turn(nowNanos);
+        departure.turn();
         readiness.turn(nowNanos, ownState());
         if (rollout.isDue(nowNanos)) {
           rollout.look(nowNanos, viewIfReady());

@@ -38,6 +38,10 @@ final class Readiness implements ClientChannel {
   private final LongSupplier appliedIndex;
   private PeerState known = new PeerState(true, false, "starting");
   private boolean toldReady;
+
+  /** Since when the peer is not ready, while that is not logged yet. */
+  private @Nullable Long unreadySinceNanos;
+
   private @Nullable Long startedNanos;
   private boolean toldOfStart;
   private long nextLookNanos;
@@ -88,10 +92,10 @@ final class Readiness implements ClientChannel {
       asking = peer.test(this, new RequestMessage(++askedId, QUESTION));
     }
     lacking = findLacking();
-    boolean soon = state.ready() && obstacle(nowNanos) != null;
-    nextLookNanos = nowNanos + (soon ? ASK_UNTIL_READY_EVERY_NANOS : ASK_EVERY_NANOS);
     PeerState shown = of(nowNanos, state);
-    tell(shown);
+    tell(nowNanos, shown);
+    boolean soon = (state.ready() && obstacle(nowNanos) != null) || unreadySinceNanos != null;
+    nextLookNanos = nowNanos + (soon ? ASK_UNTIL_READY_EVERY_NANOS : ASK_EVERY_NANOS);
     tellOfLongStart(nowNanos, shown);
   }
 
@@ -122,7 +126,15 @@ final class Readiness implements ClientChannel {
         : "no read has completed for " + TimeUnit.NANOSECONDS.toSeconds(silentNanos) + " s";
   }
 
-  private void tell(PeerState state) {
+  private void tell(long nowNanos, PeerState state) {
+    if (!state.ready() && toldReady && state.live()) {
+      long since = unreadySinceNanos == null ? nowNanos : unreadySinceNanos;
+      unreadySinceNanos = since;
+      if (nowNanos - since < LoggedEvents.GAP_LOGGED_NANOS) {
+        return;
+      }
+    }
+    unreadySinceNanos = null;
     if (state.ready() && !toldReady) {
       LOG.info("this peer is ready: it {}", state.detail());
     } else if (!state.ready() && toldReady) {

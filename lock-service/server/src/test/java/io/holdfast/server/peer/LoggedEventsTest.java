@@ -2,12 +2,18 @@ package io.holdfast.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.locks.CommandResult;
 import io.holdfast.raft.Configuration;
+import io.holdfast.raft.EntryId;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.ListedAddresses;
+import io.holdfast.raft.core.Role;
+import io.holdfast.raft.driver.NodeListener;
+import io.holdfast.server.log.LoggedLines;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -46,6 +52,51 @@ class LoggedEventsTest {
         .contains("member move", "cluster.override-addresses = true");
     assertThat(LoggedEvents.adviceOn(new ListedAddresses(same, true), MEMBERS).orElseThrow())
         .contains("remove cluster.override-addresses");
+  }
+
+  @Test
+  void onlyALastingLossOfTheLeaderIsAWarning() {
+    LoggedEvents events =
+        new LoggedEvents(
+            new PeerId(1), peers(1, 2, 4), new ListedAddresses(List.of(), false), new Deaf());
+    List<String> lines =
+        LoggedLines.during(
+            "io.holdfast.raft",
+            () -> {
+              for (int term = 1; term <= 2; term++) {
+                events.roleChanged(Role.FOLLOWER, term, Optional.of(new PeerId(2)));
+                events.turn(term * 1_000_000_000L);
+                events.roleChanged(Role.FOLLOWER, term, Optional.empty());
+                events.turn(term * 1_000_000_000L + 400_000_000L);
+              }
+              events.turn(3_000_000_000L);
+              events.turn(4_000_000_000L);
+            });
+    assertThat(lines)
+        .filteredOn(line -> line.contains("no leader"))
+        .singleElement()
+        .asString()
+        .contains("term 2");
+  }
+
+  private static final class Deaf implements NodeListener<CommandResult> {
+    @Override
+    public void applied(EntryId id, CommandResult result) {}
+
+    @Override
+    public void roleChanged(Role role, long term, Optional<PeerId> leader) {}
+
+    @Override
+    public void leaderReady(long term, long nowNanos) {}
+
+    @Override
+    public void applicationMessage(PeerId from, byte[] payload) {}
+
+    @Override
+    public void restored(EntryId snapshotLast) {}
+
+    @Override
+    public void degraded(String reason) {}
   }
 
   private static Set<PeerId> peers(int... ids) {

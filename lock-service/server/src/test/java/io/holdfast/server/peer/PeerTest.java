@@ -27,6 +27,7 @@ import io.holdfast.server.storage.RecordingListener;
 import io.holdfast.server.storage.StorageSettings;
 import io.holdfast.server.transport.TransportSettings;
 import io.holdfast.service.ClientChannel;
+import io.holdfast.service.PeerGauge;
 import io.holdfast.service.PeerServiceSettings;
 import io.holdfast.service.PeerState;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,6 +55,7 @@ class PeerTest {
   private final List<Peer> peers = new ArrayList<>();
   private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
   private List<Member> members = List.of();
+  private long stopMillisMax = PeerSettings.DEFAULT_STOP_MILLIS_MAX;
 
   @BeforeEach
   void choosePorts() throws IOException {
@@ -115,6 +118,36 @@ class PeerTest {
     }
     assertThat(client.events).contains(new Event.GoingAway());
     assertThat(peers.get(2).state()).extracting(PeerState::ready).isEqualTo(false);
+  }
+
+  @Test
+  void aLeaderThatLeavesNamesItsSuccessorFirstAndServesItsSessions() throws Exception {
+    stopMillisMax = 600_000;
+    startAll();
+    await("all are ready").until(() -> peers.stream().allMatch(peer -> peer.state().ready()));
+    await("a leader").until(() -> peers.stream().anyMatch(PeerTest::leads));
+    Peer leader = peers.stream().filter(PeerTest::leads).findFirst().orElseThrow();
+    Client client = new Client(leader);
+    leader.opened(client);
+    long session =
+        ((Reply.SessionOpened) client.persist(new Request.OpenSession("n", 600_000, "test")))
+            .session();
+    client.events.clear();
+
+    CompletableFuture<List<Event>> sentAway = new CompletableFuture<>();
+    CompletableFuture<Void> left =
+        CompletableFuture.runAsync(
+            () -> leader.leave(() -> sentAway.complete(List.copyOf(client.events))));
+    assertThat(sentAway.get())
+        .anyMatch(event -> event instanceof Event.LeaderChanged it && it.leader() != null);
+    assertThat(client.persist(new Request.KeepAlive(session))).isInstanceOf(Reply.KeptAlive.class);
+    assertThat(left).isNotDone();
+    leader.closed(client);
+    left.get();
+  }
+
+  private static boolean leads(Peer peer) {
+    return peer.metrics().gauge(PeerGauge.IS_LEADER) == 1;
   }
 
   @Test
@@ -196,7 +229,8 @@ class PeerTest {
         new StorageSettings(directory.resolve(id.toString()), "test", id),
         TransportSettings.of(
             new TransportSettings.Identity("test", id, System.nanoTime()),
-            HostAndPort.fromString(self.peerAddress())));
+            HostAndPort.fromString(self.peerAddress())),
+        stopMillisMax);
   }
 
   private static Request acquire(long session, long sequence) {

@@ -42,6 +42,17 @@ class ReadinessTest {
   }
 
   @Test
+  void onlyALastingLossOfReadinessIsAWarning() {
+    after(0, FOLLOWS);
+    answer(0);
+    after(1, FOLLOWS);
+    assertThat(loggedWhileAlone(1, 400)).isEmpty();
+    assertThat(LoggedLines.during("io.holdfast.server", () -> after(1, FOLLOWS))).isEmpty();
+    assertThat(loggedWhileAlone(200, 400)).isEmpty();
+    assertThat(loggedWhileAlone(100, 1_000)).singleElement().asString().contains("no longer ready");
+  }
+
+  @Test
   void peerThatOnlyHearsALeaderIsNotReady() {
     assertThat(after(0, FOLLOWS).ready()).isFalse();
     assertThat(after(60_000, FOLLOWS))

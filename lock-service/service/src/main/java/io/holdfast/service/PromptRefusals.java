@@ -1,0 +1,49 @@
+package io.holdfast.service;
+
+import io.holdfast.api.Op;
+import io.holdfast.api.Request;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how often the same request is refused at once. A client that keeps repeating it has no
+ * other peer to go to, and may have no pause between its attempts.
+ */
+final class PromptRefusals {
+  static final int IN_A_ROW_MAX = 3;
+  private static final int REQUESTS_MAX = 10_000;
+
+  /** Without ids, because a shell loop may use a new one in each attempt. */
+  private record Key(String client, Op op, long session, @Nullable String lock) {}
+
+  private record Row(int attempts, long lastNanos) {}
+
+  private final long forgetNanos;
+
+  /** The most recent last. */
+  private final Map<Key, Row> rows = new LinkedHashMap<>();
+
+  /**
+   * @param forgetNanos a request that arrives this long after the previous one is no repetition
+   */
+  PromptRefusals(long forgetNanos) {
+    this.forgetNanos = forgetNanos;
+  }
+
+  /** Counts an attempt, and returns whether it may be refused at once. */
+  boolean admit(String client, Request request, long nowNanos) {
+    Key key = new Key(client, request.op(), request.session(), request.lock());
+    Row row = rows.remove(key);
+    int before = row == null || nowNanos - row.lastNanos() >= forgetNanos ? 0 : row.attempts();
+    if (rows.size() >= REQUESTS_MAX) {
+      rows.remove(rows.keySet().iterator().next());
+    }
+    rows.put(key, new Row(Math.min(before + 1, IN_A_ROW_MAX), nowNanos));
+    return before < IN_A_ROW_MAX;
+  }
+
+  void clear() {
+    rows.clear();
+  }
+}
