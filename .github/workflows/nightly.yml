@@ -102,6 +102,7 @@ jobs:
           - nightly-plain-defects
           - nightly-no-defect
           - nightly-faults
+          - nightly-failover
           - nightly-upgrade
           - nightly-deployment
           - nightly-peers
@@ -130,6 +131,7 @@ jobs:
             target/ci
             **/target/*-reports
             chaos/cli/target/defects-*
+            chaos/holdfast/target/failover
   simulate:
     name: simulated clusters under the attack ${{ matrix.attack }}, from seeds that no earlier run used
     runs-on: ubuntu-24.04

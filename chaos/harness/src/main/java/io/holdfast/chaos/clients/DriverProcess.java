@@ -119,6 +119,11 @@ public final class DriverProcess implements AutoCloseable {
     return name;
   }
 
+  /** The id of the process that the command started. */
+  public long pid() {
+    return process.pid();
+  }
+
   /** The version of the protocol that it was written for. */
   public int protocol() {
     return protocol;

@@ -96,6 +96,11 @@ public final class DriverServer {
 
     /** Replaces the bearer token. */
     void setToken(String token);
+
+    /** Reads from the connected peer's own state. Needs the feature {@code staleRead}. */
+    default CompletableFuture<Reading> readStale(String lock) {
+      throw unsupported("a stale read");
+    }
   }
 
   /** A hold with the feature {@code events}. */
@@ -165,7 +170,7 @@ public final class DriverServer {
         case "remaining" -> out.send(remaining(ok(id), request.path("lease").asLong()));
         case "release" -> release(id, request.path("lease").asLong());
         case "leader" -> answer(id, elections(request).leader(lock(request)), DriverServer::leader);
-        case "read" -> read(id, client(request), lock(request));
+        case "read" -> read(id, request);
         case "close" -> close(id, request);
         case "observe" -> observe(id, request);
         case "setToken" -> {
@@ -356,10 +361,12 @@ public final class DriverServer {
         (answer, done) -> endpoint(answer, held.answers(), Call.RELEASE, held.hold().lock()));
   }
 
-  private void read(long id, LockDriver client, String lock) {
+  private void read(long id, JsonNode request) {
+    LockDriver client = client(request);
+    String lock = lock(request);
     answer(
         id,
-        client.read(lock),
+        request.path("stale").asBoolean() ? extended(request).readStale(lock) : client.read(lock),
         (answer, state) -> reading(endpoint(answer, client.answers(), Call.READ, lock), state));
   }
 

@@ -25,7 +25,10 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The driver process of the Java client, with every feature of docs/driver-protocol.md. */
+/**
+ * The driver process of the Java client, with every feature of docs/driver-protocol.md. Its {@code
+ * open} also takes {@code "defaultSession":true}; see {@link ExtendedJavaLocks#useDefaultSession}.
+ */
 public final class JavaDriver implements DriverServer.Library {
   private JavaDriver() {}
 
@@ -61,7 +64,8 @@ public final class JavaDriver implements DriverServer.Library {
         "resources",
         "stream",
         "maxHold",
-        "acquireAll");
+        "acquireAll",
+        "staleRead");
   }
 
   @Override
@@ -78,7 +82,11 @@ public final class JavaDriver implements DriverServer.Library {
     }
     SSLContext tls =
         request.hasNonNull("caFile") ? trusting(Path.of(request.path("caFile").asText())) : null;
-    return new ExtendedJavaLocks(endpoints, options, loop, builder, tls);
+    ExtendedJavaLocks locks = new ExtendedJavaLocks(endpoints, options, loop, builder, tls);
+    if (request.path("defaultSession").asBoolean()) {
+      locks.useDefaultSession();
+    }
+    return locks;
   }
 
   private static SSLContext trusting(Path caFile) {

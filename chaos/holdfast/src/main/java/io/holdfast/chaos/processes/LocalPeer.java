@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -36,15 +37,19 @@ final class LocalPeer extends ChildProcess {
   /** The cut that the peer has confirmed last. */
   private String confirmedCut = NO_CUT;
 
-  private LocalPeer(PeerPlan plan, List<String> command) throws IOException {
-    super("peer " + plan.id(), new ProcessBuilder(command), plan.logFile(), Logged.ERRORS);
+  private LocalPeer(PeerPlan plan, ProcessBuilder command) throws IOException {
+    super("peer " + plan.id(), command, plan.logFile(), Logged.ERRORS);
     this.plan = plan;
     Thread reader = new Thread(this::readAnswers, "answers-of-peer-" + plan.id());
     reader.setDaemon(true);
     reader.start();
   }
 
-  static LocalPeer start(PeerPlan plan, List<String> jvmOptions, Optional<Path> planted)
+  static LocalPeer start(
+      PeerPlan plan,
+      List<String> jvmOptions,
+      Optional<Path> planted,
+      Map<String, String> environment)
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(RunningJava.program());
@@ -54,7 +59,9 @@ final class LocalPeer extends ChildProcess {
     command.add(planted.map(first -> first + File.pathSeparator + real).orElse(real));
     command.add(PeerMain.class.getName());
     command.add(plan.configurationFile().toString());
-    return new LocalPeer(plan, command);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
+    return new LocalPeer(plan, builder);
   }
 
   private void readAnswers() {

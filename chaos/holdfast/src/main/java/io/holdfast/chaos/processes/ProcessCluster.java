@@ -60,6 +60,7 @@ public final class ProcessCluster implements HoldfastCluster {
   /** Classes that stand before the real ones, by place. */
   private final Map<Integer, Path> programs = new ConcurrentHashMap<>();
 
+  private final Map<Integer, Map<String, String>> environments = new ConcurrentHashMap<>();
   private final Map<Integer, LocalPeer> lives = new ConcurrentHashMap<>();
   private final CutLinks links = new CutLinks();
 
@@ -100,6 +101,11 @@ public final class ProcessCluster implements HoldfastCluster {
   void install(int peer, Optional<Path> program) {
     programs.remove(peer);
     program.ifPresent(classes -> programs.put(peer, classes));
+  }
+
+  /** Sets further environment variables of a peer, from its next start on. */
+  public void setEnvironment(int peer, Map<String, String> variables) {
+    environments.put(peer, Map.copyOf(variables));
   }
 
   /** Whether other classes stand before the real ones. */
@@ -237,7 +243,9 @@ public final class ProcessCluster implements HoldfastCluster {
       Optional<Path> program = Optional.ofNullable(programs.get(peer));
       paused.remove(peer);
       configure(place);
-      lives.put(peer, LocalPeer.start(place, JVM_OPTIONS, program));
+      lives.put(
+          peer,
+          LocalPeer.start(place, JVM_OPTIONS, program, environments.getOrDefault(peer, Map.of())));
     }
     links.restore(peer);
   }

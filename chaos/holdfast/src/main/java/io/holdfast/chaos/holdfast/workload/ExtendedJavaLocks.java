@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExtendedJavaLocks extends JavaLocks implements DriverServer.Extended {
   private final HoldfastClient client;
   private final Map<Watch, CompletableFuture<?>> observations = new ConcurrentHashMap<>();
+  private boolean usesDefaultSession;
 
   /**
    * @param tls null for plain TCP
@@ -51,6 +52,31 @@ public final class ExtendedJavaLocks extends JavaLocks implements DriverServer.E
   private ExtendedJavaLocks(TestClient client) {
     super(client);
     this.client = client.api();
+  }
+
+  /**
+   * From now on, a plain exclusive acquire uses the client's default session, as most applications
+   * do. Its time limit then includes opening that session.
+   */
+  public void useDefaultSession() {
+    usesDefaultSession = true;
+  }
+
+  @Override
+  public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
+    if (!usesDefaultSession || request.mode() != LockRequest.Mode.EXCLUSIVE || request.cached()) {
+      return super.acquire(request);
+    }
+    CompletableFuture<Optional<Lease>> asked =
+        client.lock(request.lock()).owner(request.owner()).tryAcquireAsync(request.timeout());
+    CompletableFuture<Optional<Hold>> hold = asked.thenApply(lease -> lease.map(LeaseHold::new));
+    var unused = hold.whenComplete((granted, failure) -> asked.cancel(false));
+    return hold;
+  }
+
+  @Override
+  public CompletableFuture<Reading> readStale(String lock) {
+    return client.reads().stale().lockAsync(lock).thenApply(JavaLocks::reading);
   }
 
   @Override

@@ -164,7 +164,7 @@ public sealed class JavaLocks implements LockDriver permits ExtendedJavaLocks {
     return client.api().reads().lockAsync(lock).thenApply(JavaLocks::reading);
   }
 
-  private static Reading reading(LockInfo state) {
+  static Reading reading(LockInfo state) {
     return state.holders().isEmpty()
         ? new Reading(0, "", state.waiting())
         : new Reading(
