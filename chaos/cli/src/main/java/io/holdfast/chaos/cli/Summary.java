@@ -1,6 +1,7 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.report.Captions;
+import io.holdfast.chaos.report.FailoverTable;
 import io.holdfast.chaos.report.PromiseTable;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunStatus;
@@ -30,6 +31,7 @@ final class Summary {
               judged.workload().equals("cluster") ? "terms" : "operations"));
     }
     lines.addAll(PromiseTable.lines(record));
+    lines.addAll(FailoverTable.lines(record));
     lines.add(counts(record));
     lines.add(durations(record));
     record.reasons().forEach(reason -> lines.add("  " + reason));

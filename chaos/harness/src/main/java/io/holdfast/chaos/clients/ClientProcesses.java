@@ -34,6 +34,8 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   /** How many processes a run has by default. */
   public static final int COUNT_DEFAULT = 3;
 
+  private static final int FAILOVER_PROTOCOL = 3;
+
   /** The feature of the protocol that each capability needs, if any. */
   static final Map<Capability, String> FEATURES =
       Map.of(
@@ -141,6 +143,11 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   /** What the driver calls itself. */
   public String driverName() {
     return hosts.get(0).process().name();
+  }
+
+  /** Whether the driver declares that its library keeps the rule for failover. */
+  public boolean failsOver() {
+    return hosts.get(0).process().protocol() >= FAILOVER_PROTOCOL;
   }
 
   private Path log(int number) {

@@ -4,6 +4,7 @@ import io.holdfast.chaos.cluster.Links.Link;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -81,6 +82,20 @@ public record Partition(String description, Set<Link> cuts) {
       }
     }
     return false;
+  }
+
+  /** The peer that is cut from every other one, in some direction, if no further link is cut. */
+  Optional<Integer> isolated(List<Integer> all) {
+    return all.stream()
+        .filter(peer -> cuts.stream().allMatch(cut -> touches(cut, peer)))
+        .filter(
+            peer ->
+                all.stream().allMatch(other -> cuts.stream().anyMatch(cut -> touches(cut, other))))
+        .findFirst();
+  }
+
+  private static boolean touches(Link cut, int peer) {
+    return cut.from() == peer || cut.to() == peer;
   }
 
   private boolean isWhole(int chosen, List<Integer> all) {

@@ -50,11 +50,14 @@ record PartitionNemesis(String name, String description, boolean bothWays) imple
     Set<Integer> touched = new TreeSet<>();
     partition.cuts().forEach(cut -> touched.add(cut.to()));
     partition.cuts().forEach(cut -> touched.add(cut.from()));
-    return new Made(
-        partition.description(),
-        partition.sparesMajorityOf(cluster.peers()),
-        () -> seenLost(links, touched),
-        links::heal);
+    Made made =
+        new Made(
+            partition.description(),
+            partition.sparesMajorityOf(cluster.peers()),
+            () -> seenLost(links, touched),
+            links::heal);
+    Optional<Integer> isolated = partition.isolated(cluster.peers());
+    return isolated.isPresent() ? new OnePeer(isolated.get(), made) : made;
   }
 
   private String seenLost(Links links, Set<Integer> peers)

@@ -33,21 +33,23 @@ record RollingRestart(String name, String description) implements Nemesis {
       }
     }
     String numbers = order.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return new Made(
-        "restarted peers " + numbers + " in turn",
-        () -> {
-          if (!late.isEmpty()) {
-            throw new NemesisException(
-                "rolling-restart: peers "
-                    + late
-                    + " did not stop, or were not ready within 90 s of their restart");
-          }
-          return "each process exited and its replacement became ready";
-        },
-        () -> {
-          for (int peer : order) {
-            cluster.start(peer);
-          }
-        });
+    Made made =
+        new Made(
+            "restarted peers " + numbers + " in turn",
+            () -> {
+              if (!late.isEmpty()) {
+                throw new NemesisException(
+                    "rolling-restart: peers "
+                        + late
+                        + " did not stop, or were not ready within 90 s of their restart");
+              }
+              return "each process exited and its replacement became ready";
+            },
+            () -> {
+              for (int peer : order) {
+                cluster.start(peer);
+              }
+            });
+    return new OnePeer(OnePeer.EACH_IN_TURN, made);
   }
 }

@@ -71,6 +71,7 @@ public final class RunPage {
     violations();
     verdicts();
     faults(new Figures(history));
+    body.append(FailoverTable.section(record));
     failures();
     settings();
     body.append(PeerLogs.section(folder, record)).append("</main>\n");
@@ -406,7 +407,13 @@ public final class RunPage {
     body.append("</table>\n<p>Files: ");
     for (String file :
         List.of(
-            "history.jsonl", "schedule.json", "samples.jsonl", "run.json", "peers/", "clients/")) {
+            "history.jsonl",
+            "schedule.json",
+            "samples.jsonl",
+            "healthy-clients.json",
+            "run.json",
+            "peers/",
+            "clients/")) {
       if (Files.exists(folder.path().resolve(file))) {
         body.append(Html.link(file, file)).append(' ');
       }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param notTested each fault type and workload that did not count, with the reason
  * @param failures the operations that ended with an error; empty if the run did not count them
  * @param promises the table of promises by faults; empty in records of earlier versions
+ * @param failovers one for each fault of a single peer; empty if the run had no healthy clients
  */
 public record RunRecord(
     String id,
@@ -34,7 +35,8 @@ public record RunRecord(
     List<Finding> findings,
     List<Fact> notTested,
     List<Failures> failures,
-    List<Cell> promises) {
+    List<Cell> promises,
+    List<Failover> failovers) {
 
   /** Name of the fact that holds the name of the system under test. */
   public static final String SYSTEM = "System";
@@ -63,6 +65,41 @@ public record RunRecord(
     notTested = notTested == null ? unsupported(settings) : notTested;
     failures = failures == null ? List.of() : failures;
     promises = promises == null ? List.of() : promises;
+    failovers = failovers == null ? List.of() : failovers;
+  }
+
+  /** A record without counts of lost leases. */
+  public RunRecord(
+      String id,
+      String startedAt,
+      String command,
+      String conclusion,
+      List<String> reasons,
+      List<String> problems,
+      Settings settings,
+      Outcome outcome,
+      List<Fault> faults,
+      List<Judged> judged,
+      List<Finding> findings,
+      List<Fact> notTested,
+      List<Failures> failures,
+      List<Cell> promises) {
+    this(
+        id,
+        startedAt,
+        command,
+        conclusion,
+        reasons,
+        problems,
+        settings,
+        outcome,
+        faults,
+        judged,
+        findings,
+        notTested,
+        failures,
+        promises,
+        List.of());
   }
 
   /** A record without a table of promises. */
@@ -202,7 +239,7 @@ public record RunRecord(
   public RunRecord concluded(String word, List<String> why, List<Judged> verdicts) {
     return new RunRecord(
         id, startedAt, command, word, why, problems, settings, outcome, faults, verdicts, findings,
-        notTested, failures, promises);
+        notTested, failures, promises, failovers);
   }
 
   /** The same with other results. */
@@ -221,7 +258,8 @@ public record RunRecord(
         findings,
         untested,
         failures,
-        promises);
+        promises,
+        failovers);
   }
 
   /** The faults that were active at some time during the events of a finding. */
@@ -248,8 +286,51 @@ public record RunRecord(
         findings,
         notTested,
         failures,
-        cells);
+        cells,
+        failovers);
   }
+
+  /** The same with counts of lost leases. */
+  public RunRecord withFailovers(List<Failover> counts) {
+    return new RunRecord(
+        id,
+        startedAt,
+        command,
+        conclusion,
+        reasons,
+        problems,
+        settings,
+        outcome,
+        faults,
+        judged,
+        findings,
+        notTested,
+        failures,
+        promises,
+        counts);
+  }
+
+  /**
+   * How the harness's healthy clients fared under one fault of a single peer.
+   *
+   * @param fault its name
+   * @param startMillis as in its entry of {@link #faults}
+   * @param leases those held at some time during the fault
+   * @param violations the lost leases that break the system's promise
+   * @param tries those for a free lock that were in flight during the fault
+   * @param slowestTryMillis -1 without tries
+   * @param notes above all, why a lost lease is no violation
+   */
+  public record Failover(
+      String fault,
+      long startMillis,
+      int leases,
+      int leasesLost,
+      int violations,
+      int tries,
+      int triesFailed,
+      long slowestTryMillis,
+      List<String> notes) {}
 
   /**
    * What a run shows of one promise under one kind of fault.

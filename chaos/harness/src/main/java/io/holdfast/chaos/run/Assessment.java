@@ -129,6 +129,8 @@ public final class Assessment {
     for (HoldKind kind : counting.holdKinds()) {
       judged.add(judge.judge(kind));
     }
+    Optional<Failovers> failovers = Failovers.of(folder, draft);
+    failovers.flatMap(Failovers::verdict).ifPresent(judged::add);
     for (Fault fault : draft.faults()) {
       if (fault.error() != null) {
         lacks.add("the fault " + fault.nemesis() + " failed: " + fault.error());
@@ -137,6 +139,7 @@ public final class Assessment {
     lacks.addAll(counting.lacks(draft.faults()));
     RunRecord record =
         Verdicts.concluded(draft.with(draft.outcome(), draft.faults(), untested), judged, lacks);
+    record = record.withFailovers(failovers.map(Failovers::counts).orElse(List.of()));
     if (counting.hasRule()) {
       record =
           record.withPromises(

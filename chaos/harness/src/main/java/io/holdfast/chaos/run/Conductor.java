@@ -11,10 +11,12 @@ import io.holdfast.chaos.hold.FaultHolds;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.nemesis.Scope;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
 import io.holdfast.chaos.workload.Workload;
@@ -196,6 +198,12 @@ public final class Conductor {
           } else {
             holds.start(Duration.ofMillis(plan.longestMillis()));
           }
+          Optional<HealthyClients> healthy =
+              hasLocks(recorder) && hitsPeers(usable)
+                  ? Optional.of(
+                      new HealthyClients(environment, settings.load(), failoverPromise(cluster)))
+                  : Optional.empty();
+          healthy.ifPresent(it -> environment.after(0, it::start));
           makeFaults(plan, usable, driver, clock);
           driver.awaitHolds(breach::isDone);
           clock.stopIfBreached();
@@ -205,6 +213,10 @@ public final class Conductor {
           recorder.mark("harness", "phase", "heal");
           healed = heal(cluster, clock, facts);
           clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
+          if (healthy.isPresent()) {
+            environment.inside(() -> healthy.get().finish(driver.peerFaults())).write(folder);
+            boolean unused = clock.await(healthy.get()::close, DRAIN_MILLIS_MAX);
+          }
           boolean unused = clock.await(holds::finish, FINISH_MILLIS_MAX);
           finish(environment, recorder, running, clock);
           digest = new Digests(cluster, problems, clock::nowMillis).compare();
@@ -242,6 +254,21 @@ public final class Conductor {
   private boolean hasLocks(Recorder recorder) {
     return recorder.usesLocks()
         || settings.driver().capabilities().stream().anyMatch(it -> it != Capability.CLIENT_FAULTS);
+  }
+
+  private static boolean hitsPeers(List<Nemesis> nemeses) {
+    return nemeses.stream().anyMatch(it -> it.scope() != Scope.CLIENTS);
+  }
+
+  /** The promise also rests on the client, which may be another than the system's own. */
+  private Optional<FailoverPromise> failoverPromise(ClusterUnderTest cluster) {
+    Optional<FailoverPromise> promise = settings.system().failoverPromise(cluster);
+    if (settings.driver() instanceof ClientProcesses clients && !clients.failsOver()) {
+      Optional<String> why = Optional.of("the driver does not declare version 3 of its protocol");
+      return promise.map(
+          it -> new FailoverPromise(it.leastTtl(), it.requestTimeout(), it.faults(), why));
+    }
+    return promise;
   }
 
   private List<Nemesis> usable(ClusterUnderTest cluster, List<Fact> unsupported) {

@@ -6,11 +6,13 @@ import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
+import io.holdfast.chaos.nemesis.OnePeer;
 import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.run.FaultPlan.Planned;
+import io.holdfast.chaos.run.HealthyLog.PeerFault;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,6 +53,7 @@ public final class FaultDriver implements AutoCloseable {
   private final ActiveFaults active;
   private final HoldGate gate;
   private final List<Made> made = new CopyOnWriteArrayList<>();
+  private final List<PeerFault> peerFaults = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger dropped = new AtomicInteger();
   private final long recoveryMillisMax;
@@ -97,6 +100,11 @@ public final class FaultDriver implements AutoCloseable {
   /** The healed faults, in the order of their start. */
   List<Made> made() {
     return made.stream().sorted(Comparator.comparingLong(Made::startMillis)).toList();
+  }
+
+  /** The faults that hit a single peer. */
+  List<PeerFault> peerFaults() {
+    return List.copyOf(peerFaults);
   }
 
   /** How far faults overlapped; empty for a plan with one lane. */
@@ -262,6 +270,7 @@ public final class FaultDriver implements AutoCloseable {
         begin();
         description = injection.description();
         active.injected(entry, injection, reservation.targets(), ready);
+        onlyPeer(injection, reservation.targets()).ifPresent(this::notePeerFault);
         recorder.mark("harness", "fault", description);
         progress.say(at(startMillis) + nemesis.name() + ": " + description);
         sleepUntil(nowMillis() + Math.max(VERIFY_MILLIS_MIN, planned.lastsMillis() / 2));
@@ -296,6 +305,21 @@ public final class FaultDriver implements AutoCloseable {
           at(nowMillis())
               + nemesis.name()
               + (error == null ? " ended; verified: " + verified : " FAILED: " + error));
+    }
+
+    /** A change of members is no failure of a peer. */
+    private Optional<Integer> onlyPeer(Nemesis.Injection injection, List<Integer> targets) {
+      if (injection instanceof OnePeer one) {
+        return Optional.of(one.peer());
+      }
+      return targets.size() == 1 && nemesis.scope() != Scope.MEMBERS
+          ? Optional.of(targets.get(0))
+          : Optional.empty();
+    }
+
+    private void notePeerFault(int peer) {
+      peerFaults.add(
+          new PeerFault(nemesis.name(), startMillis, peer, ready.containsAll(cluster.peers())));
     }
 
     private Exposure exposure(Nemesis.@Nullable Injection injection) {

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.system;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
@@ -10,11 +11,13 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -65,6 +68,14 @@ public interface SystemUnderTest {
    */
   default boolean withstandsClockFaults() {
     return false;
+  }
+
+  /**
+   * Its promise that a healthy client loses no lease while only one peer has failed. Without one, a
+   * run only counts such losses. Called once for each run, when the peers are ready.
+   */
+  default Optional<FailoverPromise> failoverPromise(ClusterUnderTest cluster) {
+    return Optional.empty();
   }
 
   /** False if no peer ever takes over from its leader, so that no fault can aim at an election. */
@@ -205,6 +216,18 @@ public interface SystemUnderTest {
       return hosts.get(number - 1);
     }
   }
+
+  /**
+   * The conditions under which a healthy client loses no lease while one of at least three peers
+   * has failed.
+   *
+   * @param leastTtl shorter leases may be lost
+   * @param requestTimeout of the clients
+   * @param faults the names of those that it covers, when they hit a single peer
+   * @param voidWhy why it does not apply to this cluster, such as a setting; empty if it does
+   */
+  record FailoverPromise(
+      Duration leastTtl, Duration requestTimeout, Set<String> faults, Optional<String> voidWhy) {}
 
   /** The systems on the class path. */
   static List<SystemUnderTest> installed() {

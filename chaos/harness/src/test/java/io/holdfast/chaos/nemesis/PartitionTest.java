@@ -52,6 +52,18 @@ class PartitionTest {
     assertThat(all.sparesMajorityOf(List.of(1, 2))).isFalse();
   }
 
+  @Test
+  void onlyAPeerThatIsCutFromAllOthersIsIsolated() {
+    List<Integer> three = List.of(1, 2, 3);
+
+    assertThat(Partition.between("", List.of(2), List.of(1, 3)).isolated(three)).contains(2);
+    assertThat(Partition.oneWay(5, "", FIVE, true).isolated(FIVE)).contains(5);
+    assertThat(Partition.oneWay(5, "", FIVE, false).isolated(FIVE)).contains(5);
+    assertThat(Partition.bridge(three).isolated(three)).isEmpty();
+    assertThat(Partition.majoritiesRing(FIVE).isolated(FIVE)).isEmpty();
+    assertThat(Partition.between("", List.of(1, 2), List.of(3, 4, 5)).isolated(FIVE)).isEmpty();
+  }
+
   private static Set<Integer> reachedFrom(int peer, Partition partition) {
     Set<Integer> reached = new HashSet<>(FIVE);
     partition.cuts().stream()

@@ -1,9 +1,11 @@
 package io.holdfast.chaos.holdfast;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
 import io.holdfast.chaos.driver.Dialect;
 import io.holdfast.chaos.driver.LockDriver;
+import io.holdfast.chaos.holdfast.cluster.HoldfastCluster;
 import io.holdfast.chaos.holdfast.cluster.PeerProbe;
 import io.holdfast.chaos.holdfast.containers.ChaosImages;
 import io.holdfast.chaos.holdfast.containers.ContainerSettings;
@@ -15,14 +17,37 @@ import io.holdfast.chaos.processes.ProcessTestbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Holdfast as a system under test. */
 public final class Holdfast implements SystemUnderTest {
   private static final Pattern LEADS = Pattern.compile("^(\\S+) .* - this peer leads term (\\d+)$");
+
+  private static final Duration LEAST_TTL = Duration.ofSeconds(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Set<String> PEER_FAILURES =
+      Set.of(
+          "kill",
+          "poweroff",
+          "powercut",
+          "rolling-restart",
+          "pause",
+          "partition",
+          "oneway",
+          "disk-hang");
+
+  private static final List<String> DEFAULTS_OF_THE_PROMISE =
+      List.of(
+          "raft.election-timeout-min-millis",
+          "raft.election-timeout-max-millis",
+          "raft.heartbeat-millis",
+          "session.ttl-max-millis");
 
   /** For {@link java.util.ServiceLoader}. */
   public Holdfast() {}
@@ -71,6 +96,19 @@ public final class Holdfast implements SystemUnderTest {
   @Override
   public boolean withstandsClockFaults() {
     return true;
+  }
+
+  /** As in docs/guarantees.md, "When one peer fails". */
+  @Override
+  public Optional<FailoverPromise> failoverPromise(ClusterUnderTest cluster) {
+    Optional<String> voidWhy =
+        cluster instanceof HoldfastCluster own
+            ? DEFAULTS_OF_THE_PROMISE.stream()
+                .filter(key -> own.configured(key).isPresent())
+                .findFirst()
+                .map(key -> "the peers of this run set " + key)
+            : Optional.of("the settings of the peers are not known");
+    return Optional.of(new FailoverPromise(LEAST_TTL, REQUEST_TIMEOUT, PEER_FAILURES, voidWhy));
   }
 
   @Override

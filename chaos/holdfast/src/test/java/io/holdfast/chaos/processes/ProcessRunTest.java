@@ -52,6 +52,10 @@ class ProcessRunTest {
     assertThat(record.conclusion()).isEqualTo("valid");
     assertThat(record.faults().stream().map(Fault::nemesis))
         .containsExactlyInAnyOrder("kill", "pause", "partition");
+    assertThat(record.failovers())
+        .allMatch(it -> it.leases() > 0 && it.tries() > 0)
+        .map(RunRecord.Failover::fault)
+        .contains("kill", "pause");
     assertThat(record.outcome().digest()).contains("are equal");
     assertThat(Files.readString(root.resolve("run/report.html")))
         .contains("Verification", "the kernel shows");

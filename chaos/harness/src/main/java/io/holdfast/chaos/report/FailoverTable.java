@@ -1,0 +1,81 @@
+package io.holdfast.chaos.report;
+
+import io.holdfast.chaos.report.RunRecord.Failover;
+import io.holdfast.pages.Html;
+import io.holdfast.pages.Html.Column;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+
+/** The leases and tries of healthy clients under the faults of a single peer. */
+public final class FailoverTable {
+  private FailoverTable() {}
+
+  /** For a terminal: a line for each kind of fault, then each note once. */
+  public static List<String> lines(RunRecord record) {
+    Map<String, List<Failover>> byKind =
+        record.failovers().stream()
+            .collect(
+                Collectors.groupingBy(Failover::fault, LinkedHashMap::new, Collectors.toList()));
+    List<String> lines = new ArrayList<>();
+    byKind.forEach(
+        (kind, all) ->
+            lines.add(
+                "%s of one peer (%s): healthy clients lost %s of %s; %s of %s tries failed"
+                    .formatted(
+                        kind,
+                        Captions.count(all.size(), "time"),
+                        sum(all, Failover::leasesLost),
+                        Captions.count(sum(all, Failover::leases), "lease"),
+                        sum(all, Failover::triesFailed),
+                        sum(all, Failover::tries))));
+    Map<String, List<String>> kindsByNote = new LinkedHashMap<>();
+    byKind.forEach(
+        (kind, all) ->
+            all.stream()
+                .flatMap(it -> it.notes().stream())
+                .distinct()
+                .forEach(
+                    note -> kindsByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(kind)));
+    kindsByNote.forEach(
+        (note, kinds) -> lines.add("  " + note + " (" + String.join(", ", kinds) + ")"));
+    return lines;
+  }
+
+  private static int sum(List<Failover> all, ToIntFunction<Failover> count) {
+    return all.stream().mapToInt(count).sum();
+  }
+
+  /** A section of the run's page; empty if no fault hit a single peer. */
+  static String section(RunRecord record) {
+    if (record.failovers().isEmpty()) {
+      return "";
+    }
+    return "<section class=\"card\"><h2>Healthy clients when one peer failed</h2>"
+        + Html.table(
+            List.of(
+                Column.number("From"),
+                Column.nowrap("Fault"),
+                Column.number("Leases lost"),
+                Column.number("Violations"),
+                Column.number("Tries failed"),
+                Column.number("Slowest try"),
+                Column.of("Notes")),
+            record.failovers().stream().map(FailoverTable::row).toList())
+        + "</section>\n";
+  }
+
+  private static List<String> row(Failover it) {
+    return List.of(
+        Html.time(it.startMillis()),
+        Html.text(it.fault()),
+        it.leasesLost() + " of " + it.leases(),
+        Integer.toString(it.violations()),
+        it.triesFailed() + " of " + it.tries(),
+        Html.seconds(it.slowestTryMillis()),
+        Html.text(String.join("; ", it.notes())));
+  }
+}
