@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -92,6 +93,18 @@ class SecurityTest {
         assertThat(answer.body()).contains("\"error\":\"forbidden\"", token);
         assertThat(harness.peer.wasAskedNothing()).isTrue();
       }
+    }
+  }
+
+  @Test
+  void aHandshakeThatNeverBeginsTimesOut() throws Exception {
+    Identity server = Identity.create(directory, "server");
+    settings.tls = Optional.of(tls(server, ClientCertificates.NONE, Optional.empty()));
+    settings.headerMillis = 300;
+    try (GatewayHarness harness = new GatewayHarness(settings.build());
+        Socket silent = new Socket("127.0.0.1", harness.gateway.port())) {
+      silent.setSoTimeout(GatewayHarness.PATIENCE_MILLIS);
+      assertThat(silent.getInputStream().readAllBytes()).hasSizeLessThan(16); // At most an alert.
     }
   }
 
