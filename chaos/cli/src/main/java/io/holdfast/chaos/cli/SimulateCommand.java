@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiPredicate;
@@ -100,8 +101,8 @@ public final class SimulateCommand
       names = "--attacks",
       paramLabel = "A,B",
       description =
-          "Run each seed with these attacks: simulation, applications (default: simulation; with"
-              + " --bug or --bugs, all).")
+          "Run each seed with these attacks: simulation, applications, failover (default:"
+              + " simulation; with --bug or --bugs, all).")
   private @Nullable String attacks;
 
   @Option(
@@ -202,7 +203,7 @@ public final class SimulateCommand
   public Integer call() throws IOException {
     long[] range = range();
     SimOptions options = options();
-    List<SimAttack> chosen = attacks();
+    List<SimAttack> chosen = attacks(options);
     if (jobs < 1) {
       throw usage("--jobs is " + jobs + "; expected 1 or more");
     }
@@ -349,17 +350,26 @@ public final class SimulateCommand
     return starts;
   }
 
-  private List<SimAttack> attacks() {
+  private List<SimAttack> attacks(SimOptions options) {
     List<SimAttack> all = List.of(SimAttack.values());
     if (attacks == null) {
-      return planted == null && bugs == null ? List.of(SimAttack.SIMULATION) : all;
+      return planted == null && bugs == null
+          ? List.of(SimAttack.SIMULATION)
+          : all.stream().filter(attack -> attack.objection(options).isEmpty()).toList();
     }
     List<String> titles = all.stream().map(SimAttack::title).toList();
     List<String> named = List.of(attacks.split(",", -1));
     if (!titles.containsAll(named)) {
       throw usage("--attacks is '" + attacks + "'; expected some of " + String.join(",", titles));
     }
-    return all.stream().filter(attack -> named.contains(attack.title())).toList();
+    List<SimAttack> chosen = all.stream().filter(it -> named.contains(it.title())).toList();
+    for (SimAttack attack : chosen) {
+      Optional<String> objection = attack.objection(options);
+      if (objection.isPresent()) {
+        throw usage("the attack " + attack.title() + " " + objection.get());
+      }
+    }
+    return chosen;
   }
 
   private SimOptions options() {

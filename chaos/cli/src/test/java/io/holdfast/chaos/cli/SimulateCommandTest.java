@@ -122,6 +122,13 @@ class SimulateCommandTest {
   }
 
   @Test
+  void theAttackFailoverRefusesOptionsOutsideItsPromise() {
+    assertThat(simulate("--attacks", "failover", "--peers", "1")).isEqualTo(RunExit.USAGE);
+    assertThat(simulate("--attacks", "failover", "--faults", "loss")).isEqualTo(RunExit.USAGE);
+    assertThat(err.toString()).contains("needs 3 or 5 peers", "has only the faults kill,sigterm");
+  }
+
+  @Test
   void anUnknownAttackIsAnErrorOfUse() {
     assertThat(simulate("--attacks", "siege")).isEqualTo(RunExit.USAGE);
     assertThat(err.toString()).contains("siege", "simulation,applications");

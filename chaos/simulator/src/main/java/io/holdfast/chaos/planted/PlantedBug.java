@@ -47,6 +47,8 @@ public record PlantedBug(
     SIMULATION,
     /** Applications in the simulator, from a seed: the bug is in the upper layer of the client. */
     APPLICATIONS,
+    /** The failure of one peer in the simulator: the bug costs a client a lease or a try. */
+    FAILOVER,
     /** Real processes: the bug is in code that a simulation replaces. */
     PROCESSES,
     /** None: the design of the code leaves no room for this bug, and the note says why. */
@@ -54,7 +56,7 @@ public record PlantedBug(
 
     /** Whether seeds of the simulation find it. */
     boolean isSimulated() {
-      return this == SIMULATION || this == APPLICATIONS;
+      return this == SIMULATION || this == APPLICATIONS || this == FAILOVER;
     }
   }
 
@@ -144,7 +146,8 @@ public record PlantedBug(
               edits);
     } catch (IllegalArgumentException unknown) {
       throw new PlantedBugException(
-          "bug " + name + ": attack is simulation, applications, processes or none", unknown);
+          "bug " + name + ": attack is simulation, applications, failover, processes or none",
+          unknown);
     }
     if (!fields.isEmpty()) {
       throw new PlantedBugException("bug " + name + ": unknown keys " + fields.keySet());

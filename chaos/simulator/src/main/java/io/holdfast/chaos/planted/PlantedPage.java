@@ -46,6 +46,17 @@ public final class PlantedPage {
       """
           + COLUMNS;
 
+  private static final String FAILOVER =
+      """
+
+      ## Found by the failure of one peer in the simulator
+
+      These bugs break no safety guarantee, but cost a healthy client a lease or a try.
+      `./holdfast simulate --attacks failover` runs the same attack on the unmodified code.
+
+      """
+          + COLUMNS;
+
   private static final String REAL =
       """
       ## Found by chaos runs on real peers
@@ -87,6 +98,9 @@ public final class PlantedPage {
         .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
     page.append(APPLICATIONS);
     of(bugs, PlantedBug.Attack.APPLICATIONS)
+        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
+    page.append(FAILOVER);
+    of(bugs, PlantedBug.Attack.FAILOVER)
         .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
     page.append("\n").append(REAL);
     bugs.stream()

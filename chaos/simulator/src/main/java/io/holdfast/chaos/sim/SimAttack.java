@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim;
 
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
+import io.holdfast.chaos.sim.plan.Failover;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.SimOptions;
@@ -14,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** The ways in which the simulator attacks a cluster, by the names that {@code --attacks} takes. */
@@ -21,7 +23,9 @@ public enum SimAttack {
   /** The simulator's own clients and probes. */
   SIMULATION,
   /** The workload {@code applications}, which uses the upper layer of the Java client. */
-  APPLICATIONS;
+  APPLICATIONS,
+  /** One peer fails under default settings, and no client may lose a lease or a try. */
+  FAILOVER;
 
   private static final int APPLICATION_PEERS = 3;
   private static final long APPLICATION_FAULT_MILLIS = 15_000;
@@ -35,11 +39,17 @@ public enum SimAttack {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /** Why this attack cannot run with these options; empty if it can. */
+  public Optional<String> objection(SimOptions options) {
+    return this == FAILOVER ? Failover.objection(options) : Optional.empty();
+  }
+
   /** Runs one seed. The outcome has the options with the attack's own defaults filled in. */
   public SimOutcome run(long seed, SimOptions options) {
     return switch (this) {
       case SIMULATION -> SimRun.run(seed, options);
       case APPLICATIONS -> applications(seed, options);
+      case FAILOVER -> FailoverRun.run(seed, options);
     };
   }
 

@@ -22,7 +22,7 @@ public final class SimRun {
   private static final Logger CLIENT_LOG = Logger.getLogger("io.holdfast.client");
 
   static {
-    CLIENT_LOG.setLevel(Level.OFF);
+    silenceClients();
   }
 
   private final long seed;
@@ -81,6 +81,10 @@ public final class SimRun {
     }
     numbers.removeIf(it -> !options.kept().keepsAction(it));
     return numbers;
+  }
+
+  static void silenceClients() {
+    CLIENT_LOG.setLevel(Level.OFF);
   }
 
   private Generation add(Stage stage) {

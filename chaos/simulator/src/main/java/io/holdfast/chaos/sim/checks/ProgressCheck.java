@@ -34,6 +34,11 @@ public final class ProgressCheck implements ClientNetwork.Tap {
   /** Twice the rate of keep-alives. */
   private static final int REPEATS_PER_TTL_MAX = 6;
 
+  /** A client probes a peer that is late by this time, or by this part of a short TTL. */
+  private static final long LATE_NANOS = 100 * MILLI;
+
+  private static final int LATE_PARTS_PER_TTL = 12;
+
   private static final int CONNECTS_PER_SECOND_MAX = 100;
   private static final int REQUESTS_PER_SECOND_MAX = 1_000;
 
@@ -145,8 +150,8 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     Request request = exchange.request();
     Traffic own = trafficOf(host);
     limit(host, own.requests, REQUESTS_PER_SECOND_MAX, "requests");
-    // The search for another leader sends only greetings.
     long steadySinceNanos = calm.steadySince(host);
+    // A search sends only greetings and probes, so these do not make a connection a used one.
     if (steadySinceNanos > world.now() || request instanceof Request.Hello) {
       return;
     }
@@ -155,12 +160,18 @@ public final class ProgressCheck implements ClientNetwork.Tap {
       own.used.clear();
       own.repeats.clear();
     }
-    if (own.used.add(exchange.connection()) && own.used.size() > CONNECTIONS_MAX) {
+    if (!exchange.isProbe()
+        && own.used.add(exchange.connection())
+        && own.used.size() > CONNECTIONS_MAX) {
       world.violate(
           "progress", host.name() + " keeps changing its connection to a healthy majority");
     }
     Repeated key = repeated(request);
-    long costNanos = settings.ttlMillis() * MILLI / REPEATS_PER_TTL_MAX;
+    long ttlNanos = settings.ttlMillis() * MILLI;
+    long costNanos =
+        exchange.isProbe()
+            ? Math.min(LATE_NANOS, ttlNanos / LATE_PARTS_PER_TTL)
+            : ttlNanos / REPEATS_PER_TTL_MAX;
     if (key != null
         && !own.repeats
             .computeIfAbsent(key, none -> new Budget())

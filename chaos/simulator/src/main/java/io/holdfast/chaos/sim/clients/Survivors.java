@@ -219,7 +219,7 @@ public final class Survivors {
 
     @Override
     public void sent(ClientNetwork.Exchange exchange) {
-      long session = exchange.request().session();
+      long session = exchange.isProbe() ? 0 : exchange.request().session();
       if (reachesPresentCluster(exchange) && session != 0 && !sessions.contains(session)) {
         fail("sends " + exchange.request() + " to a cluster in which that is not its session");
       }

@@ -2,6 +2,7 @@ package io.holdfast.chaos.sim.cluster;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
@@ -38,6 +39,7 @@ public final class ClientNetwork {
   private final SimWorld world;
   private final Tenancy tenancy;
   private final LateNews lateNews;
+  private final Entrance entrance;
   private final List<Tap> taps = new ArrayList<>();
   private final long delayNanosMin;
   private final long delayNanosMax;
@@ -51,6 +53,7 @@ public final class ClientNetwork {
   private final Map<Integer, Link> links = new TreeMap<>();
   private ObjLongConsumer<String> acquires = (owner, session) -> {};
   private @Nullable Ambush ambush;
+  private boolean dropsGoingAway;
 
   /** Sees what clients send, and what they receive once their core has acted on it. */
   public interface Tap {
@@ -82,7 +85,16 @@ public final class ClientNetwork {
       long sentNanos,
       ClientHost.Time sentAt,
       long peerIndex,
-      boolean attaching) {}
+      boolean attaching) {
+    /** Whether the client only asks if the peer serves, with a session that never exists. */
+    public boolean isProbe() {
+      return ClientNetwork.isProbe(request);
+    }
+  }
+
+  private static boolean isProbe(Request request) {
+    return request instanceof Request.KeepAlive && request.session() == Limits.PROBE_SESSION;
+  }
 
   /**
    * The lasting condition of a client's network, which {@link #healAll} leaves as it is.
@@ -96,6 +108,7 @@ public final class ClientNetwork {
     this.world = world;
     this.tenancy = tenancy;
     this.lateNews = new LateNews(world);
+    this.entrance = new Entrance(world);
     this.delayNanosMin = delayNanosMin;
     this.delayNanosMax = delayNanosMax;
     this.encoded = encoded;
@@ -114,6 +127,15 @@ public final class ClientNetwork {
 
   public LateNews lateNews() {
     return lateNews;
+  }
+
+  public Entrance entrance() {
+    return entrance;
+  }
+
+  /** From now on, no peer sends a client away. */
+  public void dropGoingAway() {
+    dropsGoingAway = true;
   }
 
   public void tap(Tap tap) {
@@ -286,9 +308,16 @@ public final class ClientNetwork {
 
   Connector.Connection connect(ClientHost client, String address, Connector.Listener listener) {
     taps.forEach(tap -> tap.connecting(client));
-    ServicePeer peer = peers.get(address);
+    world.note(client.name(), () -> "connects to " + address);
+    if (entrance.dropsPacketsTo(address)) {
+      return new Nowhere();
+    }
+    ServicePeer peer =
+        address.equals(Entrance.BALANCER)
+            ? entrance.balance(List.copyOf(peers.values()), this::connectionsTo)
+            : peers.get(address);
     if (peer == null) {
-      return new Nowhere(client, listener);
+      return new Nowhere().refused(client, listener);
     }
     Line line = new Line(client, peer, listener);
     lines.add(line);
@@ -296,11 +325,15 @@ public final class ClientNetwork {
     return line;
   }
 
-  /** A connection to an address where no process ever listened. */
+  private long connectionsTo(ServicePeer peer) {
+    return lines.stream().filter(line -> line.peer == peer).count();
+  }
+
+  /** A connection to an address that drops packets, or where no process ever listened. */
   private final class Nowhere implements Connector.Connection {
     private boolean over;
 
-    private Nowhere(ClientHost client, Connector.Listener listener) {
+    private Nowhere refused(ClientHost client, Connector.Listener listener) {
       world.after(
           2 * delayNanos(),
           () ->
@@ -311,6 +344,7 @@ public final class ClientNetwork {
                       listener.closed("connection refused");
                     }
                   }));
+      return this;
     }
 
     @Override
@@ -363,10 +397,27 @@ public final class ClientNetwork {
         return;
       }
       life = peer.lives();
+      if (entrance.hasHandshakes()) {
+        report(listener::established);
+        up.put(() -> world.at(entrance.handshake(peer), this::endHandshake));
+      } else {
+        report(listener::connected);
+      }
+    }
+
+    private void endHandshake() {
+      if (isPeerGone()) {
+        broken("connection reset by the peer");
+      } else {
+        down.put(() -> report(listener::connected));
+      }
+    }
+
+    private void report(Runnable progress) {
       client.execute(
           () -> {
             if (!over) {
-              listener.connected();
+              progress.run();
             }
           });
     }
@@ -374,7 +425,7 @@ public final class ClientNetwork {
     @Override
     public void send(RequestMessage request) {
       RequestMessage carried = encoded ? Wire.carry(request) : request;
-      if (request.request() instanceof Request.KeepAlive) {
+      if (request.request() instanceof Request.KeepAlive && !isProbe(request.request())) {
         keepAliveSent(client.number());
       } else if (request.request() instanceof Request.Acquire acquire) {
         acquires.accept(acquire.owner(), acquire.session());
@@ -483,7 +534,9 @@ public final class ClientNetwork {
 
     @Override
     public void event(Event event) {
-      tell(event);
+      if (!(dropsGoingAway && event instanceof Event.GoingAway)) {
+        tell(event);
+      }
     }
 
     private void tell(ServerMessage message) {

@@ -68,6 +68,16 @@ public final class Cluster {
    * @param limits draws the limits, which a restored cluster has in common with the old one
    */
   public Cluster(SimWorld world, Plan plan, boolean ownClients, SeededRandom limits) {
+    this(world, plan, ownClients, limits, true);
+  }
+
+  /** A cluster whose limits no client reaches, on a network as in one data centre or region. */
+  public static Cluster withDefaultLimits(SimWorld world, Plan plan) {
+    return new Cluster(world, plan, false, world.random(), false);
+  }
+
+  private Cluster(
+      SimWorld world, Plan plan, boolean ownClients, SeededRandom limits, boolean extreme) {
     this.world = world;
     this.plan = plan;
     lastIdentity = plan.peers();
@@ -78,7 +88,7 @@ public final class Cluster {
             world, new TimingRules(world, plan.node().timing().electionTimeoutMaxNanos()));
     network = new PeerNetwork(world, plan.identities(), plan.conditions(), invariants);
     boolean large = plan.hasLargeState();
-    forgetful = !large && SeededRandom.chance(limits.of("few-locks", 0), 0.25);
+    forgetful = extreme && !large && SeededRandom.chance(limits.of("few-locks", 0), 0.25);
     Tenancy drawn =
         ownClients && !large ? Tenancy.draw(limits.of("tenancy", 0), forgetful) : Tenancy.UNLIMITED;
     tenancy =
@@ -86,7 +96,9 @@ public final class Cluster {
     jobs = ownClients ? Jobs.draw(limits.of("jobs", 0), plan).orElse(null) : null;
     wallClocks = new WallClocks(world, plan.peers(), jobs);
     boolean far = SeededRandom.chance(world.random().of("client-link", 0), 0.12);
-    long farNanos = Math.max(10_000_000, Math.min(75_000_000, plan.tolerableDelayNanos()));
+    long farNanos =
+        Math.max(
+            10_000_000, Math.min(extreme ? 75_000_000 : 25_000_000, plan.tolerableDelayNanos()));
     clientNetwork =
         new ClientNetwork(
             world,

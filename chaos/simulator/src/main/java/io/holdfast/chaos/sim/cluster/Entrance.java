@@ -1,0 +1,100 @@
+package io.holdfast.chaos.sim.cluster;
+
+import io.holdfast.chaos.sim.plan.Failover;
+import io.holdfast.raft.sim.SeededRandom;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a new connection passes before a peer serves it: a TCP load balancer and a TLS handshake. A
+ * cluster has neither until {@link #configure} is called.
+ */
+public final class Entrance {
+  /** The address of the balancer. */
+  public static final String BALANCER = "balancer:7070";
+
+  private static final long MILLI = 1_000_000;
+
+  /** The balancer's health check notices a failure within this range. */
+  private static final long NOTICE_NANOS_MIN = 2_000 * MILLI;
+
+  private static final long NOTICE_NANOS_MAX = 30_000 * MILLI;
+
+  private enum Policy {
+    ROUND_ROBIN,
+    LEAST_CONNECTIONS,
+    RANDOM
+  }
+
+  private final SimWorld world;
+  private final RandomGenerator random;
+  private final Policy policy;
+  private final Map<ServicePeer, Long> busyUntilNanos = new HashMap<>();
+  private Failover.Route route = Failover.Route.DIRECT;
+  private long handshakeNanos;
+  private int turn;
+  private @Nullable ServicePeer unhealthy;
+
+  Entrance(SimWorld world) {
+    this.world = world;
+    this.random = world.random().of("entrance", 0);
+    this.policy = SeededRandom.oneOf(random, Policy.values());
+  }
+
+  public void configure(Failover failover) {
+    route = failover.route();
+    handshakeNanos = failover.handshakeMillis() * MILLI;
+    if (route != Failover.Route.DIRECT) {
+      world.coverage().mark("failover: " + Failover.title(route) + ", " + Failover.title(policy));
+    }
+  }
+
+  /** The balancer stops using this peer, if its health check notices the failure in time. */
+  public void failed(ServicePeer peer, long lastsNanos) {
+    long noticeNanos = SeededRandom.between(random, NOTICE_NANOS_MIN, NOTICE_NANOS_MAX);
+    if (noticeNanos < lastsNanos) {
+      world.after(noticeNanos, () -> unhealthy = peer);
+      world.after(lastsNanos, () -> unhealthy = null);
+    }
+  }
+
+  boolean dropsPacketsTo(String address) {
+    return route == Failover.Route.BALANCER_ONLY && !address.equals(BALANCER);
+  }
+
+  /** The peer to which the balancer passes its next connection. */
+  ServicePeer balance(List<ServicePeer> peers, ToLongFunction<ServicePeer> connections) {
+    List<ServicePeer> pool = peers.stream().filter(it -> it != unhealthy).toList();
+    if (policy == Policy.LEAST_CONNECTIONS) {
+      // It retries a refused connection. Otherwise a dead peer would attract every connection.
+      pool = pool.stream().filter(ServicePeer::isUp).toList();
+      long least = pool.stream().mapToLong(connections).min().orElseThrow();
+      pool = pool.stream().filter(it -> connections.applyAsLong(it) == least).toList();
+    }
+    ServicePeer chosen =
+        pool.get(policy == Policy.RANDOM ? random.nextInt(pool.size()) : turn++ % pool.size());
+    world.note("balancer", () -> Failover.title(policy) + " chooses " + chosen.id());
+    return chosen;
+  }
+
+  boolean hasHandshakes() {
+    return handshakeNanos > 0;
+  }
+
+  /**
+   * Queues a handshake. A peer does one at a time, also those whose client has given up.
+   *
+   * @return when it is done
+   */
+  long handshake(ServicePeer peer) {
+    long from = Math.max(world.now(), peer.pausedUntilNanos());
+    long done = Math.max(from, busyUntilNanos.getOrDefault(peer, 0L)) + handshakeNanos;
+    busyUntilNanos.put(peer, done);
+    return done;
+  }
+}
