@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
-/** Three peers under virtual time, and clients that talk to them. */
+/** Peers, usually three, under virtual time, and clients that talk to them. */
 final class ServiceCluster {
   final ServiceWorld world;
   private final Map<PeerId, ServicePeer> peers = new LinkedHashMap<>();
@@ -32,7 +33,17 @@ final class ServiceCluster {
       long seed,
       UnaryOperator<RaftNodeSettings> nodeSettings,
       UnaryOperator<PeerServiceSettings> serviceSettings) {
-    Configuration configuration = Configuration.ofVoters(List.of(member(1), member(2), member(3)));
+    this(seed, 3, nodeSettings, serviceSettings);
+  }
+
+  ServiceCluster(
+      long seed,
+      int size,
+      UnaryOperator<RaftNodeSettings> nodeSettings,
+      UnaryOperator<PeerServiceSettings> serviceSettings) {
+    Configuration configuration =
+        Configuration.ofVoters(
+            IntStream.rangeClosed(1, size).mapToObj(ServiceCluster::member).toList());
     world = new ServiceWorld(seed, configuration);
     for (Member member : configuration.members().values()) {
       peers.put(

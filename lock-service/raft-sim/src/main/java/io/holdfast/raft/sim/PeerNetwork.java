@@ -65,6 +65,7 @@ public final class PeerNetwork {
   private static final class Link {
     private final RandomGenerator random;
     private boolean cut;
+    private long distanceNanos;
     private long cloggedUntilNanos;
     private long lastArrivalNanos;
 
@@ -149,6 +150,12 @@ public final class PeerNetwork {
         && conditions.lateRate() == 0;
   }
 
+  /** Adds a fixed time to the delay of every message between two peers, in both directions. */
+  public void setDistance(PeerId one, PeerId other, long nanos) {
+    link(one, other).distanceNanos = nanos;
+    link(other, one).distanceNanos = nanos;
+  }
+
   public void cut(PeerId from, PeerId to) {
     link(from, to).cut = true;
   }
@@ -194,8 +201,8 @@ public final class PeerNetwork {
   }
 
   private long delayNanos(Link link) {
-    return SeededRandom.between(
-        link.random, conditions.delayNanosMin(), conditions.delayNanosMax());
+    return link.distanceNanos
+        + SeededRandom.between(link.random, conditions.delayNanosMin(), conditions.delayNanosMax());
   }
 
   private void transmit(Port from, Sender sender, PeerId to, Message message) {

@@ -40,8 +40,13 @@ public final class SimStorage implements LogStorage {
 
     /** From now on a write takes this long. */
     public void syncMillis(long min, long max) {
-      syncNanosMin = min * 1_000_000;
-      syncNanosMax = max * 1_000_000;
+      syncMicros(min * 1_000, max * 1_000);
+    }
+
+    /** As {@link #syncMillis}, for a fast disk. */
+    public void syncMicros(long min, long max) {
+      syncNanosMin = min * 1_000;
+      syncNanosMax = max * 1_000;
     }
 
     public void stallUntil(long nanos) {

@@ -4,7 +4,8 @@ package io.holdfast.raft.core;
  * The bounds of what a peer holds and sends. All are 1 or more.
  *
  * @param appendBytesMax payload bytes of one append message; one larger entry still goes alone
- * @param inflightMessagesMax unanswered append messages to one peer
+ * @param inflightMessagesMax unanswered append messages to one peer; enough for 10,000 a second at
+ *     a round trip of 100 ms
  * @param inflightBytesMax unanswered payload bytes to one peer; reached, not exceeded by more than
  *     one message
  * @param uncommittedBytesMax payload bytes a leader accepts ahead of its own state machine; above
@@ -20,7 +21,7 @@ public record ReplicationLimits(
     int pendingReadsMax,
     long logCacheBytesMax) {
   public static final ReplicationLimits DEFAULT =
-      new ReplicationLimits(512 << 10, 256, 8L << 20, 64L << 20, 100_000, 4L << 20);
+      new ReplicationLimits(512 << 10, 1_024, 8L << 20, 64L << 20, 100_000, 4L << 20);
 
   public ReplicationLimits {
     requirePositive(appendBytesMax, "appendBytesMax");

@@ -256,6 +256,22 @@ class GatheringTest {
     assertThat(timed.microsOfWaitBehind(64)).isZero();
   }
 
+  @ParameterizedTest(name = "commits of {0} and {1} µs in turn: waits {2} µs")
+  @CsvSource({
+    "20500, 21500, 0", // a far follower has replaced the near one
+    "8000, 14000, 5000" // overload
+  })
+  void muchSlowerCommitsAreLatencyIfTheyAreAlike(long one, long other, long waits) {
+    Leader timed = new Leader(5_000);
+    timed.commit(1, 2_500);
+    for (int i = 0; i < 4; i++) {
+      timed.commit(1, one);
+      timed.commit(1, other);
+    }
+
+    assertThat(timed.microsOfWaitBehind(64)).isEqualTo(waits);
+  }
+
   @Test
   void theDefaultBoundIsCutToAShortHeartbeat() {
     Timing timing = new Timing(2, 10, 20, 0, 1, Timing.DEFAULT.gatherMicrosMax());
