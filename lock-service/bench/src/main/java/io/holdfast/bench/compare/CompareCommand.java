@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
     description = "Measure Holdfast and other lock services with the same load, in turns.",
     footer = {
       "",
-      "Every system runs three members and one client process on this machine, with the same"
+      "Outside the part 'zones', every system runs three members and one client process on this"
+          + " machine, with the same"
           + " JVM, heap limit and collector. Each round loads one system at a time while the others idle. A client is"
           + " a thread that acquires and releases a lock in a loop. Overlapping grants fail the"
           + " run. The parts 'cold-arrivals', 'arrivals' and 'restart' instead make acquires due at"
@@ -44,11 +45,14 @@ import picocli.CommandLine.Spec;
       "  holdfast compare --columns 64x64 --seconds 5 --failovers 5",
       "  holdfast compare --systems holdfast,etcd --parts arrivals,failover,restart",
       "  holdfast compare --systems holdfast --baseline ../last-release --rounds 9",
+      "  holdfast compare --parts zones --peers 3,5 --delays 1,10",
       "  holdfast compare --full --out results"
     })
 public final class CompareCommand implements Callable<Integer> {
   private static final int EXIT_SLOWER = 3;
   private static final int KILLS = 30;
+  private static final int DELAY_MILLIS_MAX = 1_000;
+  private static final List<String> ARRIVALS = List.of("100", "1000");
   private static final int STOPS = Statistics.SAMPLES_MIN;
   private static final int RESTARTS = Statistics.SAMPLES_MIN;
 
@@ -184,8 +188,8 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "PART",
       split = ",",
       description = {
-        "What to measure (default: throughput, and the arrivals, failovers and restarts whose"
-            + " options are given; with --baseline, all of these and cold).",
+        "What to measure (default: throughput, and the arrivals, failovers, restarts and zones"
+            + " whose options are given; with --baseline, also cold and all of these but zones).",
         "Known: ${sys:holdfast.parts}."
       })
   private @Nullable List<String> parts;
@@ -210,6 +214,23 @@ public final class CompareCommand implements Callable<Integer> {
       defaultValue = "1000,10000,100000,1000000",
       description = "Points of the part 'held-locks' (default: ${DEFAULT-VALUE}).")
   private List<Integer> heldLocks;
+
+  @Option(
+      names = "--peers",
+      paramLabel = "N",
+      split = ",",
+      description = "Sizes of the clusters in the part 'zones' (default: 3,5).")
+  private @Nullable List<Integer> peers;
+
+  @Option(
+      names = "--delays",
+      paramLabel = "MILLIS",
+      split = ",",
+      description = {
+        "Delays each way between the members in the part 'zones' (default: 1,10).",
+        "The shortest and the longest also make the uneven case."
+      })
+  private @Nullable List<Double> delays;
 
   @Option(
       names = "--out",
@@ -307,12 +328,12 @@ public final class CompareCommand implements Callable<Integer> {
         parsed(inFlight, Load.Commands::parse, "--in-flight"),
         clients,
         heldLocks.stream().distinct().sorted().toList(),
-        parsed(
-            orDefault(arrivals, List.of("100", "1000"), List.of()), Load::arrivals, "--arrivals"),
+        parsed(orDefault(arrivals, ARRIVALS, List.of()), Load::arrivals, "--arrivals"),
         parsed(
             orDefault(coldArrivals, List.of("20"), List.of()),
             Load::coldArrivals,
             "--cold-arrivals"),
+        zonePlan(),
         new Plan.Trials(
             starts,
             trials("--kills", kills != null ? kills : failOvers, KILLS),
@@ -321,19 +342,39 @@ public final class CompareCommand implements Callable<Integer> {
         new Plan.Timing(rounds, seconds, extra, warmUp, firstWarmUp, firstWarmUpMax));
   }
 
+  private ZonePlan zonePlan() {
+    List<Integer> sizes = Objects.requireNonNullElse(peers, List.of(3, 5));
+    List<Double> millis = Objects.requireNonNullElse(delays, List.of(1.0, 10.0));
+    requireWithin(ZonePlan.PEERS_MIN, ZonePlan.PEERS_MAX, "--peers", sizes);
+    requireWithin(0, DELAY_MILLIS_MAX, "--delays", millis);
+    return new ZonePlan(
+        sizes,
+        millis.stream().map(it -> Math.round(it * 1_000)).toList(),
+        parsed(Objects.requireNonNullElse(arrivals, ARRIVALS), Load::arrivals, "--arrivals"),
+        parsed(columns, Load.Pairs::parse, "--columns"));
+  }
+
   private Set<Part> chosenParts() {
+    boolean namesZones = peers != null || delays != null;
     if (full) {
       return EnumSet.allOf(Part.class);
     }
     Set<Part> chosen = EnumSet.noneOf(Part.class);
     if (parts != null) {
       chosen.addAll(parsed(parts, Part::parse, "--parts"));
+      if (namesZones && !chosen.contains(Part.ZONES)) {
+        throw new ParameterException(
+            spec.commandLine(), "--peers and --delays need zones in --parts");
+      }
       return chosen;
     }
     chosen.addAll(
         List.of(Part.COLD_ARRIVALS, Part.THROUGHPUT, Part.ARRIVALS, Part.FAILOVER, Part.RESTART));
     if (baseline != null) {
       chosen.add(Part.COLD);
+    }
+    if (namesZones) {
+      chosen.add(Part.ZONES);
     }
     return chosen;
   }
@@ -447,6 +488,15 @@ public final class CompareCommand implements Callable<Integer> {
       return texts.stream().<T>map(parser).toList();
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage());
+    }
+  }
+
+  private void requireWithin(int least, int most, String option, List<? extends Number> values) {
+    if (values.isEmpty()
+        || !values.stream().allMatch(it -> it.doubleValue() >= least && it.doubleValue() <= most)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          option + " must be from " + least + " to " + most + "; it is " + values);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.bench.compare;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
  * @param durability where an acknowledged lock is stored
  * @param factory class name of its {@code LockSystem.Factory} or {@code RaftMember.Factory}
  * @param failsOver whether its members are killed and restarted to measure the outage
+ * @param zones the number of its members if each is in a zone of its own, and otherwise 0
  */
 record Contender(
     String id,
@@ -18,7 +20,8 @@ record Contender(
     String durability,
     String factory,
     boolean failsOver,
-    Requirement requirement) {
+    Requirement requirement,
+    int zones) {
   private static final String FSYNC = "majority, fsync";
 
   /** Lock services and replicated logs are compared among themselves only. */
@@ -133,9 +136,31 @@ record Contender(
           .map(id -> parse(id).variant("short-timeouts", "Holdfast's timeouts", "ShortTimeouts"))
           .toList();
 
+  /** The systems that can run with a delay between this many members. Holdfast comes first. */
+  static List<Contender> inZones(int members) {
+    return Stream.of("holdfast", "zookeeper", "etcd")
+        .map(id -> parse(id).spreadOver(members))
+        .toList();
+  }
+
+  private Contender spreadOver(int members) {
+    return new Contender(
+        id + "-zones-" + members,
+        title + ", " + members + " zones",
+        work,
+        durability,
+        factory,
+        false,
+        requirement,
+        members);
+  }
+
   /** The systems, and the other configurations of them that some parts start. */
   static List<Contender> withVariants() {
-    return Stream.of(ALL, SHORT_TIMEOUTS, List.of(BASELINE, FIVE_PEERS, LARGE), DELAYED)
+    return Stream.concat(
+            Stream.of(ALL, SHORT_TIMEOUTS, List.of(BASELINE, FIVE_PEERS, LARGE), DELAYED),
+            IntStream.rangeClosed(ZonePlan.PEERS_MIN, ZonePlan.PEERS_MAX)
+                .mapToObj(Contender::inZones))
         .flatMap(List::stream)
         .toList();
   }
@@ -168,12 +193,12 @@ record Contender(
       String factory,
       boolean failsOver,
       Requirement requirement) {
-    return new Contender(id, title, Work.PAIRS, durability, factory, failsOver, requirement);
+    return new Contender(id, title, Work.PAIRS, durability, factory, failsOver, requirement, 0);
   }
 
   private static Contender commands(
       String id, String title, String factory, Requirement requirement) {
-    return new Contender(id, title, Work.COMMANDS, FSYNC, factory, false, requirement);
+    return new Contender(id, title, Work.COMMANDS, FSYNC, factory, false, requirement, 0);
   }
 
   static Contender parse(String id) {

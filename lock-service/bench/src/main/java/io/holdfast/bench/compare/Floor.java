@@ -62,7 +62,7 @@ record Floor(double roundTripMicros, double fsyncMicros) {
     }
   }
 
-  private static double fsync(Path directory) throws IOException {
+  static double fsync(Path directory) throws IOException {
     Path file = Files.createTempFile(directory, "floor", ".probe");
     Files.write(file, new byte[FSYNCS * BYTES]);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

@@ -17,6 +17,7 @@ enum Part {
   RESTART,
   TIMEOUTS,
   DELAY,
+  ZONES,
   HELD_LOCKS;
 
   static Part parse(String id) {

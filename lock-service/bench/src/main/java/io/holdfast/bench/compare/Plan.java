@@ -20,6 +20,7 @@ record Plan(
     List<Integer> heldLocks,
     List<Load> arrivals,
     List<Load> coldArrivals,
+    ZonePlan zones,
     Trials trials,
     Timing timing) {
 

@@ -44,6 +44,16 @@ record Report(
         printed rates. Above 1x in "Holdfast / system", Holdfast is faster.
 
         """;
+    if (!new ZoneTables(results, plan.zones()).all().isEmpty()) {
+      head +=
+          """
+          With peers in zones, the time of an acquire or a pair is its p50, and that of a handover is the mean
+          time between two grants of a lock. The floor is one round trip to the nearest majority and one fsync,
+          and twice that for a pair. "Closest rival" is the lowest ratio of any rival's time to Holdfast's under
+          any load; above 1x, Holdfast is faster under every load.
+
+          """;
+    }
     DurableFile.writeOutput(
         folder.resolve("performance.md"), head + markdown(/* withCharts= */ true));
     DurableFile.writeOutput(folder.resolve("performance.json"), json());
@@ -160,8 +170,10 @@ record Report(
       for (String column : results.columns(contender.id())) {
         int round = 0;
         for (Measured measured : results.rounds(contender.id(), column)) {
+          ObjectNode cell = cell(contender, column, round + 1, measured);
+          List<ZoneFloor> floors = results.zoneFloors(contender.id(), column);
+          rounds.add(HttpApi.text(floors.isEmpty() ? cell : withFloor(cell, floors.get(round))));
           round++;
-          rounds.add(HttpApi.text(cell(contender, column, round, measured)));
         }
       }
     }
@@ -228,6 +240,13 @@ record Report(
       }
     }
     return restarts;
+  }
+
+  private static ObjectNode withFloor(ObjectNode cell, ZoneFloor floor) {
+    return cell.put("delayP50Micros", floor.delay().p50Micros())
+        .put("delayP99Micros", floor.delay().p99Micros())
+        .put("fsyncMicros", Math.round(floor.fsyncMicros()))
+        .put("commitFloorMillis", Math.round(floor.commitMillis() * 1e3) / 1e3);
   }
 
   private static ObjectNode cell(Contender contender, String load, int round, Measured measured) {

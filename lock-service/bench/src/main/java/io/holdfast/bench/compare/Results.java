@@ -21,8 +21,11 @@ final class Results {
   private final Map<String, Delay> peerDelays = new LinkedHashMap<>();
   private final Map<String, WarmUp> warmUps = new LinkedHashMap<>();
   private final List<Floor> floors = new ArrayList<>();
+  private final Map<Cell, List<ZoneFloor>> zoneFloors = new LinkedHashMap<>();
   private final Map<String, String> versions = new LinkedHashMap<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
+
+  private record Cell(String system, String column) {}
 
   private record Outage(String system, Signal signal) {}
 
@@ -66,6 +69,16 @@ final class Results {
 
   Map<String, Delay> peerDelays() {
     return peerDelays;
+  }
+
+  /** Belongs to the round that was added last. */
+  void addZoneFloor(String system, String column, ZoneFloor floor) {
+    zoneFloors.computeIfAbsent(new Cell(system, column), key -> new ArrayList<>()).add(floor);
+  }
+
+  /** One for each round with a delay between the members. */
+  List<ZoneFloor> zoneFloors(String system, String column) {
+    return zoneFloors.getOrDefault(new Cell(system, column), List.of());
   }
 
   void addFloor(Floor floor) {

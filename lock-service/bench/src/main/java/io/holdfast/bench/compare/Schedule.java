@@ -30,6 +30,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
           case RESTART -> this::restart;
           case TIMEOUTS -> () -> failOver(variants(Contender.SHORT_TIMEOUTS));
           case DELAY -> this::delay;
+          case ZONES -> this::zones;
           case HELD_LOCKS -> this::heldLocks;
         };
     task.run();
@@ -170,6 +171,24 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
     }
     for (Contender system : systems) {
       turns.attempt(system, worker -> results.peerDelay(system.id(), worker.takePeerDelay()));
+    }
+  }
+
+  /** Each cluster starts once, warms up without a delay, and then runs in every network. */
+  private void zones() throws IOException {
+    for (int peers : plan.zones().peers()) {
+      List<Contender> systems = variants(Contender.inZones(peers));
+      runOnly(systems);
+      for (Network network : plan.zones().networks()) {
+        int rounds = network.kind() == Network.Kind.EVEN ? plan.timing().rounds() : 1;
+        for (int round = 1; round <= rounds; round++) {
+          double fsyncMicros = turns.fsyncMicros();
+          for (Load load : plan.zones().loads(network)) {
+            inOrderOf(round, systems).forEach(it -> turns.load(it, network, load, fsyncMicros));
+          }
+        }
+      }
+      turns.stop(systems);
     }
   }
 

@@ -25,7 +25,8 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
   }
 
   List<Table> all() {
-    return Stream.of(
+    Stream<Table> tables =
+        Stream.of(
             rates(Contender.Work.PAIRS, "Acquire-release pairs", "pair"),
             arrivals(),
             warmUps(),
@@ -36,7 +37,8 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             restarts(),
             delay(),
             achievedDelay(),
-            rates(Contender.Work.COMMANDS, "Commands to a replicated log", "command"))
+            rates(Contender.Work.COMMANDS, "Commands to a replicated log", "command"));
+    return Stream.concat(tables, new ZoneTables(results, plan.zones()).all().stream())
         .filter(table -> !table.isEmpty())
         .toList();
   }

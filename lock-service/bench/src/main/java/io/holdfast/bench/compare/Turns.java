@@ -144,14 +144,25 @@ final class Turns implements AutoCloseable {
 
   /** Measures one more round of a load. */
   void load(Contender contender, Load load) {
+    attempt(contender, worker -> add(contender, load, round(worker, load)));
+  }
+
+  /** Measures one more round of a load in a network, and the floor of that round. */
+  void load(Contender contender, Network network, Load plain, double fsyncMicros) {
+    Load load = network.apply(plain);
     attempt(
         contender,
-        worker ->
-            add(
-                contender,
-                load,
-                worker.load(
-                    load, timing.warmUpSeconds(), timing.seconds(), timing.extraSeconds())));
+        worker -> {
+          worker.arrange(network);
+          Measured measured = round(worker, load);
+          Results.Delay delay = worker.takePeerDelay(network.isMajorityNear(contender.zones()));
+          add(contender, load, measured);
+          results.addZoneFloor(contender.id(), load.toString(), new ZoneFloor(delay, fsyncMicros));
+        });
+  }
+
+  private Measured round(WorkerProcess worker, Load load) throws IOException {
+    return worker.load(load, timing.warmUpSeconds(), timing.seconds(), timing.extraSeconds());
   }
 
   private void add(Contender contender, Load load, Measured measured) {
@@ -197,6 +208,10 @@ final class Turns implements AutoCloseable {
 
   void floor() throws IOException {
     results.addFloor(Floor.measure(directory));
+  }
+
+  double fsyncMicros() throws IOException {
+    return Floor.fsync(directory);
   }
 
   interface Task {

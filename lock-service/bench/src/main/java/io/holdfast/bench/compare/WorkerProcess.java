@@ -59,6 +59,9 @@ final class WorkerProcess implements AutoCloseable {
         };
     command.addAll(programs.workerOptions(contender));
     command.addAll(List.of(main.getName(), contender.factory(), directory.toString()));
+    if (contender.zones() > 0) {
+      command.add(String.valueOf(contender.zones()));
+    }
     Process process = new ProcessBuilder(command).redirectError(log.toFile()).start();
     return new WorkerProcess(contender.title(), log, process);
   }
@@ -97,9 +100,30 @@ final class WorkerProcess implements AutoCloseable {
 
   /** The delay between the members since the last call. */
   Results.Delay takePeerDelay() throws IOException {
-    order(Line.of("delay"));
-    Line delay = answer("delay");
+    return takePeerDelay(/* near= */ false);
+  }
+
+  /**
+   * @param near whether to return that of the near follower's link instead of all others
+   */
+  Results.Delay takePeerDelay(boolean near) throws IOException {
+    Line delay = takeDelays(near);
+    if (delay.number("messages") == 0) {
+      throw new IOException("no message between the members passed through the proxy");
+    }
     return new Results.Delay(delay.number("p50"), delay.number("p99"));
+  }
+
+  private Line takeDelays(boolean near) throws IOException {
+    order(Line.of("delay").with("near", near));
+    return answer("delay");
+  }
+
+  /** Sets the delays between the members, and forgets those that were achieved so far. */
+  void arrange(Network network) throws IOException {
+    order(network.order());
+    answer("arranged");
+    takeDelays(/* near= */ false);
   }
 
   /** Records a short history of one lock. */

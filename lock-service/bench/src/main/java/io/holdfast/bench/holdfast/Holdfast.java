@@ -2,6 +2,7 @@ package io.holdfast.bench.holdfast;
 
 import io.holdfast.api.LeaderHint;
 import io.holdfast.bench.scale.HeldLocks;
+import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.Members;
@@ -15,7 +16,6 @@ import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +36,8 @@ public final class Holdfast implements LockSystem {
 
   private static final Duration PEER_DELAY = Duration.ofMillis(1);
 
-  /** Delayed peers listen here, and the proxy takes their ports on the address that they share. */
-  private static final String BEHIND_PROXY = "127.0.0.2";
-
   private final LocalCluster cluster;
-  private final DelayProxy proxy = new DelayProxy(PEER_DELAY);
+  private final DelayProxy proxy = new DelayProxy();
   private final HeldLocks heldLocks = new HeldLocks();
 
   private Holdfast(Path directory, int peers, List<String> settings, List<String> jvmOptions)
@@ -56,6 +52,13 @@ public final class Holdfast implements LockSystem {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
       return new Holdfast(directory, MEMBERS, List.of(), List.of()).started();
+    }
+
+    /** Holdfast's clients move to the leader by themselves. */
+    @Override
+    public LockSystem startInZones(Path directory, int members)
+        throws IOException, InterruptedException {
+      return behindProxy(directory, members, Duration.ZERO, List.of());
     }
   }
 
@@ -103,12 +106,17 @@ public final class Holdfast implements LockSystem {
 
   private static Holdfast delayed(Path directory, String... more)
       throws IOException, InterruptedException {
-    List<String> settings = new ArrayList<>(List.of(more));
-    settings.add("peer.bind-host = " + BEHIND_PROXY);
-    Holdfast system = new Holdfast(directory, MEMBERS, settings, List.of());
+    return behindProxy(directory, MEMBERS, PEER_DELAY, List.of(more));
+  }
+
+  private static Holdfast behindProxy(Path directory, int peers, Duration delay, List<String> more)
+      throws IOException, InterruptedException {
+    List<String> settings = new ArrayList<>(more);
+    settings.add("peer.bind-host = " + DelayProxy.BEHIND);
+    Holdfast system = new Holdfast(directory, peers, settings, List.of());
+    system.proxy.setDelay(delay);
     for (ClusterPlan.PeerPlan peer : system.cluster.plan().peers()) {
-      system.proxy.forward(
-          Members.address(peer.peerPort()), new InetSocketAddress(BEHIND_PROXY, peer.peerPort()));
+      system.proxy.forward(peer.id() - 1, peer.peerPort(), Duration.ZERO);
     }
     return system.started();
   }
@@ -172,8 +180,8 @@ public final class Holdfast implements LockSystem {
   }
 
   @Override
-  public Histogram takePeerDelays() {
-    return proxy.takeDelays();
+  public DelayProxy proxy() {
+    return proxy;
   }
 
   @Override

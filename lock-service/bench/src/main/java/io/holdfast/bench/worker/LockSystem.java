@@ -6,11 +6,11 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * A lock service with three members on this machine, and clients of it. Closing it ends every
- * process and connection it started.
+ * A lock service with its members on this machine, and clients of it. Closing it ends every process
+ * and connection it started.
  */
 public interface LockSystem extends AutoCloseable {
-  /** Members of every system. */
+  /** Members of every system, unless another number is asked for. */
   int MEMBERS = 3;
 
   /** Most connections or sessions that the clients of a system share, spread over its members. */
@@ -24,6 +24,14 @@ public interface LockSystem extends AutoCloseable {
      * @param directory for data, configuration and logs; on the disk that is measured
      */
     LockSystem start(Path directory) throws Exception;
+
+    /**
+     * As {@link #start}, with a {@link DelayProxy} between the members that adds no delay yet. The
+     * clients are in the leader's zone, and use the leader.
+     */
+    default LockSystem startInZones(Path directory, int members) throws Exception {
+      throw new UnsupportedOperationException("this system does not support the zones part");
+    }
   }
 
   /** What runs, with its version. */
@@ -87,6 +95,11 @@ public interface LockSystem extends AutoCloseable {
 
   /** Microseconds by which messages between members were delayed since the last call. */
   default Histogram takePeerDelays() {
+    return proxy().takeDelays();
+  }
+
+  /** What delays the messages between members. */
+  default DelayProxy proxy() {
     throw new UnsupportedOperationException("no delay between members");
   }
 

@@ -105,6 +105,11 @@ public final class Members implements AutoCloseable {
     return process;
   }
 
+  /** The members that live, ascending. */
+  public synchronized List<Integer> alive() {
+    return processes.keySet().stream().filter(member -> process(member).isAlive()).toList();
+  }
+
   /** Of the members that live. */
   public synchronized List<Long> pids() {
     return processes.values().stream()

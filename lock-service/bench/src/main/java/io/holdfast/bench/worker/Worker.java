@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.Histogram;
 
 /**
  * The process that runs one system. Does what the lines on its standard input say, answers each
@@ -23,14 +22,17 @@ public final class Worker {
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LockSystem system;
+  private final Zones zones;
   private long settledNanos = System.nanoTime();
 
   private Worker(LockSystem system) {
     this.system = system;
+    this.zones = new Zones(system);
   }
 
   /**
-   * @param arguments class name of the system's factory, and its directory
+   * @param arguments class name of the system's factory, its directory, and the number of members
+   *     if they are in zones
    */
   public static void main(String[] arguments) throws Exception {
     Orders orders = new Orders();
@@ -39,7 +41,11 @@ public final class Worker {
             .asSubclass(LockSystem.Factory.class)
             .getDeclaredConstructor()
             .newInstance();
-    try (LockSystem system = factory.start(Path.of(arguments[1]))) {
+    Path directory = Path.of(arguments[1]);
+    try (LockSystem system =
+        arguments.length > 2
+            ? factory.startInZones(directory, Integer.parseInt(arguments[2]))
+            : factory.start(directory)) {
       orders.answer(Line.of("ready").with("version", system.version()));
       orders.serve(new Worker(system)::answer);
     } catch (Exception failure) {
@@ -60,12 +66,8 @@ public final class Worker {
         system.hold(order.integer("locks"));
         yield Line.of("held");
       }
-      case "delay" -> {
-        Histogram micros = system.takePeerDelays();
-        yield Line.of("delay")
-            .with("p50", micros.getValueAtPercentile(50))
-            .with("p99", micros.getValueAtPercentile(99));
-      }
+      case "network" -> zones.arrange(order);
+      case "delay" -> zones.takeDelays(order);
       case "record" -> {
         Recording.write(system, order.text("lock"), Path.of(order.text("file")));
         yield Line.of("recorded");
@@ -91,9 +93,14 @@ public final class Worker {
     int perSecond = order.integer("perSecond");
     int warmUp = order.integer("warmUp");
     int seconds = order.integer("seconds");
-    try (ArrivalLoad load = new ArrivalLoad(system, ARRIVAL_CLIENTS, order.text("lock"))) {
+    int clients =
+        order.values().containsKey("clients") ? order.integer("clients") : ARRIVAL_CLIENTS;
+    try (ArrivalLoad load = new ArrivalLoad(system, clients, order.text("lock"))) {
       if (warmUp > 0) {
         load.measure(perSecond, () -> TimeUnit.SECONDS.sleep(warmUp));
+      }
+      if (Boolean.parseBoolean(order.values().get("nearFails"))) {
+        return zones.whileTheNearFollowerFails(load, perSecond, seconds).toLine();
       }
       return load.measure(perSecond, () -> TimeUnit.SECONDS.sleep(seconds)).measured().toLine();
     }

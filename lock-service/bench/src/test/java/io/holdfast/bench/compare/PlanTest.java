@@ -43,6 +43,36 @@ class PlanTest {
   }
 
   @Test
+  void theShortestAndTheLongestDelayMakeTheUnevenCase() {
+    Plan plan = plan("--delays", "0.5,10,2");
+
+    assertThat(plan().parts()).doesNotContain(Part.ZONES);
+    assertThat(plan.parts()).contains(Part.ZONES);
+    assertThat(plan.zones().networks())
+        .map(Network::title)
+        .containsExactly(
+            "10 ms",
+            "2 ms",
+            "0.5 ms",
+            "10 ms, one follower at 0.5 ms",
+            "10 ms, while the near follower fails",
+            "10 ms, without the near follower");
+    assertThat(plan.zones().networks())
+        .filteredOn(it -> it.isMajorityNear(3))
+        .containsExactly(new Network(Network.Kind.UNEVEN, 10_000, 500));
+    assertThat(plan.zones().networks()).noneMatch(it -> it.isMajorityNear(5));
+    assertThat(plan("--delays", "50").zones().networks()).containsExactly(Network.even(50_000));
+  }
+
+  @Test
+  void wrongZonesAreRefusedByName() {
+    assertThatThrownBy(() -> plan("--peers", "2")).hasMessageContaining("--peers must be from 3");
+    assertThatThrownBy(() -> plan("--delays", "NaN")).hasMessageContaining("--delays must be");
+    assertThatThrownBy(() -> plan("--parts", "delay", "--delays", "10"))
+        .hasMessageContaining("need zones in --parts");
+  }
+
+  @Test
   void aWrongCountOrRateIsRefusedByName() {
     assertThatThrownBy(() -> plan("--kills", "-1")).hasMessageContaining("--kills must be 0");
     assertThatThrownBy(() -> plan("--arrivals", "0")).hasMessageContaining("--arrivals: '0'");

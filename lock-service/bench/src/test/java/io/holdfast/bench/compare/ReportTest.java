@@ -32,6 +32,7 @@ class ReportTest {
               List.of(1_000),
               List.of(Load.arrivals("1000")),
               List.of(Load.coldArrivals("20")),
+              PlanTest.plan().zones(),
               new Plan.Trials(1, 1, 1, 1),
               new Plan.Timing(2, 1, 0, 1, 1, 60)));
 
@@ -146,6 +147,30 @@ class ReportTest {
     results.add("holdfast", "1x1", measured(500, ""));
 
     assertThat(report.markdown()).contains("| 50 | 200 | 0.50 | 2,000 | 0.25x |");
+  }
+
+  @Test
+  void inZonesEachLoadIsSetAgainstTheFloorOfItsOwnRound() throws Exception {
+    addInZones("holdfast", "10ms/arrivals-100", 100, 400);
+    addInZones("holdfast", "10ms/1x1", 500, 150);
+    addInZones("holdfast", "10ms/16x1", 40, 9_900);
+    addInZones("etcd", "10ms/1x1", 500, 150);
+    addInZones("etcd", "10ms/16x1", 50, 4_900);
+
+    assertThat(report.markdown())
+        .contains(
+            "| 5 | 10 ms | 2.00x | - | 2.00x | - | - | 1.25x | 0.80x (etcd, handover, 16x1) |")
+        .contains(
+            "| 5 | 10 ms | handover, 16x1 | etcd | 20.00 | 2.00x | 0.80x | 10.00 | 4.90 | 0.20 |")
+        .doesNotContain("| 3 | 10 ms |");
+    assertThat(new ObjectMapper().readTree(report.json()).findValuesAsText("commitFloorMillis"))
+        .containsExactly("1.0", "0.5", "20.0", "0.5", "10.0");
+  }
+
+  private void addInZones(String system, String column, long rate, long delayMicros) {
+    results.add(system + "-zones-5", column, measured(rate, ""));
+    results.addZoneFloor(
+        system + "-zones-5", column, new ZoneFloor(new Results.Delay(delayMicros, 99_000), 200));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.holdfast.bench.rivals.etcd;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.holdfast.bench.driver.DriverClient;
+import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
@@ -15,13 +16,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three members, and its lock service (v3lock) by jetcd. */
-public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
+/**
+ * Members, and its lock service (v3lock) by jetcd.
+ *
+ * @param ports for each member, one for clients and one for peers
+ * @param delays between the members, if they are in zones
+ */
+public record Etcd(
+    Members members, List<Integer> ports, boolean shortTimeouts, Optional<DelayProxy> delays)
     implements MemberProcesses {
   private static final Duration LEASE = Duration.ofSeconds(15);
   private static final long PROBE_SECONDS = 2;
@@ -30,7 +38,14 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
   public static final class Factory implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return Etcd.start(directory, /* shortTimeouts= */ false);
+      return Etcd.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty());
+    }
+
+    @Override
+    public LockSystem startInZones(Path directory, int members)
+        throws IOException, InterruptedException {
+      return Etcd.start(
+          directory, members, /* shortTimeouts= */ false, Optional.of(new DelayProxy()));
     }
   }
 
@@ -38,23 +53,33 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
   public static final class ShortTimeouts implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return Etcd.start(directory, /* shortTimeouts= */ true);
+      return Etcd.start(directory, MEMBERS, /* shortTimeouts= */ true, Optional.empty());
     }
   }
 
-  private static Etcd start(Path directory, boolean shortTimeouts)
+  private static Etcd start(
+      Path directory, int size, boolean shortTimeouts, Optional<DelayProxy> delays)
       throws IOException, InterruptedException {
-    Etcd system = new Etcd(new Members(directory), Members.freePorts(MEMBERS * 2), shortTimeouts);
-    for (int member = 0; member < MEMBERS; member++) {
+    Etcd system =
+        new Etcd(new Members(directory), Members.freePorts(size * 2), shortTimeouts, delays);
+    for (int member = 0; member < size; member++) {
+      if (delays.isPresent()) {
+        delays.get().forward(member, system.peerPort(member), Duration.ZERO);
+      }
       system.launch(member);
     }
     system.awaitServing();
     return system;
   }
 
+  private int size() {
+    return ports.size() / 2;
+  }
+
   private void launch(int member) throws IOException {
+    String listenHost = delays.isPresent() ? DelayProxy.BEHIND : Members.HOST;
     String peers =
-        IntStream.range(0, MEMBERS)
+        IntStream.range(0, size())
             .mapToObj(it -> "m" + it + "=" + peerUrl(it))
             .collect(Collectors.joining(","));
     members.start(
@@ -65,7 +90,7 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
             "--data-dir=" + members.folder(member).resolve("data"),
             "--listen-client-urls=" + clientUrl(member),
             "--advertise-client-urls=" + clientUrl(member),
-            "--listen-peer-urls=" + peerUrl(member),
+            "--listen-peer-urls=http://" + listenHost + ":" + peerPort(member),
             "--initial-advertise-peer-urls=" + peerUrl(member),
             "--initial-cluster=" + peers,
             // The defaults are 100 and 1000. Elections start after one to two timeouts.
@@ -79,11 +104,15 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
   }
 
   private String peerUrl(int member) {
-    return "http://" + Members.HOST + ":" + ports.get(member * 2 + 1);
+    return "http://" + Members.HOST + ":" + peerPort(member);
+  }
+
+  private int peerPort(int member) {
+    return ports.get(member * 2 + 1);
   }
 
   private void awaitServing() throws InterruptedException {
-    for (int member = 0; member < MEMBERS; member++) {
+    for (int member = 0; member < size(); member++) {
       Members.awaitPort(ports.get(member * 2));
     }
     Members.await("all etcd members to agree on a leader", () -> agreeOnLeader());
@@ -91,10 +120,10 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
 
   private boolean agreeOnLeader() throws Exception {
     List<Long> leaders = new ArrayList<>();
-    for (int member = 0; member < MEMBERS; member++) {
+    for (int member = 0; member < size(); member++) {
       leaders.add(statusOf(member).getLeader());
     }
-    return leaders.get(0) != 0 && Collections.frequency(leaders, leaders.get(0)) == MEMBERS;
+    return leaders.get(0) != 0 && Collections.frequency(leaders, leaders.get(0)) == size();
   }
 
   private StatusResponse statusOf(int member) throws Exception {
@@ -114,19 +143,32 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
   }
 
   @Override
-  public Clients open(int count) {
-    return new EtcdClients(Math.min(count, CONNECTIONS_MAX));
+  public Clients open(int count) throws Exception {
+    List<Integer> used =
+        delays.isPresent() ? List.of(leader()) : IntStream.range(0, size()).boxed().toList();
+    return new EtcdClients(Math.min(count, CONNECTIONS_MAX), used);
   }
 
   @Override
   public int leader() throws Exception {
-    for (int member = 0; member < MEMBERS; member++) {
+    for (int member : members.alive()) {
       StatusResponse status = statusOf(member);
       if (status.getHeader().getMemberId() == status.getLeader()) {
         return member;
       }
     }
     throw new IllegalStateException("no etcd member leads");
+  }
+
+  @Override
+  public DelayProxy proxy() {
+    return delays.orElseGet(MemberProcesses.super::proxy);
+  }
+
+  @Override
+  public void close() {
+    members.close();
+    delays.ifPresent(DelayProxy::close);
   }
 
   @Override
@@ -144,10 +186,9 @@ public record Etcd(Members members, List<Integer> ports, boolean shortTimeouts)
     private final List<Client> connections = new ArrayList<>();
     private final Map<Integer, EtcdDriver> drivers = new ConcurrentHashMap<>();
 
-    EtcdClients(int count) {
+    EtcdClients(int count, List<Integer> used) {
       for (int i = 0; i < count; i++) {
-        List<String> urls =
-            new ArrayList<>(IntStream.range(0, MEMBERS).mapToObj(Etcd.this::clientUrl).toList());
+        List<String> urls = new ArrayList<>(used.stream().map(Etcd.this::clientUrl).toList());
         Collections.rotate(urls, i);
         connections.add(Client.builder().endpoints(urls.toArray(new String[0])).build());
       }

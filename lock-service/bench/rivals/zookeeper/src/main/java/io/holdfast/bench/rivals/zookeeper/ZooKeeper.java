@@ -1,6 +1,7 @@
 package io.holdfast.bench.rivals.zookeeper;
 
 import io.holdfast.bench.driver.DriverClient;
+import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
@@ -16,16 +17,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.Version;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/** Three servers, and Curator's InterProcessMutex. */
-public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeouts)
+/**
+ * Servers, and Curator's InterProcessMutex.
+ *
+ * @param ports for each server, one for clients, one for followers and one for elections
+ * @param delays between the servers, if they are in zones
+ */
+public record ZooKeeper(
+    Members members, List<Integer> ports, boolean shortTimeouts, Optional<DelayProxy> delays)
     implements MemberProcesses {
   private static final int PORTS_EACH = 3;
   private static final int PROBE_MILLIS = 2_000;
   private static final ClientOptions CLIENT =
       new ClientOptions("bench", Duration.ofSeconds(15), Duration.ofSeconds(60));
+
+  /** A follower may connect before its new leader listens, and then retries only a refusal. */
+  private static final Duration LEADER_LISTENS = Duration.ofSeconds(5);
 
   private static final List<String> GUIDE_TIMEOUTS =
       List.of("tickTime=2000", "initLimit=10", "syncLimit=5");
@@ -41,7 +53,14 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
   public static final class Factory implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return ZooKeeper.start(directory, /* shortTimeouts= */ false);
+      return ZooKeeper.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty());
+    }
+
+    @Override
+    public LockSystem startInZones(Path directory, int members)
+        throws IOException, InterruptedException {
+      return ZooKeeper.start(
+          directory, members, /* shortTimeouts= */ false, Optional.of(new DelayProxy()));
     }
   }
 
@@ -49,22 +68,31 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
   public static final class ShortTimeouts implements LockSystem.Factory {
     @Override
     public LockSystem start(Path directory) throws IOException, InterruptedException {
-      return ZooKeeper.start(directory, /* shortTimeouts= */ true);
+      return ZooKeeper.start(directory, MEMBERS, /* shortTimeouts= */ true, Optional.empty());
     }
   }
 
-  private static ZooKeeper start(Path directory, boolean shortTimeouts)
+  private static ZooKeeper start(
+      Path directory, int size, boolean shortTimeouts, Optional<DelayProxy> delays)
       throws IOException, InterruptedException {
-    List<Integer> ports = Members.freePorts(MEMBERS * PORTS_EACH);
-    ZooKeeper system = new ZooKeeper(new Members(directory), ports, shortTimeouts);
-    for (int member = 0; member < MEMBERS; member++) {
+    List<Integer> ports = Members.freePorts(size * PORTS_EACH);
+    ZooKeeper system = new ZooKeeper(new Members(directory), ports, shortTimeouts, delays);
+    for (int member = 0; member < size; member++) {
+      if (delays.isPresent()) {
+        delays.get().forward(member, ports.get(member * PORTS_EACH + 1), LEADER_LISTENS);
+        delays.get().forward(member, ports.get(member * PORTS_EACH + 2), Duration.ZERO);
+      }
       system.configure(member);
       system.launch(member);
     }
-    for (int member = 0; member < MEMBERS; member++) {
+    for (int member = 0; member < size; member++) {
       system.awaitServing(member);
     }
     return system;
+  }
+
+  private int size() {
+    return ports.size() / PORTS_EACH;
   }
 
   private void configure(int member) throws IOException {
@@ -76,12 +104,12 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
     lines.add("clientPortAddress=" + Members.HOST);
     lines.add("maxClientCnxns=0");
     lines.add("admin.enableServer=false");
-    for (int other = 0; other < MEMBERS; other++) {
+    for (int other = 0; other < size(); other++) {
       lines.add(
           "server.%d=%s:%d:%d"
               .formatted(
                   other + 1,
-                  Members.HOST,
+                  other == member && delays.isPresent() ? DelayProxy.BEHIND : Members.HOST,
                   ports.get(other * PORTS_EACH + 1),
                   ports.get(other * PORTS_EACH + 2)));
     }
@@ -130,9 +158,10 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
   }
 
   @Override
-  public Clients open(int count) throws InterruptedException {
+  public Clients open(int count) throws IOException, InterruptedException {
+    IntStream used = delays.isPresent() ? IntStream.of(leader()) : IntStream.range(0, size());
     List<String> servers =
-        List.of(0, 1, 2).stream().map(member -> Members.HOST + ":" + clientPort(member)).toList();
+        used.mapToObj(member -> Members.HOST + ":" + clientPort(member)).toList();
     List<CuratorSession> sessions = new ArrayList<>();
     for (int i = 0; i < Math.min(count, CONNECTIONS_MAX); i++) {
       sessions.add(CuratorSession.open(servers, CLIENT));
@@ -142,12 +171,23 @@ public record ZooKeeper(Members members, List<Integer> ports, boolean shortTimeo
 
   @Override
   public int leader() throws IOException {
-    for (int member = 0; member < MEMBERS; member++) {
+    for (int member : members.alive()) {
       if (modeOf(member).equals("leader")) {
         return member;
       }
     }
     throw new IllegalStateException("ZooKeeper has no leader");
+  }
+
+  @Override
+  public DelayProxy proxy() {
+    return delays.orElseGet(MemberProcesses.super::proxy);
+  }
+
+  @Override
+  public void close() {
+    members.close();
+    delays.ifPresent(DelayProxy::close);
   }
 
   @Override

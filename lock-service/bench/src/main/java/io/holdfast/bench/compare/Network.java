@@ -1,0 +1,84 @@
+package io.holdfast.bench.compare;
+
+import io.holdfast.bench.worker.Line;
+import java.math.BigDecimal;
+
+/**
+ * The delays between a system's members, each way.
+ *
+ * @param nearMicros between the leader and one follower, unless the network is even
+ */
+record Network(Kind kind, long delayMicros, long nearMicros) {
+  /** As many clients make the acquires of a fixed rate on loopback. */
+  private static final int ARRIVAL_CLIENTS_MIN = 64;
+
+  private static final int ARRIVAL_CLIENTS_MAX = 2_048;
+
+  /** Free clients last for pairs of this many round trips. No system needs as many. */
+  private static final int ROUND_TRIPS_PER_PAIR_MAX = 5;
+
+  /** The three uneven kinds follow each other in one cluster. */
+  enum Kind {
+    EVEN,
+    UNEVEN,
+    NEAR_FAILING,
+    NEAR_FAILED
+  }
+
+  static Network even(long delayMicros) {
+    return new Network(Kind.EVEN, delayMicros, delayMicros);
+  }
+
+  /** Whether a commit needs only the near follower. */
+  boolean isMajorityNear(int peers) {
+    return kind == Kind.UNEVEN && peers / 2 == 1;
+  }
+
+  /** What a worker does to have this network. */
+  Line order() {
+    Line even = Line.of("network").with("delay", delayMicros);
+    return switch (kind) {
+      case EVEN, NEAR_FAILED -> even;
+      case UNEVEN, NEAR_FAILING -> even.with("near", nearMicros);
+    };
+  }
+
+  /** A load as it runs and is recorded in this network. */
+  Load apply(Load load) {
+    Line order = load.order();
+    if (order.word().equals("arrivals")) {
+      long busy =
+          order.number("perSecond") * ROUND_TRIPS_PER_PAIR_MAX * 2 * delayMicros / 1_000_000;
+      order =
+          order
+              .with("clients", Math.min(ARRIVAL_CLIENTS_MIN + busy, ARRIVAL_CLIENTS_MAX))
+              .with("nearFails", kind == Kind.NEAR_FAILING);
+    }
+    return new Load.Named(id() + "/" + load, title() + ", " + load.title(), order);
+  }
+
+  private String id() {
+    String far = millis(delayMicros) + "ms";
+    String uneven = far + "-near-" + millis(nearMicros) + "ms";
+    return switch (kind) {
+      case EVEN -> far;
+      case UNEVEN -> uneven;
+      case NEAR_FAILING -> uneven + "-failing";
+      case NEAR_FAILED -> uneven + "-failed";
+    };
+  }
+
+  String title() {
+    String far = millis(delayMicros) + " ms";
+    return switch (kind) {
+      case EVEN -> far;
+      case UNEVEN -> far + ", one follower at " + millis(nearMicros) + " ms";
+      case NEAR_FAILING -> far + ", while the near follower fails";
+      case NEAR_FAILED -> far + ", without the near follower";
+    };
+  }
+
+  private static String millis(long micros) {
+    return BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString();
+  }
+}
