@@ -102,13 +102,14 @@ class TlsTransportTest {
     try (TestPeer one = start(1, "peer");
         TestPeer stranger = start(2, "stranger")) {
       TestPeer.connect(one, stranger);
-      await("both say that a connection ended")
+      // Each peer logs one line in ten seconds, and its first may be about the other direction.
+      String refuser = "is 127.0.0.1:" + one.transport.port() + ")";
+      await("the log names the peer that refused, and has another line")
           .until(
               () -> {
                 stranger.ping(one.id, 666);
-                return said.size() >= 2;
+                return said.size() >= 2 && said.stream().anyMatch(it -> it.contains(refuser));
               });
-      assertThat(said).anyMatch(it -> it.endsWith("is 127.0.0.1:" + one.transport.port() + ")"));
       assertThat(said).allMatch(it -> it.contains("(the other side is 127.0.0.1:"));
     } finally {
       log.detachAppender(listener);
