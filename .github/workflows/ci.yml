@@ -25,18 +25,18 @@ jobs:
           - chaos
           - packaging
           - examples
-          - lint
-          - core
-          - checker
           - simulator
-          - static
+          - checker
           - compatibility
           - clients
           - integrations
+          - core
           - harness
           - etcd
           - docs
           - alerts
+          - lint
+          - static
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

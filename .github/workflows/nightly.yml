@@ -112,6 +112,8 @@ jobs:
           - nightly-models
           - nightly-planted
           - nightly-seeds
+          - nightly-full-sweeps
+          - nightly-lint
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,9 @@ import org.junit.jupiter.api.Test;
 class PartsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String TEST_SOURCES = "/src/test/java/";
+  private static final String FULL_SWEEPS = "full_sweeps";
   private static final String EXAMPLES = "docs/examples/";
+  private static final Pattern OPTION = Pattern.compile(" -D([\\w.]+)=");
 
   private static List<Part> parts;
   private static List<String> files;
@@ -33,7 +36,7 @@ class PartsTest {
     static Part parse(String line) {
       String[] row = line.split(" *\\| *", -1);
       assertThat(row).as(line).hasSize(7);
-      assertThat(row[1]).as("the lane of %s", row[0]).isIn("first", "1", "2", "last");
+      assertThat(row[1]).as("the lane of %s", row[0]).isIn("first", "1", "2", "idle", "last");
       assertThat(row[2]).as("the needs of %s", row[0]).isIn("jdk", "all");
       return new Part(row[0], Integer.parseInt(row[3]), List.of(row[5].split(" ", -1)), row[6]);
     }
@@ -44,7 +47,7 @@ class PartsTest {
 
     List<String> selectors() {
       List<String> words = List.of(command.split(" ", -1));
-      return isNightly() ? words.subList(1, words.size()) : List.of();
+      return command.startsWith("nightly_tests") ? words.subList(1, words.size()) : List.of();
     }
 
     /** A module's quick tests count for the part that has its slow ones: both need the same POM. */
@@ -125,14 +128,45 @@ class PartsTest {
       List<Declared> own = tests.stream().filter(part::runs).toList();
       if (part.command().startsWith("nightly_tests")) {
         assertThat(own).as("the tests of %s", part.name()).isNotEmpty();
-      } else {
-        assertThat(ROOT.resolve(part.command())).isExecutable();
+      } else if (!part.command().equals(FULL_SWEEPS)) {
+        assertThat(ROOT.resolve(part.command().split(" ", -1)[0])).isExecutable();
       }
       assertThat(part.selectors())
           .allMatch(
               name -> own.stream().anyMatch(it -> it.isNamedBy(name)), "names a nightly test");
       assertThat(part.seconds()).as(part.name()).isLessThanOrEqualTo(20 * 60);
     }
+  }
+
+  @Test
+  void aTestReadsEachOptionThatShortensASweepAndANightlyPartRunsItInFull() throws IOException {
+    List<String> inFull =
+        parts.stream()
+            .filter(part -> part.isNightly() && part.command().equals(FULL_SWEEPS))
+            .flatMap(part -> part.modules().stream())
+            .toList();
+    for (Part part : parts) {
+      for (MatchResult option : OPTION.matcher(part.command()).results().toList()) {
+        assertThat(modulesThatRead(option.group(1), part.modules()))
+            .as("the modules of %s whose tests read %s", part.name(), option.group(1))
+            .isNotEmpty()
+            .isSubsetOf(inFull);
+      }
+    }
+  }
+
+  private static List<String> modulesThatRead(String property, List<String> modules)
+      throws IOException {
+    List<String> readers = new ArrayList<>();
+    for (String module : modules) {
+      for (String file : files) {
+        if (file.startsWith(module + TEST_SOURCES)
+            && Files.readString(ROOT.resolve(file)).contains('"' + property + '"')) {
+          readers.add(module);
+        }
+      }
+    }
+    return readers;
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.cli.bench.Load;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
@@ -332,16 +333,10 @@ class ClusterTest {
 
   /** A command in a process of its own. */
   private static ProcessBuilder process(String command, String... arguments) {
-    List<String> line =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                command,
-                "--endpoints=" + String.join(",", cluster.plan().clientAddresses())));
+    List<String> line = new ArrayList<>(List.of(RunningJava.program(), "-XX:TieredStopAtLevel=1"));
+    line.addAll(RunningJava.classOptions());
+    line.addAll(List.of(Main.class.getName(), command));
+    line.add("--endpoints=" + String.join(",", cluster.plan().clientAddresses()));
     line.addAll(List.of(arguments));
     return new ProcessBuilder(line);
   }

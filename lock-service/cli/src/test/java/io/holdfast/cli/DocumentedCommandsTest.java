@@ -36,7 +36,7 @@ class DocumentedCommandsTest {
   @BeforeAll
   static void startOnePeer() throws Exception {
     ClusterPlan plan = ClusterPlan.onFreePorts("documented", folder, 1);
-    cluster = new LocalCluster(plan, List.of());
+    cluster = new LocalCluster(plan, List.of("-XX:TieredStopAtLevel=1"));
     cluster.startAll();
     cluster.awaitReady(PATIENCE);
     address = plan.clientAddresses().get(0);

@@ -59,7 +59,8 @@ class InMemoryContractTest {
     }
     Map<String, String> onPeers;
     try (LocalCluster cluster =
-        new LocalCluster(ClusterPlan.onFreePorts("contract", folder, 3), List.of())) {
+        new LocalCluster(
+            ClusterPlan.onFreePorts("contract", folder, 3), List.of("-XX:TieredStopAtLevel=1"))) {
       cluster.startAll();
       cluster.awaitReady(PATIENCE);
       String[] endpoints = cluster.plan().clientAddresses().toArray(String[]::new);

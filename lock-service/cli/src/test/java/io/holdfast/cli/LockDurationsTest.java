@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.cluster.RunningJava;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.LockInfo;
 import java.nio.file.Files;
@@ -109,7 +110,8 @@ class LockDurationsTest {
   void sigtermIsAFailure(boolean afterFailure) throws Exception {
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    line.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+    line.add("-XX:TieredStopAtLevel=1");
+    line.addAll(RunningJava.classOptions());
     line.add(Main.class.getName());
     String options = "--wait=0s --keep-for=1h" + (afterFailure ? " --keep-after-failure" : "");
     line.addAll(line(options, "touch $0/begun; exec sleep 600"));

@@ -37,8 +37,9 @@ class MembershipTest {
   void aFourthPeerJoinsAndTheLeaderIsRemovedUnderHeldLocks() throws Exception {
     ClusterPlan all = ClusterPlan.onFreePorts("grow", folder, 4);
     ClusterPlan three = first(3, all);
-    try (LocalCluster founders = new LocalCluster(three, List.of());
-        LocalCluster newcomers = new LocalCluster(joining(all), List.of())) {
+    try (LocalCluster founders = new LocalCluster(three, List.of("-XX:TieredStopAtLevel=1"));
+        LocalCluster newcomers =
+            new LocalCluster(joining(all), List.of("-XX:TieredStopAtLevel=1"))) {
       founders.startAll();
       founders.awaitReady(PATIENCE);
       try (HoldfastClient client = client(three)) {
@@ -80,8 +81,9 @@ class MembershipTest {
   void aSinglePeerServesSurvivesAndHandsOverToItsSuccessor() throws Exception {
     ClusterPlan all = ClusterPlan.onFreePorts("single", folder, 2);
     ClusterPlan one = first(1, all);
-    try (LocalCluster founder = new LocalCluster(one, List.of());
-        LocalCluster newcomers = new LocalCluster(joining(all), List.of())) {
+    try (LocalCluster founder = new LocalCluster(one, List.of("-XX:TieredStopAtLevel=1"));
+        LocalCluster newcomers =
+            new LocalCluster(joining(all), List.of("-XX:TieredStopAtLevel=1"))) {
       founder.startAll();
       founder.awaitReady(PATIENCE);
       try (HoldfastClient client = client(all)) {

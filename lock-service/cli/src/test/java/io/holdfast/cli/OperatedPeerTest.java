@@ -95,7 +95,8 @@ class OperatedPeerTest {
     }
     Path file = folder.resolve("holdfast.properties");
     Files.writeString(file, plan.configurationOf(plan.peer(1)));
-    line.addAll(List.of(RunningJava.program(), "-cp", System.getProperty("java.class.path")));
+    line.addAll(List.of(RunningJava.program(), "-XX:TieredStopAtLevel=1"));
+    line.addAll(RunningJava.classOptions());
     line.addAll(List.of(Main.class.getName(), "server", "--config=" + file, "--stop-with-parent"));
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));

@@ -45,7 +45,7 @@ class ReachTest {
   static void startOnePeer() throws Exception {
     ClusterPlan plan =
         ClusterPlan.onFreePorts("reach", folder, 1).with(List.of("limit.locks = " + LOCKS_MAX));
-    cluster = new LocalCluster(plan, List.of());
+    cluster = new LocalCluster(plan, List.of("-XX:TieredStopAtLevel=1"));
     cluster.startAll();
     cluster.awaitReady(PATIENCE);
     client =

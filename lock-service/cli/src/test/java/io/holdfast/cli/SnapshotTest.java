@@ -161,7 +161,8 @@ class SnapshotTest {
   private static ProcessBuilder process(String... arguments) {
     List<String> command = new ArrayList<>(List.of(RunningJava.program()));
     command.addAll(QUICK_START);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(RunningJava.classOptions());
+    command.add(Main.class.getName());
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command);
   }

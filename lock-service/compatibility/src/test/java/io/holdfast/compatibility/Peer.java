@@ -46,7 +46,7 @@ final class Peer extends ChildProcess implements AutoCloseable {
 
   /** Starts a peer that {@link #configure} has prepared. */
   Peer(PeerPlan plan, String classPath) throws IOException {
-    this(plan, List.of("-cp", classPath, "io.holdfast.cli.Main", "server", "--config"));
+    this(plan, serverArguments(classPath));
   }
 
   /**
@@ -55,6 +55,16 @@ final class Peer extends ChildProcess implements AutoCloseable {
   Peer(PeerPlan plan, List<String> arguments) throws IOException {
     super("peer " + plan.id(), command(plan, arguments), plan.logFile(), Logged.ALL);
     this.plan = plan;
+  }
+
+  private static List<String> serverArguments(String classPath) {
+    List<String> arguments =
+        new ArrayList<>(
+            classPath.equals(OWN_CLASS_PATH)
+                ? RunningJava.classOptions()
+                : List.of("-cp", classPath));
+    arguments.addAll(List.of("io.holdfast.cli.Main", "server", "--config"));
+    return arguments;
   }
 
   private static ProcessBuilder command(PeerPlan plan, List<String> arguments) {

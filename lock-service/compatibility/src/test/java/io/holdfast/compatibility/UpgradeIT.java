@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class UpgradeIT {
   private static final Release FIRST = new Release("c5b9ff6");
+  private static final Release LAST = new Release("7c7defb0");
   private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");
 
   @TempDir private Path folder;
@@ -38,10 +40,23 @@ class UpgradeIT {
     peers.forEach(Peer::close);
   }
 
+  @Test
+  void locksPassBetweenOldAndNewLeadersAndALeaseOutlivesTheUpgrade() throws Exception {
+    upgradeFrom(LAST);
+  }
+
+  static List<Release> otherReleases() throws IOException {
+    return Release.all().stream().filter(release -> !release.equals(LAST)).toList();
+  }
+
   @ParameterizedTest
-  @MethodSource("io.holdfast.compatibility.Release#all")
-  void locksPassBetweenOldAndNewLeadersAndALeaseOutlivesTheUpgrade(Release release)
-      throws Exception {
+  @MethodSource("otherReleases")
+  @Tag("nightly")
+  void soDoTheyFromEveryOtherRelease(Release release) throws Exception {
+    upgradeFrom(release);
+  }
+
+  private void upgradeFrom(Release release) throws Exception {
     ReleaseBuild old = new ReleaseBuild(release);
     plans =
         Peer.configure(

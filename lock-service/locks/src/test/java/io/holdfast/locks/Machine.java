@@ -8,6 +8,9 @@ import java.util.List;
 
 /** A machine with a log position, and commands in few words. Invariants hold after each. */
 final class Machine {
+  /** A short sweep checks them after one in so many commands: a check reads the whole state. */
+  private static final int CHECK_EVERY = Integer.getInteger("holdfast.invariantsEvery", 1);
+
   final LockStateMachine machine;
   long term = 1;
   long index;
@@ -23,7 +26,9 @@ final class Machine {
 
   CommandResult apply(Command command) {
     CommandResult result = machine.apply(new EntryId(term, ++index), CommandCodec.encode(command));
-    machine.checkInvariants();
+    if (index % CHECK_EVERY == 0) {
+      machine.checkInvariants();
+    }
     return result;
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The machine against a model written apart from it, over long runs of random commands. */
 class ModelTest {
-  private static final int COMMANDS = 25_000;
+  private static final int COMMANDS = Integer.getInteger("holdfast.model.commands", 25_000);
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = 1)

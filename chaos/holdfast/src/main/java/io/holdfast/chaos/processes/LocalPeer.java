@@ -54,9 +54,11 @@ final class LocalPeer extends ChildProcess {
     List<String> command = new ArrayList<>();
     command.add(RunningJava.program());
     command.addAll(jvmOptions);
-    command.add("-cp");
     String real = System.getProperty("java.class.path");
-    command.add(planted.map(first -> first + File.pathSeparator + real).orElse(real));
+    command.addAll(
+        planted
+            .map(first -> List.of("-cp", first + File.pathSeparator + real))
+            .orElseGet(RunningJava::classOptions));
     command.add(PeerMain.class.getName());
     command.add(plan.configurationFile().toString());
     ProcessBuilder builder = new ProcessBuilder(command);

@@ -63,6 +63,7 @@ class ProcessRunTest {
   }
 
   @Test
+  @Tag("nightly")
   void locksHoldWhileMembersComeAndGo() throws Exception {
     RunRecord record = run(List.of("fenced-lock"), List.of("member-replace", "member-remove"), 20);
 

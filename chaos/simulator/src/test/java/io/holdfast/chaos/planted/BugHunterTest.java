@@ -29,18 +29,21 @@ class BugHunterTest {
     "M04, I12",
     "M09, I9",
     "L11, I16",
-    "L23, ordered",
     "B06, quorum",
-    "C07, applications",
-    "J02, period",
     "K01, cached-recall",
-    "K03, cached-recall",
     "K04, cached-lease"
   })
   void thePlantedBugIsFoundWithinAFewSeeds(String name, String check) {
     PlantedBug bug = CATALOGUE.named(name);
     Hunt hunt = HUNTER.hunt(bug, ATTACKS, List.of(1L), SEEDS);
     assertThat(hunt.checks()).containsExactly(check);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"L23, ordered", "C07, applications", "J02, period", "K03, cached-recall"})
+  @Tag("nightly")
+  void soIsOneWhoseSeedsTakeLonger(String name, String check) {
+    thePlantedBugIsFoundWithinAFewSeeds(name, check);
   }
 
   @Test

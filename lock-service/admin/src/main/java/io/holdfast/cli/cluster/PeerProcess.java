@@ -29,19 +29,8 @@ public final class PeerProcess extends ChildProcess {
   static PeerProcess start(PeerPlan plan, List<String> jvmOptions) {
     List<String> command = new ArrayList<>();
     command.add(RunningJava.program());
-    // The launcher names its class-data archive, with which the peers start faster too.
-    String classes = System.getProperty("holdfast.classes");
-    if (classes != null) {
-      command.add("-XX:SharedArchiveFile=" + classes);
-      command.add("-Xlog:cds*=off");
-    }
-    String bootJars = System.getProperty("holdfast.boot-jars");
-    if (bootJars != null) {
-      command.add("-Xbootclasspath/a:" + bootJars); // as when the archive was made
-    }
     command.addAll(jvmOptions);
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
+    command.addAll(RunningJava.classOptions());
     command.add(MAIN_CLASS);
     return start(plan, command, Map.of());
   }

@@ -1,8 +1,11 @@
 package io.holdfast.cli.cluster;
 
+import java.io.File;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -37,6 +40,34 @@ public final class RunningJava {
   public static List<String> peerOptions() {
     String options = System.getProperty("holdfast.peer-options");
     return options == null ? List.of() : List.of(options.strip().split("\\s+"));
+  }
+
+  /**
+   * The options with which a child JVM finds this program's classes. The launcher names its
+   * class-data archive, with which the child starts faster too. An archive is used only if the
+   * class path begins with its jars: a program with another class path names those in {@code
+   * holdfast.archived-jars}.
+   */
+  public static List<String> classOptions() {
+    return classOptions(System.getProperties());
+  }
+
+  static List<String> classOptions(Properties properties) {
+    List<String> options = new ArrayList<>();
+    String classes = properties.getProperty("holdfast.classes");
+    if (classes != null) {
+      options.add("-XX:SharedArchiveFile=" + classes);
+      options.add("-Xlog:cds*=off");
+    }
+    String bootJars = properties.getProperty("holdfast.boot-jars");
+    if (bootJars != null) {
+      options.add("-Xbootclasspath/a:" + bootJars); // as when the archive was made
+    }
+    String archived = properties.getProperty("holdfast.archived-jars");
+    String own = properties.getProperty("java.class.path");
+    options.add("-cp");
+    options.add(archived == null ? own : archived + File.pathSeparator + own);
+    return options;
   }
 
   /** What a user types to start Holdfast, for the commands that are printed to be run again. */

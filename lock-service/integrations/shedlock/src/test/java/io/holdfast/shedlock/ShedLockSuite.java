@@ -36,7 +36,9 @@ abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTe
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = new LocalCluster(ClusterPlan.onFreePorts("shedlock", folder, 3), List.of());
+    cluster =
+        new LocalCluster(
+            ClusterPlan.onFreePorts("shedlock", folder, 3), List.of("-XX:TieredStopAtLevel=1"));
     cluster.startAll();
     cluster.awaitReady(PATIENCE);
     client =

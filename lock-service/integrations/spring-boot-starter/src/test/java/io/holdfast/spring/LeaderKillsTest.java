@@ -116,7 +116,8 @@ class LeaderKillsTest {
     PostgresServer.assumeInstalled();
     try (PostgresServer postgres = new PostgresServer(Ports.reserve());
         LocalCluster cluster =
-            new LocalCluster(ClusterPlan.onFreePorts("spring", folder, 3), List.of())) {
+            new LocalCluster(
+                ClusterPlan.onFreePorts("spring", folder, 3), List.of("-XX:TieredStopAtLevel=1"))) {
       JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(postgres.url()));
       sql.execute("create table accounts as select 1 as id, 0 as balance");
       cluster.startAll();

@@ -33,8 +33,14 @@ class SpecificationTest {
 
   @TempDir Path folder;
 
+  @Test
+  void theRulesOfRestoresHold() throws Exception {
+    theRulesHold("Restores");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"Stores", "Restores", "Heartbeats"})
+  @ValueSource(strings = {"Stores", "Heartbeats"})
+  @Tag("nightly")
   void theRulesHold(String module) throws Exception {
     assertThat(check(module, "")).contains("Model checking completed. No error");
   }
@@ -112,6 +118,7 @@ class SpecificationTest {
    * gets the lock, and after a reconnect the waiter makes a lease of the repeated grant.
    */
   @Test
+  @Tag("nightly")
   void theFormerRuleTrustsARepeatedGrantWhoseTimedHoldHasEnded() throws Exception {
     String output =
         check("Lease-timed", "Off={\"LogMarks\",\"HeldInAnswer\"}", "INVARIANT NoStaleLease");
@@ -138,6 +145,7 @@ class SpecificationTest {
 
   /** Half a TTL covers the clock error of a hold of at most Ttl * (SlowEvery / 2 - 1) ticks. */
   @Test
+  @Tag("nightly")
   void aSlowClockOutlastsTheGraceOfALongTimedHold() throws Exception {
     assertThat(check("Lease-timed", "MaxHold=4 Faults={\"time\"}")).contains("No error");
     assertThat(check("Lease-timed", "MaxHold=5 Faults={\"time\"}"))

@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -100,9 +101,8 @@ final class RawStream implements AutoCloseable {
   /** Whether the other side has closed, after what it sent before is read. */
   boolean isEnded() throws IOException {
     try {
-      while (in.read() >= 0) {
-        // What was sent before the end does not matter.
-      }
+      // What was sent before the end does not matter.
+      in.transferTo(OutputStream.nullOutputStream());
       return true;
     } catch (IOException reset) {
       if (reset instanceof SocketTimeoutException) {

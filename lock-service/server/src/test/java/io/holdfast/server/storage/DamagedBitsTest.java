@@ -27,6 +27,9 @@ import org.junit.jupiter.api.Test;
 class DamagedBitsTest {
   private static final int FLIPS_PER_FILE = Integer.getInteger("holdfast.storage.flips", 250);
 
+  /** A short sweep tries one in so many of the bits and torn commits that the full one tries. */
+  private static final int ONE_IN = Integer.getInteger("holdfast.storage.oneIn", 1);
+
   private final Map<EntryId, byte[]> snapshotBytes = new HashMap<>();
   private List<State> allowed = List.of();
   private EntryId newestSnapshot = EntryId.NONE;
@@ -73,7 +76,7 @@ class DamagedBitsTest {
   @Test
   void aFlippedBitBeforeATornCommitIsRefusedOrHarmless() throws IOException {
     String segment = FileNames.segment(1);
-    for (int seed = 0; seed < 60; seed++) {
+    for (int seed = 0; seed < 60; seed += ONE_IN) {
       Random random = new Random(seed);
       SimulatedDisk disk = new SimulatedDisk();
       StorageCore core = new StorageCore(disk, Workload.IDENTITY, Workload.LARGE);
@@ -101,8 +104,8 @@ class DamagedBitsTest {
         cut[0].flipBit(segment, bit);
       }
     }
-    assertThat(refused).isGreaterThan(500);
-    assertThat(harmless).isGreaterThan(100);
+    assertThat(refused).isGreaterThan(500 / ONE_IN);
+    assertThat(harmless).isGreaterThan(100 / ONE_IN);
   }
 
   private static Batch entry(long index, int bytes) {
@@ -147,14 +150,16 @@ class DamagedBitsTest {
     Random random = new Random(77);
     for (String name : disk.list()) {
       byte[] bytes = disk.bytes(name);
-      for (long bit : bitsToFlip(bytes, random)) {
+      List<Long> bits = bitsToFlip(bytes, random);
+      for (int i = 0; i < bits.size(); i += ONE_IN) {
+        long bit = bits.get(i);
         disk.flipBit(name, bit);
         check(disk, name + " bit " + bit);
         disk.flipBit(name, bit);
       }
     }
-    assertThat(refused).isGreaterThan(500);
-    assertThat(harmless).isGreaterThan(100);
+    assertThat(refused).isGreaterThan(500 / ONE_IN);
+    assertThat(harmless).isGreaterThan(100 / ONE_IN);
   }
 
   /** Half of them where something is written, half anywhere. */

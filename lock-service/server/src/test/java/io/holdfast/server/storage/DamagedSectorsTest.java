@@ -32,6 +32,9 @@ class DamagedSectorsTest {
   /** Of a full segment of production size, every so many sectors are damaged. */
   private static final int STRIDE = Integer.getInteger("holdfast.storage.sectorStride", 1_999);
 
+  /** A short sweep damages one in so many of the sectors that the full one damages. */
+  private static final int ONE_IN = Integer.getInteger("holdfast.storage.oneIn", 1);
+
   private static final StorageLimits TINY = new StorageLimits(64 << 10, 6, 64 << 10, 1 << 20);
   private static final String FIRST = FileNames.segment(1);
 
@@ -44,6 +47,7 @@ class DamagedSectorsTest {
   /** What a commit in flight would add. */
   private State inFlight = State.EMPTY;
 
+  private int candidates;
   private int refused;
   private int harmless;
   private int stale;
@@ -295,7 +299,7 @@ class DamagedSectorsTest {
               || Arrays.binarySearch(written, sector - 1) >= 0
               || sector % 1024 == 0
               || !image.earlierContents(name, sector).isEmpty();
-      if (matters && chosen.test(sector)) {
+      if (matters && chosen.test(sector) && candidates++ % ONE_IN == 0) {
         damageSector(image, name, sector);
       }
     }
@@ -364,8 +368,8 @@ class DamagedSectorsTest {
   }
 
   private void requireCounts(int refusedMin, int harmlessMin, int staleMin) {
-    assertThat(refused).as("refused").isGreaterThanOrEqualTo(refusedMin);
-    assertThat(harmless).as("harmless").isGreaterThanOrEqualTo(harmlessMin);
-    assertThat(stale).as("stale sectors").isGreaterThanOrEqualTo(staleMin);
+    assertThat(refused).as("refused").isGreaterThanOrEqualTo(refusedMin / ONE_IN);
+    assertThat(harmless).as("harmless").isGreaterThanOrEqualTo(harmlessMin / ONE_IN);
+    assertThat(stale).as("stale sectors").isGreaterThanOrEqualTo(staleMin / ONE_IN);
   }
 }
