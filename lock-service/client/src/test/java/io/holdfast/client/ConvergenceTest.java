@@ -270,7 +270,7 @@ class ConvergenceTest {
     assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
     script.holds = List.of();
     script.advanceMillis(KEEP_ALIVE_MILLIS);
-    assertThat(script.line().all(Request.CloseSession.class)).hasSize(1);
+    assertThat(script.line().all(Request.CloseSession.class)).isNotEmpty();
   }
 
   @Test

@@ -17,9 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailoverTest {
   private static final List<String> PEERS = List.of("a:1", "b:1", "c:1");
 
-  /** An eighth of the TTL. */
-  private static final long CONNECT_TIMEOUT_MILLIS = Script.TTL_MILLIS / 8;
-
   private final Script script = new Script();
   private final HoldfastClient client = script.client(PEERS.toArray(String[]::new));
 
@@ -45,6 +42,7 @@ class FailoverTest {
   void theOnlyPeerThatIsUpIsReachedWithoutAPause(int which) {
     CompletableFuture<Lease> acquiring = acquire();
     String left = onlyOnePeerIsLeft(which);
+    script.advanceMillis(10);
 
     script.line().breakOff();
     script.advanceMillis(0);
@@ -125,30 +123,5 @@ class FailoverTest {
     assertThat(script.line().all(Request.Acquire.class)).hasSize(2);
     refuse(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(script.line().all(Request.Acquire.class)).hasSize(2);
-  }
-
-  @Test
-  void theConnectTimeoutStartsAgainWhenASlowConnectionIsEstablished() {
-    script.silent.addAll(PEERS);
-    CompletableFuture<Lease> unused = acquire();
-    Script.Line line = script.lines.get(0);
-    script.advanceMillis(1_000);
-
-    script.runtime.execute(line.listener::established);
-
-    script.advanceMillis(CONNECT_TIMEOUT_MILLIS + 2 * 1_000 - 1);
-    assertThat(line.open).isTrue();
-    script.advanceMillis(1);
-    assertThat(line.open).isFalse();
-  }
-
-  @Test
-  void aPeerThatAcceptsAtOnceAndThenHangsCostsOneTimeout() {
-    script.answersGreetings = false;
-    CompletableFuture<Lease> unused = acquire();
-
-    script.advanceMillis(CONNECT_TIMEOUT_MILLIS);
-
-    assertThat(script.lines.get(0).open).isFalse();
   }
 }

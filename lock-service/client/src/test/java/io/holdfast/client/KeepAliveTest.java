@@ -103,10 +103,8 @@ class KeepAliveTest {
   void silentPeerIsLeftForAnotherBeforeTheSessionIsAtRisk() {
     Lease lease = held();
     Script.Line first = script.line();
-    script.answersKeepAlives = false;
-    script.advanceMillis(4_900);
-    script.answersKeepAlives = true;
-    script.advanceMillis(1_000);
+    script.failure = peer -> peer.equals(first.peer) ? Script.Failure.HUNG : null;
+    script.advanceMillis(3_700);
     assertThat(first.open).isFalse();
 
     assertThat(script.line().address).isNotEqualTo(first.address);

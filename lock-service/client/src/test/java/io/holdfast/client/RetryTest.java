@@ -114,63 +114,11 @@ class RetryTest {
 
   @Test
   void slowPeerIsKeptAndAskedAgainLessAndLess() {
-    LeaderHint itself = new LeaderHint("p1", "a:1");
-    script.clusterAnswer = new Reply.ClusterState("p1", itself, 1, 1, 1, List.of(), null);
     CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
     script.advanceMillis(60_000);
     assertThat(script.lines).hasSize(1);
     assertThat(script.line().timesOf(Request.Acquire.class))
         .containsExactly(0L, 2_000L, 6_000L, 14_000L, 30_000L);
-  }
-
-  /** As a learner does that was removed without hearing of it. */
-  private void answerOnlyPingsAs(String peer) {
-    LeaderHint leader = new LeaderHint("p1", "z:1");
-    script.clusterAnswer = new Reply.ClusterState(peer, leader, 1, 1, 1, List.of(), null);
-    script.answersSessions = false;
-    script.answersKeepAlives = false;
-  }
-
-  @Test
-  void followerThatAnswersOnlyPingsIsLeft() {
-    answerOnlyPingsAs("p4");
-    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
-    Script.Line first = script.line();
-    script.advanceMillis(2_500);
-    assertThat(first.open).isFalse();
-  }
-
-  @Test
-  void peerWhoseForwardedRequestsAllTimeOutIsLeft() {
-    answerOnlyPingsAs("p4");
-    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
-    Script.Line first = script.line();
-    for (int round = 0; round < 2; round++) {
-      script.advanceMillis(1_500);
-      first.answer(Request.OpenSession.class, Reply.Failed.of(ErrorCode.OUTCOME_UNKNOWN, "late"));
-    }
-    assertThat(first.open).isFalse();
-  }
-
-  @Test
-  void leaderThatAnswersOnlyPingsIsKept() {
-    answerOnlyPingsAs("p1");
-    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
-    script.advanceMillis(7_000);
-    assertThat(script.lines).singleElement().matches(line -> line.open);
-  }
-
-  @Test
-  void pingsDoNotHideAnUnansweredKeepAlive() {
-    Script other = new Script();
-    HoldfastClient patient = other.builder("a:1").requestTimeout(Duration.ofMinutes(1)).build();
-    Lease lease = other.held(patient.lock("x"));
-    Script.Line first = other.line();
-    other.clusterAnswer = new Reply.ClusterState("p4", null, 1, 1, 1, List.of(), null);
-    other.answersKeepAlives = false;
-    CompletableFuture<Void> unused = lease.publishAsync("v");
-    other.advanceMillis(Script.TTL_MILLIS * 2 / 3);
-    assertThat(first.open).isFalse();
   }
 
   @Test
@@ -434,6 +382,7 @@ class RetryTest {
   @Test
   void membersAreLearnedFromTheCluster() {
     Script other = new Script();
+    other.clusterAnswer = null;
     HoldfastClient one = other.client("one-name:7");
     CompletableFuture<Lease> unused = one.lock("x").acquireAsync();
     other
@@ -452,19 +401,6 @@ class RetryTest {
 
   private static PeerRow peer(String name, String address) {
     return new PeerRow(name, address, PeerRole.FOLLOWER, 0, 0, 0);
-  }
-
-  @Test
-  void aPeerThatKnowsNoLeaderIsLeftAlsoIfThereIsOneNameOnly() {
-    Script other = new Script();
-    CompletableFuture<Lease> unused = other.client("one-name:7").lock("x").acquireAsync();
-    Script.Line first = other.line();
-    for (int times = 0; times < 30 && first.open; times++) {
-      first.answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.NO_LEADER, "electing"));
-      other.advanceMillis(100);
-    }
-    assertThat(first.open).isFalse();
-    assertThat(other.lines).hasSizeGreaterThan(1);
   }
 
   @Test
@@ -673,32 +609,6 @@ class RetryTest {
     assertThat(first.open).isFalse();
     assertThat(second.all(Request.Attach.class)).hasSize(1);
     assertThat(lease.isValid()).isTrue();
-  }
-
-  @Test
-  void peerThatKnowsNoLeaderForLongIsLeft() {
-    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
-    Script.Line first = script.line();
-    for (int round = 0; round < 30 && first.open; round++) {
-      first.answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.NO_LEADER, "cut off"));
-      script.advanceMillis(500);
-    }
-    assertThat(script.nowMillis()).isLessThan(4_000);
-    assertThat(script.line().address).isNotEqualTo(first.address);
-    script.line().answer(Request.Acquire.class, granted("x", 3));
-    assertThat(acquiring.join().isValid()).isTrue();
-  }
-
-  @Test
-  void peerThatTellsOfTheClusterAndKnowsNoLeaderIsLeftToo() {
-    script.clusterAnswer = new Reply.ClusterState("p1", null, 0, 0, 0, List.of(), null);
-    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
-    Script.Line first = script.line();
-    for (int round = 0; round < 4; round++) {
-      script.advanceMillis(1_700); // long enough to ask whether the peer lives
-      first.answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.NO_LEADER, "cut off"));
-    }
-    assertThat(script.lines).hasSizeGreaterThan(1);
   }
 
   @Test

@@ -2,11 +2,13 @@ package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Grant;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Limits;
 import io.holdfast.api.LostHold;
+import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
@@ -22,6 +24,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,14 +37,32 @@ final class Script implements Connector {
   static final long TTL_MILLIS = 10_000;
   static final long TTL_MILLIS_MIN = 1_000;
 
-  final ManualLoop runtime = new ManualLoop(7);
+  /** The answer to a probe. */
+  static final Reply SERVED = Reply.Failed.of(ErrorCode.SESSION_EXPIRED, "is not open");
+
+  final ManualLoop runtime;
   final List<Line> lines = new ArrayList<>();
   final Set<String> unreachable = new LinkedHashSet<>();
 
   /** Addresses that drop packets. */
   final Set<String> silent = new LinkedHashSet<>();
 
-  Executor callbacks = runtime.callbacks();
+  /** The peer at the end of a new line, which a load balancer chooses. */
+  UnaryOperator<String> peerAt = address -> "peer " + address;
+
+  /** How each peer fails, if it does. */
+  Function<String, @Nullable Failure> failure = peer -> null;
+
+  enum Failure {
+    /** It accepts connections, and sends nothing. */
+    HUNG,
+    /** It answers only what needs no quorum. */
+    CUT_OFF,
+    /** It refuses what needs a quorum. */
+    LEADERLESS
+  }
+
+  Executor callbacks;
   int level = Limits.FEATURE_LEVEL;
   int enabledLevel;
   boolean answersGreetings = true;
@@ -68,7 +90,7 @@ final class Script implements Connector {
   @Nullable Reply attachAnswer;
 
   /** Answers every question for the cluster's state from now on, if set. */
-  @Nullable Reply clusterAnswer;
+  @Nullable Reply clusterAnswer = new Reply.ClusterState("p", null, 1, 1, 1, List.of(), null);
 
   /** Answers every acquire of one lock from now on, if set. */
   @Nullable Reply acquireAnswer;
@@ -77,6 +99,15 @@ final class Script implements Connector {
   @Nullable Reply publishAnswer;
 
   private long sessionsOpened = SESSION - 1;
+
+  Script() {
+    this(7);
+  }
+
+  Script(long seed) {
+    runtime = new ManualLoop(seed);
+    callbacks = runtime.callbacks();
+  }
 
   HoldfastClient client(String... endpoints) {
     return builder(endpoints).build();
@@ -118,7 +149,7 @@ final class Script implements Connector {
     return acquiring.join();
   }
 
-  /** The newest line, apart from one that only asks for the leader beside an open one. */
+  /** The newest line, apart from an attempt beside an open one. */
   Line line() {
     Line newest = lines.get(lines.size() - 1);
     if (!answersGreetings || newest.received.size() > 1) {
@@ -146,21 +177,37 @@ final class Script implements Connector {
   /** One connection as the peer sees it. */
   final class Line implements Connection {
     final String address;
+    final String peer;
+    final long openedMillis = nowMillis();
     final Listener listener;
     final List<RequestMessage> received = new ArrayList<>();
+    final List<RequestMessage> probes = new ArrayList<>();
     final List<Long> receivedAtMillis = new ArrayList<>();
     boolean open = true;
 
     Line(String address, Listener listener) {
       this.address = address;
+      this.peer = peerAt.apply(address);
       this.listener = listener;
     }
 
     @Override
     public void send(RequestMessage message) {
-      received.add(message);
-      receivedAtMillis.add(nowMillis());
-      Reply reply = ownAnswer(message.request());
+      Request request = message.request();
+      if (request.session() == Limits.PROBE_SESSION) {
+        probes.add(message);
+      } else {
+        received.add(message);
+        receivedAtMillis.add(nowMillis());
+      }
+      Failure how = failure.apply(peer);
+      boolean isLocal = request.op().kind() == Op.Kind.HERE || request.stale();
+      Reply reply = null;
+      if (how == null || (how != Failure.HUNG && isLocal)) {
+        reply = ownAnswer(request);
+      } else if (how == Failure.LEADERLESS) {
+        reply = Reply.Failed.of(ErrorCode.NO_LEADER, "no leader is known");
+      }
       if (reply != null) {
         push(new ServerMessage.Answer(message.id(), reply));
       }
@@ -169,7 +216,7 @@ final class Script implements Connector {
     private @Nullable Reply ownAnswer(Request request) {
       if (request instanceof Request.Hello && answersGreetings) {
         return new Reply.Welcome(
-            "peer " + address,
+            peer,
             leader,
             new ServerLimits(TTL_MILLIS_MIN, Limits.TTL_MILLIS_MAX, 1_024, Limits.FRAME_BYTES_MAX),
             level,
@@ -183,10 +230,15 @@ final class Script implements Connector {
         return attachAnswer != null ? attachAnswer : new Reply.Attached(attach.session(), holds);
       }
       if (request instanceof Request.KeepAlive alive && answersKeepAlives) {
-        return new Reply.KeptAlive(alive.session(), TTL_MILLIS, logIndex, lost, lostOmitted);
+        return alive.session() == Limits.PROBE_SESSION
+            ? SERVED
+            : new Reply.KeptAlive(alive.session(), TTL_MILLIS, logIndex, lost, lostOmitted);
       }
       if (request instanceof Request.Check) {
         return checkAnswer;
+      }
+      if (request.stale()) {
+        return new Reply.LockState("x", 0, 0, List.of(), List.of(), 0, null, logIndex);
       }
       if (request instanceof Request.Acquire) {
         return acquireAnswer;

@@ -19,6 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StaleAddressesTest {
   private static final String BALANCER = "service:1";
 
+  /** Between two attempts, with the most jitter. */
+  private static final long PAUSE_MILLIS_MAX = 313;
+
   private final Script script = new Script();
 
   private void membersDropPackets(int size) {
@@ -72,7 +75,7 @@ class StaleAddressesTest {
     CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
     script.advanceMillis(lagMillis);
     script.unreachable.clear();
-    script.advanceMillis(300);
+    script.advanceMillis(PAUSE_MILLIS_MAX);
     assertThat(acquiring).isCompleted();
   }
 
@@ -82,7 +85,7 @@ class StaleAddressesTest {
     script.held(script.client(BALANCER).lock("x"));
     script.silent.add(BALANCER);
     script.line().breakOff();
-    script.advanceMillis(300);
+    script.advanceMillis(PAUSE_MILLIS_MAX + 10);
     List<Script.Line> waiting = script.lines.stream().filter(line -> line.open).toList();
     assertThat(waiting).hasSize(2).last().matches(line -> line.address.equals(BALANCER));
     script.runtime.execute(waiting.get(0).listener::connected);

@@ -196,6 +196,7 @@ class WatchTest {
   void leavesAPeerThatDoesNotAnswer() {
     Script.Line silent = watching();
     silent.tell(changed(5));
+    script.failure = peer -> peer.equals(silent.peer) ? Script.Failure.HUNG : null;
     script.advanceMillis(Script.TTL_MILLIS);
 
     assertThat(silent.open).isFalse();
@@ -237,8 +238,8 @@ class WatchTest {
   @Test
   void leavesAPeerThatIsCutOffFromTheOthers() {
     Script.Line cutOff = watching();
-    passMillis(
-        script, Script.TTL_MILLIS, Reply.Failed.of(ErrorCode.NO_LEADER, "no leader is known"));
+    script.failure = peer -> peer.equals(cutOff.peer) ? Script.Failure.LEADERLESS : null;
+    script.advanceMillis(Script.TTL_MILLIS);
 
     assertThat(cutOff.open).isFalse();
     assertThat(script.lines).anyMatch(line -> !line.address.equals(cutOff.address));
@@ -263,8 +264,8 @@ class WatchTest {
     first.tell(new Event.LeaderChanged(new LeaderHint("hinted", hinted)));
     int tried = three.lines.size();
     three.unreachable.clear();
-    passMillis(
-        three, 2 * Script.TTL_MILLIS, Reply.Failed.of(ErrorCode.NO_LEADER, "no leader is known"));
+    three.failure = peer -> Script.Failure.LEADERLESS;
+    three.advanceMillis(2 * Script.TTL_MILLIS);
 
     assertThat(three.lines.subList(tried, three.lines.size()))
         .anyMatch(line -> line.address.equals(hinted));

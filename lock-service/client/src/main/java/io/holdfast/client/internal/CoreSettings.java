@@ -25,6 +25,8 @@ public record CoreSettings(
 
   private static final int TRIES_PER_TIMEOUT = 3;
   private static final int GRACES_PER_TIMEOUT = 40;
+  private static final long HANDSHAKE_NANOS_MIN = 10_000_000_000L;
+  private static final long HANDSHAKE_NANOS_MAX = 30_000_000_000L;
 
   public CoreSettings {
     endpoints = List.copyOf(endpoints);
@@ -40,6 +42,11 @@ public record CoreSettings(
 
   long attemptTimeoutNanos() {
     return requestTimeoutNanos / ATTEMPTS_PER_TIMEOUT;
+  }
+
+  /** Long, because a handshake that is given up is work that a busy peer has done for nothing. */
+  long handshakeTimeoutNanos() {
+    return Math.min(HANDSHAKE_NANOS_MAX, Math.max(HANDSHAKE_NANOS_MIN, requestTimeoutNanos));
   }
 
   @Override

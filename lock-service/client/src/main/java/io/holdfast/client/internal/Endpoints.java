@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * list. The list begins with the configured addresses, and the cluster's own follow. So a client
  * goes on even after every peer it began with was replaced.
  *
- * <p>A learned address that fails is followed by a configured one. After a rollout, every member's
- * name may be stale and cost a timeout, while a configured load balancer still leads to a peer.
+ * <p>A learned address is followed by a configured one, until a line is in use. After a rollout,
+ * every member's name may be stale, while a configured load balancer still leads to a peer. Only a
+ * configured address gets several lines at once, because it may lead to several peers.
  */
 final class Endpoints {
   /** The bound on addresses that are remembered as unreachable, and on learned ones. */
@@ -34,7 +35,7 @@ final class Endpoints {
   private List<String> all;
   private int next = -1;
   private int nextConfigured;
-  private boolean learnedFailed;
+  private boolean triedLearned;
   private @Nullable LeaderHint leader;
 
   Endpoints(List<String> configured) {
@@ -44,6 +45,10 @@ final class Endpoints {
 
   int size() {
     return all.size();
+  }
+
+  List<String> all() {
+    return all;
   }
 
   /** The current addresses of the members. */
@@ -65,7 +70,7 @@ final class Endpoints {
     all = configured;
     next = configured.indexOf(address);
     leader = null;
-    learnedFailed = false;
+    triedLearned = false;
     avoidedUntil.clear();
     hintAvoidedUntil.clear();
   }
@@ -74,13 +79,15 @@ final class Endpoints {
     leader = hint;
   }
 
-  @Nullable LeaderHint leader() {
-    return leader;
-  }
-
-  /** Avoids an address for a while, unless there is no other. */
-  void avoid(String address, long nowNanos, long nanos) {
-    learnedFailed = !isConfigured(address);
+  /**
+   * Avoids an address for a while, unless there is no other.
+   *
+   * @param peer the peer there, which a hint may name by another address
+   */
+  void avoid(String address, String peer, long nowNanos, long nanos) {
+    if (leader != null && leader.peer().equals(peer)) {
+      leader = null;
+    }
     put(avoidedUntil, address, nowNanos + nanos);
   }
 
@@ -100,6 +107,7 @@ final class Endpoints {
   }
 
   void reached(String address) {
+    triedLearned = false;
     avoidedUntil.remove(address);
     hintAvoidedUntil.remove(address);
   }
@@ -114,46 +122,56 @@ final class Endpoints {
     return until != null && nowNanos - until < 0;
   }
 
-  /** The next address to try; the first one is random, so that clients spread over the peers. */
-  String next(long nowNanos, RandomGenerator random) {
+  /**
+   * The next address to try; the first one is random, so that clients spread over the peers.
+   *
+   * @param busy the addresses that have a line
+   */
+  String next(List<String> busy, long nowNanos, RandomGenerator random) {
     if (next < 0) {
       next = random.nextInt(configured.size());
     }
-    if (leader != null && !isHintAvoided(leader.clientAddress(), nowNanos)) {
-      String address = leader.clientAddress();
-      leader = null;
-      return address;
-    }
-    for (int tried = 0; learnedFailed && tried < configured.size(); tried++) {
-      String address = nextConfigured();
-      if (!isIn(avoidedUntil, address, nowNanos)) {
-        return address;
-      }
-    }
-    for (int tried = 0; tried < all.size(); tried++) {
-      String address = rotate();
-      if (!isIn(avoidedUntil, address, nowNanos)) {
-        return address;
-      }
-    }
-    return rotate();
+    return triedLearned ? nextConfigured(busy, nowNanos) : nextOfAll(busy, nowNanos);
   }
 
-  /** The next configured address in turn, even if it is avoided. */
-  String nextConfigured() {
-    nextConfigured = (nextConfigured + 1) % configured.size();
-    return configured.get(nextConfigured);
+  void tried(String address) {
+    triedLearned = !isConfigured(address);
   }
 
-  /** The next address in turn that is not the given one; null if there is none. */
-  @Nullable String nextExcept(String excluded) {
-    for (int tried = 0; tried < all.size(); tried++) {
+  private String nextOfAll(List<String> busy, long nowNanos) {
+    String hinted = leader == null ? null : leader.clientAddress();
+    leader = null;
+    if (hinted != null && !busy.contains(hinted) && !isHintAvoided(hinted, nowNanos)) {
+      return hinted;
+    }
+    String best = rotate();
+    for (int tried = 1; tried < all.size() && rank(best, busy, nowNanos) > 0; tried++) {
       String address = rotate();
-      if (!address.equals(excluded)) {
-        return address;
+      best = rank(address, busy, nowNanos) < rank(best, busy, nowNanos) ? address : best;
+    }
+    next = all.indexOf(best) + 1;
+    return best;
+  }
+
+  private String nextConfigured(List<String> busy, long nowNanos) {
+    int best = (nextConfigured + 1) % configured.size();
+    for (int tried = 2; tried <= configured.size(); tried++) {
+      int index = (nextConfigured + tried) % configured.size();
+      if (rank(configured.get(index), busy, nowNanos)
+          < rank(configured.get(best), busy, nowNanos)) {
+        best = index;
       }
     }
-    return null;
+    nextConfigured = best;
+    return configured.get(best);
+  }
+
+  /** The lower, the more promising. A learned address that has a line ranks below every other. */
+  private int rank(String address, List<String> busy, long nowNanos) {
+    if (busy.contains(address) && !isConfigured(address)) {
+      return 2;
+    }
+    return busy.contains(address) || isIn(avoidedUntil, address, nowNanos) ? 1 : 0;
   }
 
   private String rotate() {

@@ -21,16 +21,25 @@ import org.jspecify.annotations.Nullable;
  * and then carries messages.
  */
 final class Line implements Connector.Listener {
-  /** The number of the greeting; requests are numbered above it. */
   private static final long HELLO_ID = 1;
+
+  /** The number of every probe; other requests are numbered above it. */
+  static final long PROBE_ID = 2;
+
+  /** Needs a quorum, but no session and no permission, and changes nothing. */
+  private static final Request PROBE = new Request.KeepAlive(Limits.PROBE_SESSION);
 
   /** Receives the events of a line. */
   interface Owner {
     /** The peer accepted the greeting. */
     void ready(Line line);
 
-    /** An answer to a request sent on the line. */
-    void answer(Line line, long id, Reply reply);
+    /**
+     * An answer to a request sent on the line.
+     *
+     * @param served whether it counts as service
+     */
+    void answer(Line line, long id, Reply reply, boolean served);
 
     /** An event came. */
     void event(Line line, Event event);
@@ -44,13 +53,12 @@ final class Line implements Connector.Listener {
   }
 
   final String address;
+  final Dues dues = new Dues();
   private final ClientRuntime runtime;
   private final CoreSettings settings;
   private final Owner owner;
   private @Nullable Connection connection;
-  private @Nullable Cancellable connectTimeout;
-  private long openedNanos;
-  private long timeoutNanos;
+  private @Nullable Cancellable handshakeTimeout;
   private boolean established;
   private boolean dead;
   private boolean ready;
@@ -63,52 +71,51 @@ final class Line implements Connector.Listener {
   private long ttlMillisMin = Limits.TTL_MILLIS_MIN;
   private long ttlMillisMax = Limits.TTL_MILLIS_MAX;
   private boolean greeted;
-  long lastReceivedNanos;
+  private boolean probing;
+  private int refusedProbes;
+  final long openedNanos;
 
-  /** When the last message came that {@link #showsService}. */
-  long lastServedNanos;
+  /** A factor around 1 for the pauses that depend on this line. */
+  final double jitter;
 
-  /** Since when the peer only answers that it cannot serve; 0 if it serves. */
-  long refusingSinceNanos;
+  /** The earliest time for the next probe. */
+  long probeAtNanos;
 
   /** Whether the peer has served a request on this line. */
   boolean hasServed;
 
-  /** How many more addresses to try at once because the peer has sent the client away. */
-  int movesLeft;
+  /** Whether the peer has refused a probe since it last served. */
+  boolean refuses;
+
+  /** Whether the peer has sent the client away. */
+  boolean leaving;
 
   Line(String address, ClientRuntime runtime, CoreSettings settings, Owner owner) {
     this.address = address;
     this.runtime = runtime;
     this.settings = settings;
     this.owner = owner;
+    this.openedNanos = runtime.nanoTime();
+    this.probeAtNanos = openedNanos;
+    this.jitter = 0.75 + runtime.random().nextDouble() / 2;
   }
 
-  void open(Connector connector, long timeoutNanos) {
-    this.timeoutNanos = timeoutNanos;
-    openedNanos = runtime.nanoTime();
-    startTimer(timeoutNanos);
+  void open(Connector connector) {
+    handshakeTimeout =
+        runtime.schedule(settings.handshakeTimeoutNanos(), () -> die(silence(), null));
     connection = connector.connect(address, this);
   }
 
-  /**
-   * The timeout starts again. The handshakes take up to three round trips, so on a slow link they
-   * also get twice the time that the connection took.
-   */
   @Override
   public void established() {
-    if (!dead && !established) {
-      established = true;
-      startTimer(timeoutNanos + 2 * (runtime.nanoTime() - openedNanos));
+    established = true;
+  }
+
+  /** What the user is told if the peer does not answer. */
+  String silence() {
+    if (ready) {
+      return "the peer stopped responding with requests in flight";
     }
-  }
-
-  private void startTimer(long nanos) {
-    stopTimer();
-    connectTimeout = runtime.schedule(nanos, () -> die(silence(), null));
-  }
-
-  private String silence() {
     return greeted
         ? "it did not respond to the handshake"
         : "the connection timed out; check that this is a client port and that the"
@@ -131,8 +138,14 @@ final class Line implements Connector.Listener {
     return peer;
   }
 
+  /** The leader that the peer has named last. */
   @Nullable LeaderHint leader() {
     return leader;
+  }
+
+  /** If the leader is named with this address, it is not followed until it is named again. */
+  void forgetLeader(String unreachable) {
+    leader = leader != null && leader.clientAddress().equals(unreachable) ? null : leader;
   }
 
   long allowedTtl(long millis) {
@@ -147,12 +160,12 @@ final class Line implements Connector.Listener {
     return level;
   }
 
-  /** The identity of the peer's cluster by its welcome, or null. */
+  /** The identity of the peer's cluster, or null. */
   @Nullable String cluster() {
     return cluster;
   }
 
-  /** Whether the peer could name a cluster, but did not know one at its welcome. */
+  /** Whether the peer could name a cluster, but does not know one. */
   boolean isOfNoClusterYet() {
     return cluster == null && Feature.CLUSTER_IDENTITY.isIn(level);
   }
@@ -163,8 +176,19 @@ final class Line implements Connector.Listener {
 
   void send(long id, Request request) {
     if (connection != null && !dead) {
+      dues.asked(id, request, runtime.nanoTime());
       connection.send(new RequestMessage(id, request));
     }
+  }
+
+  boolean isProbing() {
+    return probing;
+  }
+
+  /** Asks the peer for service. Only while it is not {@link #isProbing}. */
+  void probe() {
+    probing = true;
+    send(PROBE_ID, PROBE);
   }
 
   /** Ends the line without calling the owner. */
@@ -186,7 +210,7 @@ final class Line implements Connector.Listener {
 
   @Override
   public void connected() {
-    established();
+    established = true;
     if (!dead) {
       greeted = true;
       send(
@@ -200,35 +224,35 @@ final class Line implements Connector.Listener {
 
   @Override
   public void received(List<ServerMessage> messages) {
-    lastReceivedNanos = runtime.nanoTime();
+    long now = runtime.nanoTime();
+    dues.heard(now);
     for (ServerMessage message : messages) {
       if (dead) {
         return;
       }
-      if (showsService(message)) {
-        lastServedNanos = lastReceivedNanos;
-      }
       if (message instanceof Event event) {
-        owner.event(this, event);
+        received(event);
       } else if (message instanceof ServerMessage.Answer answer) {
-        received(answer);
+        received(answer, now);
       }
     }
   }
 
-  /** A follower answers pings even if it has lost contact with the leader. */
-  private static boolean showsService(ServerMessage message) {
-    if (message instanceof ServerMessage.Answer answer
-        && answer.reply() instanceof Reply.ClusterState state) {
-      LeaderHint named = state.leader();
-      return named != null && named.peer().equals(state.peer());
+  private void received(Event event) {
+    if (event instanceof Event.GoingAway) {
+      leaving = true;
+    } else if (event instanceof Event.LeaderChanged changed) {
+      leader = changed.leader();
+      cluster = cluster == null ? changed.cluster() : cluster;
+      probeAtNanos = runtime.nanoTime();
     }
-    return true;
+    owner.event(this, event);
   }
 
-  private void received(ServerMessage.Answer answer) {
+  private void received(ServerMessage.Answer answer, long nowNanos) {
+    boolean served = dues.answered(answer.id(), answer.reply(), nowNanos);
     if (ready && answer.id() != 0) {
-      owner.answer(this, answer.id(), answer.reply());
+      answered(answer, served, nowNanos);
     } else if (answer.reply() instanceof Reply.Welcome welcome && answer.id() == HELLO_ID) {
       welcomed(welcome);
     } else if (answer.reply() instanceof Reply.Failed failed) {
@@ -238,6 +262,23 @@ final class Line implements Connector.Listener {
     } else {
       die("the peer sent an unexpected handshake response", null);
     }
+  }
+
+  private void answered(ServerMessage.Answer answer, boolean served, long nowNanos) {
+    boolean wasProbe = answer.id() == PROBE_ID;
+    probing &= !wasProbe;
+    if (served) {
+      hasServed = true;
+      refuses = false;
+      refusedProbes = 0;
+    } else if (wasProbe) {
+      refuses = true;
+      probeAtNanos = nowNanos + Backoff.retryNanos(++refusedProbes, runtime.random());
+    }
+    if (answer.reply() instanceof Reply.Failed failed && failed.leader() != null) {
+      leader = failed.leader();
+    }
+    owner.answer(this, answer.id(), answer.reply(), served);
   }
 
   private void welcomed(Reply.Welcome welcome) {
@@ -260,9 +301,9 @@ final class Line implements Connector.Listener {
   }
 
   private void stopTimer() {
-    if (connectTimeout != null) {
-      connectTimeout.cancel();
-      connectTimeout = null;
+    if (handshakeTimeout != null) {
+      handshakeTimeout.cancel();
+      handshakeTimeout = null;
     }
   }
 }

@@ -36,11 +36,8 @@ final class OpenCalls {
     /** The line in use if it is ready, or null. */
     @Nullable Line readyLine();
 
-    /** A call was sent on the line in use. */
+    /** A request was sent on the line in use. */
     void sent();
-
-    /** Gives the line in use up. */
-    void drop(String reason);
 
     /** Why no peer serves, in brackets after a space; empty if one does. */
     String trouble();
@@ -56,8 +53,7 @@ final class OpenCalls {
 
   private final Map<Long, Call> underWay = new HashMap<>();
   private final Map<Long, Consumer<Reply>> oneShots = new HashMap<>();
-  private long lastId = 1;
-  private long owedSinceNanos;
+  private long lastId = Line.PROBE_ID;
   private @Nullable Cancellable sweep;
   private boolean stopped;
 
@@ -132,6 +128,7 @@ final class OpenCalls {
     long id = ++lastId;
     oneShots.put(id, answer);
     line.send(id, request);
+    carrier.sent();
     return true;
   }
 
@@ -141,6 +138,17 @@ final class OpenCalls {
     for (Call call : open) {
       call.cancelRetry();
       unsent.add(call);
+    }
+    pump();
+  }
+
+  /** The peer has a leader again, so the calls that it has refused need not wait any longer. */
+  void retryNow() {
+    for (Call call : open) {
+      if (call.retry != null) {
+        call.cancelRetry();
+        unsent.add(call);
+      }
     }
     pump();
   }
@@ -277,22 +285,9 @@ final class OpenCalls {
     if (call.attempts++ == 0) {
       call.firstSentNanos = now;
     }
-    if (underWay.isEmpty()) {
-      owedSinceNanos = now;
-    }
     underWay.put(call.wireId, call);
     line.send(call.wireId, call.request());
     carrier.sent();
-  }
-
-  /** How long the peer has sent nothing while it owes a response; negative if it owes none. */
-  long silentNanos() {
-    Line line = carrier.readyLine();
-    if (line == null || underWay.isEmpty()) {
-      return -1;
-    }
-    long now = runtime.nanoTime();
-    return Math.min(now - owedSinceNanos, now - line.lastReceivedNanos);
   }
 
   private void sweepIfNeeded() {
@@ -310,8 +305,7 @@ final class OpenCalls {
     for (Call call : open) {
       if (call.overdue(now)) {
         overdue.add(call);
-      } else if (call.wireId != 0
-          && now - call.attemptSentNanos >= settings.attemptTimeoutNanos() / 2) {
+      } else if (call.wireId != 0 && now - call.attemptSentNanos >= patienceNanos(call)) {
         unanswered.add(call);
       }
     }
@@ -324,35 +318,15 @@ final class OpenCalls {
       }
       call.timeOut(carrier.trouble());
     }
-    Line line = carrier.readyLine();
-    if (!unanswered.isEmpty() && line != null) {
-      doubt(line, unanswered, now);
-    }
-    sweepIfNeeded();
-  }
-
-  /**
-   * If answers are missing, the peer is either silent or cut off, and the client leaves it, or
-   * slow.
-   */
-  private void doubt(Line line, List<Call> unanswered, long now) {
-    if (now - line.lastReceivedNanos >= settings.attemptTimeoutNanos()) {
-      carrier.drop("the peer stopped responding with requests in flight");
-      return;
-    }
-    if (Math.min(now - owedSinceNanos, now - line.lastServedNanos)
-        >= settings.attemptTimeoutNanos()) {
-      carrier.drop("the peer gets no responses from the leader");
-      return;
-    }
     for (Call call : unanswered) {
-      if (now - call.attemptSentNanos >= patienceNanos(call)) {
+      if (call.wireId != 0) {
         call.wireId = 0;
         call.maybeEffective = true;
         unsent.add(call);
       }
     }
     pump();
+    sweepIfNeeded();
   }
 
   /**

@@ -292,19 +292,8 @@ public final class SessionCore {
     cancel(keepAliveTimer);
     keepAliveTimer =
         sent
-            ? runtime.schedule(
-                ttlNanos / ANSWER_PARTS_PER_TTL, () -> keepAliveUnanswered(sentNanos))
+            ? runtime.schedule(ttlNanos / ANSWER_PARTS_PER_TTL, this::keepAlive)
             : null; // A new line begins with a keep-alive.
-  }
-
-  private void keepAliveUnanswered(long sentNanos) {
-    if (state != State.OPEN) {
-      return;
-    }
-    if (link.isReady() && link.lastServedNanos() - sentNanos < 0) {
-      link.drop("a keep-alive was not acknowledged");
-    }
-    keepAlive();
   }
 
   private void keepAliveAnswered(Reply reply, long sentNanos, long wallAhead) {

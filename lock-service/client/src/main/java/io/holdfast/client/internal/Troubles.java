@@ -1,5 +1,7 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -25,6 +27,28 @@ final class Troubles {
     this.listener = listener;
   }
 
+  /** Notes an answer that says why a peer cannot serve, or that it can. */
+  void answered(String address, Reply reply, boolean served, boolean inUse, long nowNanos) {
+    if (served
+        || (inUse && !(reply instanceof Reply.Failed || reply instanceof Reply.ClusterState))) {
+      end();
+    } else if (reply instanceof Reply.Failed failed
+        && failed.error().retryable()
+        && failed.error() != ErrorCode.OVERLOADED) {
+      note(address, failed.message(), nowNanos);
+    }
+  }
+
+  /** Notes a state, which counts once however often it is seen. */
+  void noteLasting(String address, String reason, long nowNanos) {
+    Trouble known = byAddress.get(address);
+    if (known != null && known.reason().equals(reason)) {
+      tellIfDue(nowNanos);
+    } else {
+      note(address, reason, nowNanos);
+    }
+  }
+
   void note(String address, String reason, long nowNanos) {
     if (byAddress.isEmpty()) {
       tellAtNanos = nowNanos + FIRST_WORD_NANOS;
@@ -33,14 +57,17 @@ final class Troubles {
     if (byAddress.size() < ADDRESSES_MAX) {
       byAddress.put(address, new Trouble(reason, known == null ? 1 : known.times() + 1));
     }
+    tellIfDue(nowNanos);
+  }
+
+  private void tellIfDue(long nowNanos) {
     if (nowNanos - tellAtNanos >= 0) {
       tellAtNanos = nowNanos + NEXT_WORD_NANOS;
       listener.unavailable(describe());
     }
   }
 
-  /** A peer serves. */
-  void end() {
+  private void end() {
     if (!byAddress.isEmpty()) {
       byAddress.clear();
     }

@@ -14,6 +14,12 @@ public interface Connector {
    */
   Connection connect(String address, Listener listener);
 
+  /**
+   * The client may later connect to these addresses in a hurry, so their names can be looked up
+   * now. Never blocks.
+   */
+  default void expect(List<String> addresses) {}
+
   /** A connection, or the attempt at one. Used inside tasks of the client's runtime only. */
   interface Connection {
     /**

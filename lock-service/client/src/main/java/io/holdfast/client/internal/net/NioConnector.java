@@ -5,8 +5,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ public final class NioConnector implements Connector {
   private final NioRuntime runtime;
   private final Runnable refreshCredentials;
   private final @Nullable Supplier<SSLContext> tls;
+  private final Names names = new Names(InetAddress::getAllByName);
 
   /** By endpoint, so that each address of each name gets its turn. */
   private final Map<String, Integer> attempts = new HashMap<>();
@@ -36,15 +39,20 @@ public final class NioConnector implements Connector {
 
   @Override
   public Connection connect(String address, Listener listener) {
-    int colon = address.lastIndexOf(':');
-    String host = address.substring(0, colon);
-    if (host.startsWith("[")) {
-      host = host.substring(1, host.length() - 1);
-    }
-    int port = Integer.parseInt(address.substring(colon + 1));
+    int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     NioConnection connection = new NioConnection(runtime, address, listener);
-    resolve(connection, host, port, nextAttempt(address));
+    resolve(connection, host(address), port, nextAttempt(address));
     return connection;
+  }
+
+  @Override
+  public void expect(List<String> addresses) {
+    names.expect(addresses.stream().map(NioConnector::host).collect(Collectors.toSet()));
+  }
+
+  private static String host(String address) {
+    String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
   }
 
   /** Counts the attempts at one endpoint, from 0. */
@@ -61,8 +69,8 @@ public final class NioConnector implements Connector {
         new Thread(
             () -> {
               try {
-                InetAddress[] found = InetAddress.getAllByName(host);
-                InetAddress chosen = found[Math.floorMod(attempt, found.length)];
+                List<InetAddress> found = names.addressesOf(host);
+                InetAddress chosen = found.get(Math.floorMod(attempt, found.size()));
                 InetSocketAddress target = new InetSocketAddress(chosen, port);
                 refreshCredentials.run();
                 TlsSession session = tls == null ? null : new TlsSession(tls.get(), host, port);

@@ -1,0 +1,246 @@
+package io.holdfast.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Event;
+import io.holdfast.api.LeaderHint;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.client.Script.Failure;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A client leaves a peer because another one has served it. */
+class ChoiceOfPeerTest {
+  private static final String[] PEERS = {"a:1", "b:1", "c:1"};
+
+  private final Script script = new Script();
+
+  private static void fail(Script script, String peer, Failure how) {
+    script.failure = it -> it.equals(peer) ? how : null;
+  }
+
+  private static List<Script.Line> open(Script script) {
+    return script.lines.stream().filter(it -> it.open).toList();
+  }
+
+  /** Lets time pass in steps of 50 ms, with a stale read in each if asked for. */
+  private static void pass(Script script, HoldfastClient client, long millis, boolean reads) {
+    for (long passed = 0; passed < millis; passed += 50) {
+      if (reads) {
+        CompletableFuture<?> unused = client.reads().stale().lockAsync("x");
+      }
+      script.advanceMillis(50);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Failure.class)
+  void oneFailedPeerCostsNoLeaseAndNoTry(Failure how) {
+    for (int seed = 0; seed < 100; seed++) {
+      Random random = new Random(seed * 7_919L);
+      Script world = new Script(seed);
+      boolean balanced = random.nextBoolean();
+      boolean reads = random.nextBoolean();
+      int peers = random.nextBoolean() ? 3 : 5;
+      if (balanced) {
+        // Chooses the failed peer up to three times in a row.
+        int stride = 1 + random.nextInt(4);
+        world.peerAt = address -> "peer " + (world.lines.size() / stride % peers);
+      }
+      HoldfastClient client = balanced ? world.client("balancer:1") : world.client(PEERS);
+      Lease lease = world.held(client.lock("x"));
+      world.acquireAnswer = Script.granted("y", 5);
+      pass(world, client, 1_500 + random.nextInt(4_000), reads);
+      Script.Line first = world.line();
+
+      fail(world, first.peer, how);
+      pass(world, client, random.nextInt(5_000), reads);
+      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      pass(world, client, 2_500, reads);
+
+      assertThat(acquiring).as("seed %d", seed).isCompleted();
+      pass(world, client, 2 * Script.TTL_MILLIS, reads);
+      assertThat(lease.isValid()).as("seed %d", seed).isTrue();
+      assertThat(open(world)).as("seed %d", seed).hasSize(1).doesNotContain(first);
+      assertThat(world.lines).as("seed %d", seed).hasSizeLessThanOrEqualTo(balanced ? 5 : 2);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CUT_OFF", "LEADERLESS"})
+  void withoutAMajorityTheClientStaysAndAsksLittle(Failure how) {
+    HoldfastClient client = script.client(PEERS);
+    script.held(client.lock("x"));
+    Script.Line first = script.line();
+    script.failure = peer -> how;
+    Watch unused = client.watch("x", change -> {});
+    first.answer(Request.Watch.class, new Reply.Watching(1, 0, false));
+    for (int second = 0; second < 60; second++) {
+      open(script).forEach(line -> line.tell(new Event.GoingAway()));
+      pass(script, client, 1_000, true);
+      assertThat(open(script)).contains(first).hasSizeLessThanOrEqualTo(1 + PEERS.length);
+    }
+
+    assertThat(script.lines).hasSizeLessThan(50);
+    assertThat(script.lines.subList(1, script.lines.size()))
+        .flatExtracting(line -> line.received)
+        .allMatch(sent -> sent.request() instanceof Request.Hello);
+
+    script.failure = peer -> null;
+    script.acquireAnswer = Script.granted("y", 5);
+    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    script.advanceMillis(5_000);
+    assertThat(acquiring).isCompleted();
+    assertThat(open(script)).hasSize(1);
+  }
+
+  @Test
+  void aClientMovesAsSoonAsTheElectionEnds() {
+    HoldfastClient client = script.client(PEERS);
+    script.held(client.lock("x"));
+    Script.Line first = script.line();
+    script.failure = peer -> peer.equals(first.peer) ? Failure.HUNG : Failure.CUT_OFF;
+    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    script.advanceMillis(300);
+    assertThat(script.lines).hasSize(2).allMatch(line -> line.open);
+    Script.Line second = script.lines.get(1);
+    assertThat(second.received).hasSize(1);
+
+    fail(script, first.peer, Failure.HUNG);
+    second.answer(second.probes.get(0), Script.SERVED);
+
+    assertThat(first.open).isFalse();
+    assertThat(Script.idOf(second.last(Request.Acquire.class)))
+        .isEqualTo(Script.idOf(first.last(Request.Acquire.class)));
+    second.answer(Request.Acquire.class, Script.granted("y", 5));
+    assertThat(acquiring).isCompleted();
+  }
+
+  @Test
+  void aFalseAlarmRepeatsNothingAndClosesItsConnection() {
+    HoldfastClient client = script.client(PEERS);
+    script.held(client.lock("x"));
+    Script.Line first = script.line();
+    script.failure = peer -> Failure.CUT_OFF;
+    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    script.advanceMillis(900);
+    assertThat(open(script)).hasSize(2);
+
+    first.answer(Request.Acquire.class, Script.granted("y", 5));
+
+    assertThat(acquiring).isCompleted();
+    assertThat(first.all(Request.Acquire.class)).hasSize(2);
+    assertThat(open(script)).containsExactly(first);
+  }
+
+  @Test
+  void aSlowCallAtAPeerThatServesOpensNoConnection() {
+    HoldfastClient client = script.client(PEERS);
+    CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
+    script.advanceMillis(10_000);
+
+    assertThat(script.lines).hasSize(1);
+    assertThat(script.line().probes).hasSizeBetween(10, 30);
+  }
+
+  @Test
+  void aHandshakeIsNotAbandonedForAnother() {
+    script.answersGreetings = false;
+    CompletableFuture<Lease> unused = script.client(PEERS).lock("x").acquireAsync();
+    script.advanceMillis(7_500);
+    assertThat(script.lines).hasSizeBetween(3, 6).allMatch(line -> line.open);
+    assertThat(script.lines.get(1).openedMillis).isGreaterThan(700);
+
+    script.answersGreetings = true;
+    Script.Line first = script.lines.get(0);
+    first.send(first.last(Request.Hello.class));
+
+    assertThat(first.all(Request.Acquire.class)).hasSize(1);
+    assertThat(open(script)).containsExactly(first);
+  }
+
+  @Test
+  void aHintedLeaderMustServeBeforeTheClientMoves() {
+    Lease lease = script.held(script.client("a:1").lock("x"));
+    Script.Line first = script.line();
+    fail(script, "peer b:1", Failure.CUT_OFF);
+
+    first.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1")));
+    script.advanceMillis(2 * Script.TTL_MILLIS);
+
+    assertThat(script.lines).hasSize(2);
+    assertThat(first.open).isTrue();
+    assertThat(lease.isValid()).isTrue();
+  }
+
+  @Test
+  void aStaleReadLeavesAHungPeerAlsoWithoutAMajority() {
+    HoldfastClient client = script.client(PEERS);
+    pass(script, client, 50, true);
+    String hung = script.line().peer;
+    script.failure = peer -> peer.equals(hung) ? Failure.HUNG : Failure.LEADERLESS;
+
+    CompletableFuture<?> reading = client.reads().stale().lockAsync("x");
+    script.advanceMillis(3_000);
+
+    assertThat(reading).isCompleted();
+  }
+
+  @Test
+  void aRefusedCallIsSentAgainAsSoonAsThePeerHasALeader() {
+    HoldfastClient client = script.client("a:1");
+    script.held(client.lock("x"));
+    Script.Line first = script.line();
+    script.failure = peer -> Failure.LEADERLESS;
+    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    script.advanceMillis(3_000);
+
+    script.failure = peer -> null;
+    script.acquireAnswer = Script.granted("y", 5);
+    first.tell(new Event.LeaderChanged(new LeaderHint(first.peer, "a:1")));
+
+    assertThat(acquiring).isCompleted();
+  }
+
+  @Test
+  void anotherClusterIsNotUsedDuringAnElection() {
+    script.cluster = "blue";
+    HoldfastClient client = script.client(PEERS);
+    Lease lease = script.held(client.lock("x"));
+    Script.Line first = script.line();
+    script.cluster = "green";
+    fail(script, first.peer, Failure.LEADERLESS);
+    CompletableFuture<Lease> unused = client.lock("y").acquireAsync();
+
+    script.advanceMillis(1_500);
+    assertThat(script.lines)
+        .hasSizeGreaterThan(1)
+        .allMatch(it -> it == first || it.probes.isEmpty());
+    assertThat(lease.isValid()).isTrue();
+
+    script.advanceMillis(3_000);
+    assertThat(lease.isValid()).isFalse();
+  }
+
+  @Test
+  void closingTheClientClosesItsAttempts() {
+    HoldfastClient client = script.client(PEERS);
+    script.held(client.lock("x"));
+    script.failure = peer -> Failure.CUT_OFF;
+    CompletableFuture<Void> closing = client.closeAsync();
+    script.advanceMillis(300);
+    assertThat(open(script)).hasSize(2);
+
+    Reply gone = Reply.Failed.of(ErrorCode.SESSION_EXPIRED, "gone");
+    script.lines.get(0).answer(Request.CloseSession.class, gone);
+
+    assertThat(closing).isCompleted();
+    assertThat(open(script)).isEmpty();
+  }
+}
