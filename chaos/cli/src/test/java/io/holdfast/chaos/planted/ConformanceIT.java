@@ -99,6 +99,20 @@ class ConformanceIT {
     assertThat(current.lacksFeature()).isTrue();
   }
 
+  @Test
+  void failoverScenariosDoNotCountAgainstDriverOfVersionTwo()
+      throws IOException, InterruptedException {
+    Report report =
+        suite.check(
+            greeting(",\"protocol\":2"),
+            List.of("cut-off-silent", "cut-off-refusing", "slow-handshake"));
+
+    assertThat(report.with(Verdict.SKIPPED))
+        .hasSize(3)
+        .allMatch(result -> result.detail().contains("needs version 3"));
+    assertThat(report.lacksFeature()).isFalse();
+  }
+
   /** A driver that answers only {@code hello}. */
   private static List<String> greeting(String fields) {
     String hello = "{\"id\":1,\"ok\":true,\"features\":[\"token\"]" + fields + "}";

@@ -96,6 +96,11 @@ public final class Relay implements AutoCloseable {
     addresses.keySet().forEach(peer -> redirects.put(peer, address));
   }
 
+  /** Sends further connections to one peer to another server. */
+  public void redirect(String peer, String address) {
+    redirects.put(peer, address);
+  }
+
   /** Breaks all connections. The client may open new ones. */
   public void disconnect() {
     sockets.forEach(this::discard);

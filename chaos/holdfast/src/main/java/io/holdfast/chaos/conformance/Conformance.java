@@ -28,7 +28,12 @@ public final class Conformance implements AutoCloseable {
   private static final int AT_ONCE_MAX = 8;
 
   private static final List<Scenario> CONCURRENT =
-      Stream.of(LockScenarios.ALL, LeaseScenarios.ALL, RetryScenarios.ALL, OwnershipScenarios.ALL)
+      Stream.of(
+              LockScenarios.ALL,
+              LeaseScenarios.ALL,
+              RetryScenarios.ALL,
+              FailoverScenarios.ALL,
+              OwnershipScenarios.ALL)
           .flatMap(List::stream)
           .toList();
 

@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.api.Limits;
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.clients.Gate;
 import io.holdfast.chaos.clients.Relay.Direction;
@@ -16,7 +17,7 @@ import io.holdfast.client.Lease;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** For how long a client believes in a lease, and how it learns of a loss. */
 final class LeaseScenarios {
@@ -81,8 +82,11 @@ final class LeaseScenarios {
         "the scenario did not end");
   }
 
-  /** Delays the answers that open or renew a session. */
+  /** Delays the answers that open or renew a session, and those to probes, which renew none. */
   private static final class SlowRenewals implements Wire.Rule {
+    private static final Pattern KEEP_ALIVE = Pattern.compile("(?i)keepalive");
+    private static final Pattern PROBE = Pattern.compile(Long.toString(Limits.PROBE_SESSION));
+
     private final long delayMillis;
     private volatile long requestedNanos = System.nanoTime();
 
@@ -97,17 +101,23 @@ final class LeaseScenarios {
     public boolean passes(String peer, Direction direction, String text)
         throws InterruptedException {
       if (direction == Direction.TO_PEER) {
-        if (text.contains("ttlMillis") || text.toLowerCase(Locale.ROOT).contains("keepalive")) {
+        if (text.contains("ttlMillis") || count(KEEP_ALIVE, text) > count(PROBE, text)) {
           requestedNanos = System.nanoTime();
         }
       } else if (text.contains("\"sessionOpened\"") || text.contains("\"keptAlive\"")) {
         long requested = requestedNanos;
         Thread.sleep(delayMillis);
         answer(requested);
+      } else if (text.contains("\"session-expired\"")) {
+        Thread.sleep(delayMillis);
       } else if (text.contains("\"granted\"") && text.contains("renewedMillis")) {
         answer(System.nanoTime());
       }
       return true;
+    }
+
+    private static long count(Pattern pattern, String text) {
+      return pattern.matcher(text).results().count();
     }
 
     private synchronized void answer(long requested) {

@@ -26,6 +26,10 @@ record Scenario(String name, int protocol, Set<String> needs, Set<String> uses, 
     return new Scenario(name, 2, Set.of(needs), Set.of(), script);
   }
 
+  static Scenario ofVersion3(String name, Script script) {
+    return new Scenario(name, 3, Set.of(), Set.of(), script);
+  }
+
   Scenario using(Set<String> features) {
     return new Scenario(name, protocol, needs, features, script);
   }

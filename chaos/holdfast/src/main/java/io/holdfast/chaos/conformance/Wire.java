@@ -7,7 +7,9 @@ import io.holdfast.chaos.clients.Relay;
 import io.holdfast.chaos.clients.Relay.Direction;
 import io.holdfast.chaos.holdfast.StreamDialect;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
@@ -21,6 +23,7 @@ final class Wire implements AutoCloseable {
   private static final Rule PASS = (peer, direction, text) -> true;
 
   private final Relay relay;
+  private final List<ServerSocket> proxies = new CopyOnWriteArrayList<>();
   private volatile Rule rule = PASS;
 
   /** As {@link Relay.Filter}, with the data as text. */
@@ -82,6 +85,12 @@ final class Wire implements AutoCloseable {
   void redirect(String address) {
     relay.redirect(address);
     relay.disconnect();
+  }
+
+  /** Further connections to this peer lead through a proxy, which is closed with the wire. */
+  void via(String peer, ServerSocket proxy) {
+    proxies.add(proxy);
+    relay.redirect(peer, proxy.getInetAddress().getHostAddress() + ":" + proxy.getLocalPort());
   }
 
   /** Holds traffic in these directions back until the gate is opened. */
@@ -146,5 +155,12 @@ final class Wire implements AutoCloseable {
   @Override
   public void close() {
     relay.close();
+    for (ServerSocket proxy : proxies) {
+      try {
+        proxy.close();
+      } catch (IOException ignored) {
+        // Nothing connects to it any more.
+      }
+    }
   }
 }

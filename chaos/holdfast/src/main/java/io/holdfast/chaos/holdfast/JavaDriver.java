@@ -70,7 +70,7 @@ public final class JavaDriver implements DriverServer.Library {
 
   @Override
   public int protocol() {
-    return 2;
+    return 3;
   }
 
   @Override

@@ -153,7 +153,7 @@ final class Cell {
             .handle(
                 (answer, failure) -> {
                   slowestTryNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
-                  return failure == null && answer.path("result").asText().equals("granted")
+                  return (failure == null && answer.path("result").asText().equals("granted"))
                       ? leases.add(new Held(lock, call.id()))
                       : failedTries.add(lock + ": " + (failure == null ? answer : failure));
                 }));
