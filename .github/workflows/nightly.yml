@@ -114,6 +114,7 @@ jobs:
           - nightly-seeds
           - nightly-full-sweeps
           - nightly-lint
+          - nightly-one-peer
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -141,7 +142,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        attack: [simulation, applications]
+        attack: [simulation, applications, failover]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0

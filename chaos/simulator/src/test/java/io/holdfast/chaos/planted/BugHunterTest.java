@@ -55,6 +55,13 @@ class BugHunterTest {
 
   @Test
   @Tag("nightly")
+  void aStaleReadThatCountsAsServiceIsFoundByTheFailureOfOnePeer() {
+    Hunt hunt = HUNTER.hunt(CATALOGUE.named("C15"), ATTACKS, List.of(1L), 200);
+    assertThat(hunt.checks()).containsExactly("failover");
+  }
+
+  @Test
+  @Tag("nightly")
   void aBugThatItsOwnAttackMissesMeetsTheOthers() {
     // Only applications release a group of leases as a whole.
     PlantedBug real = CATALOGUE.named("C07");
