@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.ErrorCode;
@@ -8,9 +9,11 @@ import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.Script.Failure;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -162,6 +165,8 @@ class ChoiceOfPeerTest {
     first.send(first.last(Request.Hello.class));
 
     assertThat(first.all(Request.Acquire.class)).hasSize(1);
+    assertThat(open(script)).allMatch(line -> line.address.equals(first.address));
+    script.advanceMillis(10_000);
     assertThat(open(script)).containsExactly(first);
   }
 
@@ -242,5 +247,84 @@ class ChoiceOfPeerTest {
 
     assertThat(closing).isCompleted();
     assertThat(open(script)).isEmpty();
+  }
+
+  /** Closing a connection to the hung peer makes such a balancer prefer it. */
+  @Test
+  void allClientsPassABalancerThatPicksThePeerWithTheFewestConnections() {
+    for (int seed = 0; seed < 10; seed++) {
+      Script world = new Script(seed);
+      world.peerAt =
+          address ->
+              Stream.of("a", "b", "c")
+                  .min(comparing(it -> open(world).stream().filter(l -> l.peer.equals(it)).count()))
+                  .orElseThrow();
+      world.acquireAnswer = Script.granted("x", 4);
+      List<Lease> leases = new ArrayList<>();
+      for (int client = 0; client < 64; client++) {
+        leases.add(world.client("balancer:1").lock("x").acquireAsync().getNow(null));
+        world.advanceMillis(5L * seed);
+      }
+
+      fail(world, "a", Failure.HUNG);
+      world.advanceMillis(2 * Script.TTL_MILLIS);
+
+      assertThat(leases).as("seed %d", seed).allMatch(Lease::isValid);
+      assertThat(open(world)).as("seed %d", seed).hasSize(64);
+    }
+  }
+
+  @Test
+  void aWelcomeAloneDoesNotEndTheOtherHandshakes() {
+    script.answersGreetings = false;
+    CompletableFuture<Lease> unused = script.client(PEERS).lock("x").acquireAsync();
+    script.advanceMillis(2_000);
+    Script.Line first = script.lines.get(0);
+    Script.Line second = script.lines.get(1);
+    fail(script, first.peer, Failure.CUT_OFF);
+
+    script.answersGreetings = true;
+    first.send(first.last(Request.Hello.class));
+    second.send(second.last(Request.Hello.class));
+
+    assertThat(second.all(Request.Acquire.class)).hasSize(1);
+  }
+
+  @Test
+  void anOutageDoesNotDelayTheNextFailover() {
+    for (int seed = 0; seed < 20; seed++) {
+      Script world = new Script(seed);
+      HoldfastClient client = world.client(PEERS);
+      world.held(client.lock("x"));
+      Watch unused = client.watch("x", change -> {});
+      world.line().answer(Request.Watch.class, new Reply.Watching(1, 0, false));
+      world.failure = peer -> Failure.LEADERLESS;
+      world.advanceMillis(40_000);
+      world.failure = peer -> null;
+      world.acquireAnswer = Script.granted("y", 5);
+      open(world).forEach(line -> line.tell(new Event.LeaderChanged(null)));
+      assertThat(open(world)).as("seed %d", seed).hasSize(1);
+
+      open(world).get(0).breakOff();
+      world.advanceMillis(20);
+
+      assertThat(open(world)).as("seed %d", seed).hasSize(1);
+    }
+  }
+
+  @Test
+  void anAddressThatANameOnceHadDoesNotLeadToAnotherCluster() {
+    script.cluster = "blue";
+    Lease lease = script.held(script.client("a:1").lock("x"));
+    script.cluster = "green";
+    script.resolves = false;
+
+    script.reconnect();
+    assertThat(script.lines).hasSizeGreaterThan(1);
+    assertThat(lease.isValid()).isTrue();
+
+    script.resolves = true;
+    script.advanceMillis(2_000);
+    assertThat(lease.isValid()).isFalse();
   }
 }

@@ -65,6 +65,7 @@ final class Script implements Connector {
   Executor callbacks;
   int level = Limits.FEATURE_LEVEL;
   int enabledLevel;
+  boolean resolves = true;
   boolean answersGreetings = true;
   boolean answersSessions = true;
   boolean answersKeepAlives = true;
@@ -164,6 +165,9 @@ final class Script implements Connector {
     lines.add(line);
     runtime.execute(
         () -> {
+          if (!resolves) {
+            listener.usesFormerAddress();
+          }
           if (unreachable.contains(address)) {
             line.open = false;
             listener.closed("refused");

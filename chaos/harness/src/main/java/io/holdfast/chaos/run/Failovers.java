@@ -211,7 +211,7 @@ final class Failovers {
     } else if (run.faults().stream()
         .anyMatch(other -> !other.equals(fault) && activeTime(other).overlaps(unrenewed))) {
       return Optional.of("another fault was active within its TTL");
-    } else if (failedPeers(single, unrenewed) > 1) {
+    } else if (single.peer() != OnePeer.EACH_IN_TURN && failedPeers(single, unrenewed) > 1) {
       return Optional.of("a second peer did not respond within its TTL");
     } else if (log.stalls().stream().mapToLong(it -> it.millisWithin(unrenewed)).sum()
         >= STALLED_MILLIS_MAX) {
@@ -222,9 +222,7 @@ final class Failovers {
 
   private int failedPeers(PeerFault single, Span time) {
     Set<Integer> failed = new HashSet<>();
-    if (single.peer() != OnePeer.EACH_IN_TURN) {
-      failed.add(single.peer());
-    }
+    failed.add(single.peer());
     samples.stream()
         .filter(it -> !it.responds() && time.overlaps(new Span(it.atMillis(), it.atMillis())))
         .forEach(it -> failed.add(it.peer()));

@@ -90,6 +90,9 @@ final class Line implements Connector.Listener {
   /** Whether the peer has sent the client away. */
   boolean leaving;
 
+  /** Whether it goes to an address that the host's name once had, and may have lost. */
+  boolean atFormerAddress;
+
   Line(String address, ClientRuntime runtime, CoreSettings settings, Owner owner) {
     this.address = address;
     this.runtime = runtime;
@@ -104,6 +107,11 @@ final class Line implements Connector.Listener {
     handshakeTimeout =
         runtime.schedule(settings.handshakeTimeoutNanos(), () -> die(silence(), null));
     connection = connector.connect(address, this);
+  }
+
+  @Override
+  public void usesFormerAddress() {
+    atFormerAddress = true;
   }
 
   @Override

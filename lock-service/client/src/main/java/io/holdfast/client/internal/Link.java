@@ -173,7 +173,7 @@ final class Link implements Search.User, OpenCalls.Carrier {
   /**
    * Ends a line that leads, or may lead, to another cluster, before anything is sent on it. Only a
    * configured address moves the client to another cluster, and only while no peer of its own
-   * serves it: a learned address may have been given to a stranger.
+   * serves it: a learned address, or one that a name once had, may have been given to a stranger.
    */
   @Override
   public boolean admits(Line line) {
@@ -191,7 +191,7 @@ final class Link implements Search.User, OpenCalls.Carrier {
     boolean isServed =
         used != null && used.dues.waitedNanos(runtime.nanoTime()) < settings.attemptTimeoutNanos();
     line.die(why, null);
-    if (!isServed && endpoints.isConfigured(line.address)) {
+    if (!isServed && !line.atFormerAddress && endpoints.isConfigured(line.address)) {
       search.startOver(why);
       cluster = named;
       endpoints.startOverAt(line.address);

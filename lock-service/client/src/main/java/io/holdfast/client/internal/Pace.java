@@ -28,6 +28,9 @@ final class Pace {
   /** A peer that answers will also tell when the cluster has a leader again. */
   private static final long BACKOFF_IN_TOUCH_MAX_NANOS = 4_000_000_000L;
 
+  /** For how long a slow handshake says something about the next. */
+  private static final long HANDSHAKE_MEMORY_NANOS = 30_000_000_000L;
+
   private final Endpoints endpoints;
   private final long patienceNanosMax;
   private final long longPauseNanos;
@@ -35,6 +38,8 @@ final class Pace {
 
   /** How long the last handshake took. If peers are slow at those, more of them do harm. */
   private long handshakeNanos;
+
+  private long welcomedNanos;
 
   private int failures;
 
@@ -61,6 +66,7 @@ final class Pace {
 
   void welcomed(Line line, long nowNanos) {
     handshakeNanos = nowNanos - line.openedNanos;
+    welcomedNanos = nowNanos;
   }
 
   /** How long to put off a move to the leader, which is never urgent. */
@@ -79,7 +85,9 @@ final class Pace {
         mayCostAPeer(line)
             ? attempts.stream().filter(it -> it != line && mayCostAPeer(it)).count()
             : 0;
-    long doubled = Math.max(pause, handshakeNanos) << Math.min(beside / 2, DOUBLINGS_MAX);
+    boolean mayBeSlow = line.isEstablished() && nowNanos - welcomedNanos < HANDSHAKE_MEMORY_NANOS;
+    long doubled =
+        Math.max(pause, mayBeSlow ? handshakeNanos : 0) << Math.min(beside / 2, DOUBLINGS_MAX);
     return (long) (Math.min(doubled, pauseNanosMax) * line.jitter);
   }
 

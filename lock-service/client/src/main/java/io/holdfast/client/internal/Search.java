@@ -64,6 +64,10 @@ final class Search implements Line.Owner {
   private final Pace pace;
   private final Alarm alarm;
   private final List<Line> attempts = new ArrayList<>();
+
+  /** Handshakes that are no longer needed, and are closed when they end. */
+  private final List<Line> leftOver = new ArrayList<>();
+
   private @Nullable Line used;
 
   /** The attempt that brings new credentials, and replaces the line in use at its welcome. */
@@ -123,6 +127,8 @@ final class Search implements Line.Owner {
     closed = true;
     alarm.cancel();
     closeAttempts(it -> true);
+    leftOver.forEach(Line::close);
+    leftOver.clear();
   }
 
   void close() {
@@ -154,7 +160,12 @@ final class Search implements Line.Owner {
     alarm.cancel();
     boolean needed = user.needsService();
     boolean searched = searching;
-    searching = line == null || isLate(line, needed) || line.leaving;
+    boolean mayBeOvertaken = searched && needed && !attempts.isEmpty();
+    searching =
+        line == null
+            || isLate(line, needed)
+            || line.leaving
+            || (mayBeOvertaken && !line.hasServed && line.dues.isOwing());
     watching = needed && (searching || (line != null && line.dues.isOwing()));
     if (searching && needed) {
       openAnother();
@@ -227,11 +238,27 @@ final class Search implements Line.Owner {
    */
   private void follow(Line line, boolean searched) {
     String leader = leaderBeside(line);
+    if (searched) {
+      leaveHandshakesAt(line.address);
+    }
     closeAttempts(it -> (searched || it.isReady()) && it != renewal && !it.address.equals(leader));
     if (leader != null
         && attempts.stream().noneMatch(it -> it == renewal || it.address.equals(leader))
         && alarm.isDue(followAtNanos)) {
       open(leader);
+    }
+  }
+
+  /**
+   * Lets the handshakes with this address run out. If they were closed, a load balancer that counts
+   * connections would prefer the peer that hangs, and send all other clients there.
+   */
+  private void leaveHandshakesAt(String address) {
+    for (Line line : List.copyOf(attempts)) {
+      if (line != renewal && !line.isReady() && line.address.equals(address)) {
+        attempts.remove(line);
+        leftOver.add(line);
+      }
     }
   }
 
@@ -282,7 +309,7 @@ final class Search implements Line.Owner {
     Line former = used;
     Line failed = lateNanos != null && searching && line != renewal ? former : null;
     attempts.remove(line);
-    renewal = line == renewal ? null : renewal;
+    closeAttempts(it -> it == renewal); // Later attempts have brought the new credentials.
     used = line;
     lateNanos = null;
     followAtNanos = runtime.nanoTime() + pace.beforeFollowingNanos(line);
@@ -290,13 +317,18 @@ final class Search implements Line.Owner {
     if (line.leaving) {
       fruitless(line);
     } else if (line.hasServed) {
-      pace.succeeded();
+      succeeded();
     }
     if (former != null) {
       former.close();
       user.interrupted();
     }
     user.use(line, failed);
+  }
+
+  private void succeeded() {
+    pace.succeeded();
+    openAtNanos = runtime.nanoTime();
   }
 
   private void fruitless(Line line) {
@@ -309,6 +341,10 @@ final class Search implements Line.Owner {
 
   @Override
   public void ready(Line line) {
+    if (leftOver.remove(line)) {
+      line.close();
+      return;
+    }
     pace.welcomed(line, runtime.nanoTime());
     if (!user.admits(line)) {
       return;
@@ -336,7 +372,7 @@ final class Search implements Line.Owner {
     if (line == used) {
       lateNanos = served ? null : lateNanos;
       if (served && !line.leaving) {
-        pace.succeeded();
+        succeeded();
       }
       user.answer(id, reply);
     } else if (served) {
@@ -364,6 +400,9 @@ final class Search implements Line.Owner {
 
   @Override
   public void dead(Line line, String reason, Reply.@Nullable Failed refusal) {
+    if (leftOver.remove(line)) {
+      return;
+    }
     long now = runtime.nanoTime();
     user.disconnected(line, reason);
     troubles.note(line.address, reason, now);

@@ -34,6 +34,9 @@ public interface Connector {
 
   /** Receives the events of a connection. */
   interface Listener {
+    /** The host's name could not be looked up, so the connection goes to an address that it had. */
+    default void usesFormerAddress() {}
+
     /** The socket is connected, and its handshakes begin. A connector need not report this. */
     default void established() {}
 

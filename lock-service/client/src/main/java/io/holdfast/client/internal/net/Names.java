@@ -25,6 +25,13 @@ final class Names {
     InetAddress[] addressesOf(String host) throws UnknownHostException;
   }
 
+  /**
+   * The addresses of a name.
+   *
+   * @param current false if they are the last ones that it had
+   */
+  record Found(List<InetAddress> addresses, boolean current) {}
+
   private final Lookup lookup;
   private final Map<String, List<InetAddress>> known = new ConcurrentHashMap<>();
   private final Map<String, CountDownLatch> running = new ConcurrentHashMap<>();
@@ -44,13 +51,14 @@ final class Names {
   }
 
   /** Blocks. A lookup that ends too late serves the next call. */
-  List<InetAddress> addressesOf(String host) throws UnknownHostException {
+  Found addressesOf(String host) throws UnknownHostException {
     if (LITERAL.matcher(host).matches()) {
-      return List.of(lookup.addressesOf(host));
+      return new Found(List.of(lookup.addressesOf(host)), true);
     }
     List<InetAddress> last = known.get(host);
     try {
-      lookUp(host).await(last == null ? Long.MAX_VALUE : REFRESH_MILLIS_MAX, TimeUnit.MILLISECONDS);
+      long millis = last == null ? Long.MAX_VALUE : REFRESH_MILLIS_MAX;
+      boolean unused = lookUp(host).await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
@@ -58,7 +66,7 @@ final class Names {
     if (found == null) {
       throw new UnknownHostException(host);
     }
-    return found;
+    return new Found(found, found != last); // Each lookup that succeeds stores a new list.
   }
 
   private CountDownLatch lookUp(String host) {

@@ -41,7 +41,7 @@ public final class NioConnector implements Connector {
   public Connection connect(String address, Listener listener) {
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     NioConnection connection = new NioConnection(runtime, address, listener);
-    resolve(connection, host(address), port, nextAttempt(address));
+    resolve(connection, listener, host(address), port, nextAttempt(address));
     return connection;
   }
 
@@ -64,13 +64,18 @@ public final class NioConnector implements Connector {
   }
 
   /** A temporary thread looks the name up and reads files, because that may take long. */
-  private void resolve(NioConnection connection, String host, int port, int attempt) {
+  private void resolve(
+      NioConnection connection, Listener listener, String host, int port, int attempt) {
     Thread resolver =
         new Thread(
             () -> {
               try {
-                List<InetAddress> found = names.addressesOf(host);
-                InetAddress chosen = found.get(Math.floorMod(attempt, found.size()));
+                Names.Found found = names.addressesOf(host);
+                if (!found.current()) {
+                  runtime.execute(listener::usesFormerAddress);
+                }
+                List<InetAddress> all = found.addresses();
+                InetAddress chosen = all.get(Math.floorMod(attempt, all.size()));
                 InetSocketAddress target = new InetSocketAddress(chosen, port);
                 refreshCredentials.run();
                 TlsSession session = tls == null ? null : new TlsSession(tls.get(), host, port);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,10 +24,10 @@ class NamesTest {
 
   @Test
   void aNameKeepsItsAddressWhileTheServerFails() throws Exception {
-    names.addressesOf("peer");
+    assertThat(names.addressesOf("peer").current()).isTrue();
     server.set(FAILING);
 
-    assertThat(names.addressesOf("peer")).containsExactly(HERE);
+    assertThat(names.addressesOf("peer")).isEqualTo(new Names.Found(List.of(HERE), false));
     assertThatThrownBy(() -> names.addressesOf("other")).isInstanceOf(UnknownHostException.class);
   }
 
@@ -36,7 +37,7 @@ class NamesTest {
     CompletableFuture<InetAddress[]> late = new CompletableFuture<>();
     server.set(host -> late.join());
 
-    assertThat(names.addressesOf("peer")).containsExactly(HERE);
+    assertThat(names.addressesOf("peer")).isEqualTo(new Names.Found(List.of(HERE), false));
     late.complete(new InetAddress[] {HERE});
   }
 
@@ -52,7 +53,7 @@ class NamesTest {
     assertThat(asked.join()).isEqualTo("peer");
     server.set(FAILING);
 
-    assertThat(names.addressesOf("peer")).containsExactly(HERE);
+    assertThat(names.addressesOf("peer").addresses()).containsExactly(HERE);
     names.expect(Set.of());
     assertThatThrownBy(() -> names.addressesOf("peer")).isInstanceOf(UnknownHostException.class);
   }
