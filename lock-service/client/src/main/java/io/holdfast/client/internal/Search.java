@@ -265,9 +265,11 @@ final class Search implements Line.Owner {
   /** The address of the leader, if that is another peer and may be reachable; otherwise null. */
   private @Nullable String leaderBeside(Line line) {
     LeaderHint hint = line.leader();
+    if (hint == null) {
+      return null;
+    }
     boolean isBeside =
-        hint != null
-            && !hint.peer().equals(line.peer())
+        !hint.peer().equals(line.peer())
             && !hint.clientAddress().equals(line.address)
             && !endpoints.isHintAvoided(hint.clientAddress(), runtime.nanoTime());
     return isBeside ? hint.clientAddress() : null;
