@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** One acquire is one hold: what feature level 1 changes, and how the way there is. */
 class HoldsTest {
-  private final Machine m = new Machine();
+  private final Machine m =
+      new Machine().checkingEvery(Integer.getInteger("holdfast.invariantsEvery", 1));
   private long x;
   private long y;
 

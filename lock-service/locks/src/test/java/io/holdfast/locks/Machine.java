@@ -8,13 +8,11 @@ import java.util.List;
 
 /** A machine with a log position, and commands in few words. Invariants hold after each. */
 final class Machine {
-  /** A short sweep checks them after one in so many commands: a check reads the whole state. */
-  private static final int CHECK_EVERY = Integer.getInteger("holdfast.invariantsEvery", 1);
-
   final LockStateMachine machine;
   long term = 1;
   long index;
   private long sequence;
+  private int checkEvery = 1;
 
   Machine() {
     this(new LockStateMachine());
@@ -24,9 +22,15 @@ final class Machine {
     this.machine = machine;
   }
 
+  /** Checks the invariants after one in so many commands only: a check reads the whole state. */
+  Machine checkingEvery(int commands) {
+    checkEvery = commands;
+    return this;
+  }
+
   CommandResult apply(Command command) {
     CommandResult result = machine.apply(new EntryId(term, ++index), CommandCodec.encode(command));
-    if (index % CHECK_EVERY == 0) {
+    if (index % checkEvery == 0) {
       machine.checkInvariants();
     }
     return result;
