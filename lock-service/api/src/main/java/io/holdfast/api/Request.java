@@ -61,6 +61,11 @@ public sealed interface Request {
     return false;
   }
 
+  /** Whether it only asks if a peer serves; see {@link Limits#PROBE_SESSION}. */
+  default boolean isProbe() {
+    return op() == Op.KEEP_ALIVE && session() == Limits.PROBE_SESSION;
+  }
+
   /**
    * The same request under this id, which makes its retries take effect once. Does nothing for
    * operations that need none.

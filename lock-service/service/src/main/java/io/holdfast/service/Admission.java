@@ -5,6 +5,7 @@ import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +41,7 @@ final class Admission {
   private @Nullable Long sentAwayNanos;
   private @Nullable Long leaderlessSinceNanos;
   private boolean hadLeader;
-  private boolean cutOff;
-  private long cutOffNoticeNanos;
+  private boolean wasCutOff;
   private boolean stopping;
   private @Nullable String degradedReason;
   private volatile @Nullable String shortage;
@@ -149,14 +149,15 @@ final class Admission {
     } else if (leaderlessSinceNanos == null) {
       leaderlessSinceNanos = now;
     }
-    boolean was = cutOff;
-    cutOff = isCutOff();
-    if (cutOff && !was) {
-      cutOffNoticeNanos = now;
-      calls.abandonForwarded();
-    } else if (was && !cutOff) {
-      promptRefusals.clear();
-      calls.leadershipChanged();
+    if (isCutOff() != wasCutOff) {
+      wasCutOff = !wasCutOff;
+      if (wasCutOff) {
+        sentAwayNanos = null;
+        calls.abandonForwarded();
+      } else {
+        promptRefusals.clear();
+        calls.leadershipChanged();
+      }
     }
     if (!context.isReady() && context.node().core().diskWaitNanos() >= holdNanos) {
       calls.tries().abandonOlderThan(holdNanos, "this peer is waiting for its disk");
@@ -164,23 +165,14 @@ final class Admission {
   }
 
   boolean isCutOff() {
+    if (!context.settings().failsFast()) {
+      return false;
+    }
     if (context.leader() != null) {
       return forwarder.isLeaderUnreachable();
     }
     Long since = leaderlessSinceNanos;
     return since != null && context.nowNanos() - since >= holdNanos * (hadLeader ? 1 : START_HOLDS);
-  }
-
-  /** Whether clients must be sent away in this turn, because this peer is cut off. */
-  boolean announcesCutOff() {
-    if (!cutOff
-        || context.nowNanos() - cutOffNoticeNanos < 0
-        || degradedReason != null
-        || !context.isMember()) {
-      return false;
-    }
-    cutOffNoticeNanos = context.nowNanos() + SEND_AWAY_EVERY_HOLDS * holdNanos;
-    return true;
   }
 
   /** A client got an answer that knows the log up to this index. */
@@ -198,15 +190,25 @@ final class Admission {
     return reason == null ? null : Refusals.stalled(reason).withLeader(context.leaderHint());
   }
 
-  /** Whether clients must be sent away in this turn, because this peer forwards nothing. */
-  boolean sendsClientsAway() {
-    Long last = sentAwayNanos;
-    boolean isDue = last == null || context.nowNanos() - last >= SEND_AWAY_EVERY_NANOS;
-    if (!isDue || context.isReady() || degradedReason != null || stallReason() == null) {
-      return false;
+  /** The clients to send away in this turn, because this peer forwards nothing; null if none. */
+  @Nullable Predicate<ClientChannel> clientsToSendAway() {
+    if (context.isReady() || degradedReason != null) {
+      return null;
     }
-    sentAwayNanos = context.nowNanos();
-    return true;
+    if (isSendAwayDue(SEND_AWAY_EVERY_NANOS) && stallReason() != null) {
+      sentAwayNanos = context.nowNanos();
+      return channel -> true;
+    }
+    if (isSendAwayDue(SEND_AWAY_EVERY_HOLDS * holdNanos) && isCutOff() && context.isMember()) {
+      sentAwayNanos = context.nowNanos();
+      return ClientChannel::canResume;
+    }
+    return null;
+  }
+
+  private boolean isSendAwayDue(long everyNanos) {
+    Long last = sentAwayNanos;
+    return last == null || context.nowNanos() - last >= everyNanos;
   }
 
   private @Nullable String stallReason() {
@@ -251,7 +253,7 @@ final class Admission {
           false,
           waitsFor.map(it -> "is not participating: " + it).orElse("has no leader" + moved));
     }
-    if (cutOff) {
+    if (isCutOff()) {
       return new PeerState(true, false, "hears " + context.leader() + " but cannot reach it");
     }
     return new PeerState(true, true, "follows " + context.leader(), Optional.ofNullable(shortage));

@@ -1,8 +1,6 @@
 package io.holdfast.service;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Limits;
-import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.raft.PeerId;
@@ -80,11 +78,6 @@ final class Call {
   /** Whose shares it uses: those of the principal, or of the address it came from. */
   String client() {
     return principal.isEmpty() ? address() : principal;
-  }
-
-  /** Whether it only asks if this peer serves, so that its refusal is no failure. */
-  boolean isProbe() {
-    return request.op() == Op.KEEP_ALIVE && request.session() == Limits.PROBE_SESSION;
   }
 
   int weight() {

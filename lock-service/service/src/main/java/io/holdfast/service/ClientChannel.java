@@ -42,7 +42,7 @@ public interface ClientChannel {
     return "";
   }
 
-  /** Whether the client could resume its wait at another peer, which takes the request's id. */
+  /** Whether the client would resume its wait or watch at another peer if it were sent away. */
   default boolean canResume() {
     return true;
   }

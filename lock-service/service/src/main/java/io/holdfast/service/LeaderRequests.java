@@ -186,7 +186,7 @@ final class LeaderRequests {
         () -> {
           Optional<SessionView> view = context.machine().session(session);
           if (view.isEmpty() || !clock.isLive(session)) {
-            if (!call.isProbe()) {
+            if (!call.request().isProbe()) {
               context.metrics().add(PeerCounter.KEEP_ALIVES_REFUSED);
             }
             finish(call, Replies.sessionEnded(session, view.isEmpty() ? "is not open" : "expires"));

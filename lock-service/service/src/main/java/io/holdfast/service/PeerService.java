@@ -371,10 +371,9 @@ public final class PeerService implements EventLoop {
     forwarder.endTurn();
     watches.endTurn();
     backups.endTurn();
-    if (admission.sendsClientsAway()) {
-      sendClientsAway();
-    } else if (admission.announcesCutOff()) {
-      sendAway(ClientChannel::canResume);
+    Predicate<ClientChannel> leaving = admission.clientsToSendAway();
+    if (leaving != null) {
+      sendAway(leaving);
     }
     connections.flush();
     state = admission.state();

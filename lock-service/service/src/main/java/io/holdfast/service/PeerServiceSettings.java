@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
  * @param ownerAsWaiter whether this peer, as leader, takes the owner of an acquire for a missing
  *     waiter in the deadlock search
  * @param periods the wall clock, and how far periods may lie ahead of it
+ * @param failsFast whether a peer that is cut off refuses at once and sends its clients away
  */
 public record PeerServiceSettings(
     Times times,
@@ -31,7 +32,8 @@ public record PeerServiceSettings(
     int sharePercent,
     Traces traces,
     boolean ownerAsWaiter,
-    PeriodSettings periods) {
+    PeriodSettings periods,
+    boolean failsFast) {
   public static final PeerServiceSettings DEFAULT =
       new PeerServiceSettings(
           Times.DEFAULT,
@@ -44,7 +46,8 @@ public record PeerServiceSettings(
           100,
           Traces.NONE,
           false,
-          PeriodSettings.NO_CLOCK);
+          PeriodSettings.NO_CLOCK,
+          true);
 
   public PeerServiceSettings {
     limits = Collections.unmodifiableMap(new TreeMap<>(limits));
@@ -88,7 +91,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
-        PeriodSettings.NO_CLOCK);
+        PeriodSettings.NO_CLOCK,
+        true);
   }
 
   /**
@@ -277,7 +281,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withBatching(Batching value) {
@@ -292,7 +297,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withBounds(Bounds value) {
@@ -307,7 +313,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withWindow(Window value) {
@@ -322,7 +329,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withTold(Told value) {
@@ -337,7 +345,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withLimits(Map<Limit, Long> value) {
@@ -352,7 +361,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withAuthority(Authority value, int percent) {
@@ -367,7 +377,8 @@ public record PeerServiceSettings(
         percent,
         traces,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withTraces(Traces value) {
@@ -382,7 +393,8 @@ public record PeerServiceSettings(
         sharePercent,
         value,
         ownerAsWaiter,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withOwnerAsWaiter(boolean value) {
@@ -397,7 +409,8 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         value,
-        periods);
+        periods,
+        failsFast);
   }
 
   public PeerServiceSettings withPeriods(PeriodSettings value) {
@@ -412,6 +425,23 @@ public record PeerServiceSettings(
         sharePercent,
         traces,
         ownerAsWaiter,
+        value,
+        failsFast);
+  }
+
+  public PeerServiceSettings withFailsFast(boolean value) {
+    return new PeerServiceSettings(
+        times,
+        batching,
+        bounds,
+        window,
+        told,
+        limits,
+        authority,
+        sharePercent,
+        traces,
+        ownerAsWaiter,
+        periods,
         value);
   }
 

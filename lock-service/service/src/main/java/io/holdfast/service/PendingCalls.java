@@ -108,7 +108,7 @@ final class PendingCalls implements CallSink {
     if (trace != null) {
       context.settings().traces().served(call.traced(trace, reply, context.nowNanos()));
     }
-    if (reply instanceof Reply.Failed failed && !call.isProbe()) {
+    if (reply instanceof Reply.Failed failed && !call.request().isProbe()) {
       boolean unknown = failed.error() == ErrorCode.OUTCOME_UNKNOWN;
       context.metrics().add(unknown ? PeerCounter.OUTCOMES_UNKNOWN : PeerCounter.REQUESTS_FAILED);
     }

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PromptRefusals {
   static final int IN_A_ROW_MAX = 3;
+
+  /** The same for all locks together, because a loop may ask for a new one in each attempt. */
+  static final int ACROSS_LOCKS_MAX = 30;
+
   private static final int REQUESTS_MAX = 10_000;
 
   /** Without ids, because a shell loop may use a new one in each attempt. */
@@ -33,14 +37,23 @@ final class PromptRefusals {
 
   /** Counts an attempt, and returns whether it may be refused at once. */
   boolean admit(String client, Request request, long nowNanos) {
-    Key key = new Key(client, request.op(), request.session(), request.lock());
+    int ofAnyLock = count(new Key(client, request.op(), request.session(), null), nowNanos);
+    int ofThisLock =
+        request.lock() == null
+            ? ofAnyLock
+            : count(new Key(client, request.op(), request.session(), request.lock()), nowNanos);
+    return ofThisLock < IN_A_ROW_MAX && ofAnyLock < ACROSS_LOCKS_MAX;
+  }
+
+  /** Returns the number of attempts in a row before this one. */
+  private int count(Key key, long nowNanos) {
     Row row = rows.remove(key);
     int before = row == null || nowNanos - row.lastNanos() >= forgetNanos ? 0 : row.attempts();
     if (rows.size() >= REQUESTS_MAX) {
       rows.remove(rows.keySet().iterator().next());
     }
-    rows.put(key, new Row(Math.min(before + 1, IN_A_ROW_MAX), nowNanos));
-    return before < IN_A_ROW_MAX;
+    rows.put(key, new Row(Math.min(before + 1, ACROSS_LOCKS_MAX), nowNanos));
+    return before;
   }
 
   void clear() {

@@ -10,6 +10,7 @@ import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -103,6 +104,35 @@ class CutOffPeerTest {
     world.runMillis(100);
     world.heal();
     assertThat(client.await(held)).isInstanceOf(Reply.Granted.class);
+  }
+
+  @Test
+  void aLoopOverEverNewLocksIsSlowedDown() {
+    ServicePeer peer = cluster.follower();
+    ServiceCluster.Client client = cluster.client(peer);
+    long session = client.openSession("a", 60_000);
+    world.isolate(peer.id(), cluster.ids());
+    client.awaitEvent(Event.GoingAway.class);
+
+    for (int attempt = 0; attempt < PromptRefusals.ACROSS_LOCKS_MAX + 5; attempt++) {
+      assertThat(millisUntilRefused(client, acquire(session, attempt + 1, "x" + attempt, 0)))
+          .isEqualTo(attempt < PromptRefusals.ACROSS_LOCKS_MAX ? 0 : HOLD_MILLIS);
+    }
+  }
+
+  @Test
+  void aPeerThatDoesNotFailFastKeepsItsClientsAndHoldsEachRequest() {
+    ServiceCluster patient =
+        new ServiceCluster(11, UnaryOperator.identity(), it -> it.withFailsFast(false));
+    ServicePeer peer = patient.follower();
+    ServiceCluster.Client client = patient.client(peer);
+    patient.world.isolate(peer.id(), patient.ids());
+    patient.world.runMillis(20_000);
+
+    long began = patient.world.now();
+    client.call(Reply.Failed.class, new Request.KeepAlive(1));
+    assertThat((patient.world.now() - began) / 1_000_000).isEqualTo(HOLD_MILLIS);
+    assertThat(client.events(Event.GoingAway.class)).isEmpty();
   }
 
   @Test

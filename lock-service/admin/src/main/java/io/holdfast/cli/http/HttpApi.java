@@ -365,6 +365,8 @@ public final class HttpApi {
           try {
             HttpURLConnection request = request(endpoint, "GET", path, EVENTS_SILENCE_MAX);
             request.setRequestProperty("accept", "text/event-stream");
+            // A peer that is cut off does not end the streams of the JDK's default user agent.
+            request.setRequestProperty("user-agent", "holdfast");
             lastEventId.ifPresent(id -> request.setRequestProperty("last-event-id", id));
             InputStream events = body(request);
             streaming = endpoint;

@@ -149,6 +149,14 @@ public final class ConfigKeys {
           integer(100, 600_000),
           30_000,
           "Maximum time that an HTTP acquire waits before it returns queued.");
+  public static final ConfigKey<Boolean> CLIENT_FAIL_FAST =
+      defaulted(
+          "client.fail-fast",
+          bool(),
+          true,
+          "Whether a peer that reaches no leader refuses at once and sends its clients away. If"
+              + " false, it keeps their long polls and watches open, and each request waits for a"
+              + " leader for two election timeouts.");
   public static final ConfigKey<Integer> CLIENT_HEARTBEAT_MILLIS =
       defaulted(
           "client.heartbeat-millis",

@@ -1,9 +1,7 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.api.Event;
-import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
-import io.holdfast.api.Op;
 import io.holdfast.api.ProtocolCodec;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -129,7 +127,7 @@ final class HttpCall extends LoopClient {
     return resumable;
   }
 
-  /** The client does not know the id of its request, so it cannot repeat it. */
+  /** The client does not expect an early end, so a peer that is cut off lets the call run on. */
   void cannotResume() {
     resumable = false;
   }
@@ -252,7 +250,7 @@ final class HttpCall extends LoopClient {
     }
     responder = with;
     state = State.ASKED;
-    isProbe = asked.op() == Op.KEEP_ALIVE && asked.session() == Limits.PROBE_SESSION;
+    isProbe = asked.isProbe();
     unanswered = true;
     remembered = asked.op().isFollowedByEvents();
     audited = parts.isAudited(principal(), asked) ? asked : null;

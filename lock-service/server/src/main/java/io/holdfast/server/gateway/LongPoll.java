@@ -48,8 +48,8 @@ final class LongPoll implements HttpCall.Responder {
     }
     RequestId given = asked.requestId();
     RequestId id = given == null ? idFor(call, waitMillis) : given;
-    if (given == null) {
-      call.cannotResume();
+    if (fitsOnePoll(call, waitMillis)) {
+      call.cannotResume(); // Its client expects 200 or 409, and 'curl -f' takes 202 for a grant.
     }
     call.ask(
         given == null ? asked.identified(id, 0) : asked,
@@ -78,9 +78,14 @@ final class LongPoll implements HttpCall.Responder {
    */
   private static long patience(HttpCall call, long waitMillis) {
     GatewaySettings.Timeouts timeouts = call.parts().settings().timeouts();
-    boolean endsByItself =
-        waitMillis != Limits.WAIT_FOR_EVER && waitMillis <= timeouts.longPollMillis();
-    return endsByItself ? waitMillis + timeouts.requestMillis() : timeouts.longPollMillis();
+    return fitsOnePoll(call, waitMillis)
+        ? waitMillis + timeouts.requestMillis()
+        : timeouts.longPollMillis();
+  }
+
+  private static boolean fitsOnePoll(HttpCall call, long waitMillis) {
+    return waitMillis != Limits.WAIT_FOR_EVER
+        && waitMillis <= call.parts().settings().timeouts().longPollMillis();
   }
 
   @Override

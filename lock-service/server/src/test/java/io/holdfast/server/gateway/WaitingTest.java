@@ -99,6 +99,34 @@ class WaitingTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"5000, false", "5001, true", "-1, true"})
+  void onlyAWaitThatMayOutlastOnePollExpectsAnEarlyEnd(long waitMillis, boolean resumes)
+      throws Exception {
+    settings.longPollMillis = 5_000;
+    try (GatewayHarness harness = new GatewayHarness(settings.build())) {
+      CompletableFuture<HttpResponse<String>> poll =
+          poll(harness, "{\"session\":7,\"requestId\":5,\"waitMillis\":" + waitMillis + "}");
+      assertThat(harness.peer.takeAsked().channel().canResume()).isEqualTo(resumes);
+      assertThat(poll.get().statusCode()).isEqualTo(200);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Java/17.0.9, text/event-stream, false",
+    "Java/17.0.9, */*, true",
+    "holdfast, text/event-stream, true"
+  })
+  void everyWatchResumesButThatOfAnEarlierCommand(String agent, String accept, boolean resumes)
+      throws Exception {
+    try (GatewayHarness harness = new GatewayHarness(settings.build());
+        Socket socket = harness.socket()) {
+      watch(socket, "/v1/watch?lock=a", "User-Agent: " + agent + "\r\nAccept: " + accept + "\r\n");
+      assertThat(harness.peer.takeAsked().channel().canResume()).isEqualTo(resumes);
+    }
+  }
+
   @Test
   void aPollThatLastedLongEnoughSaysThatTheRequestIsQueued() throws Exception {
     settings.longPollMillis = 20;

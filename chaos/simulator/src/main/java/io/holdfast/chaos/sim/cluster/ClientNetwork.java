@@ -2,7 +2,6 @@ package io.holdfast.chaos.sim.cluster;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
-import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
@@ -88,12 +87,8 @@ public final class ClientNetwork {
       boolean attaching) {
     /** Whether the client only asks if the peer serves, with a session that never exists. */
     public boolean isProbe() {
-      return ClientNetwork.isProbe(request);
+      return request.isProbe();
     }
-  }
-
-  private static boolean isProbe(Request request) {
-    return request instanceof Request.KeepAlive && request.session() == Limits.PROBE_SESSION;
   }
 
   /**
@@ -425,7 +420,7 @@ public final class ClientNetwork {
     @Override
     public void send(RequestMessage request) {
       RequestMessage carried = encoded ? Wire.carry(request) : request;
-      if (request.request() instanceof Request.KeepAlive && !isProbe(request.request())) {
+      if (request.request() instanceof Request.KeepAlive && !request.request().isProbe()) {
         keepAliveSent(client.number());
       } else if (request.request() instanceof Request.Acquire acquire) {
         acquires.accept(acquire.owner(), acquire.session());
