@@ -9,6 +9,7 @@ from contextlib import suppress
 
 TIMEOUT = 30
 SESSION = 7
+PROBE_SESSION = 2**53 - 1
 
 
 def eventually(condition):
@@ -19,7 +20,10 @@ def eventually(condition):
 
 
 class ScriptedPeer:
-    """Answers the requests of a session's upkeep, except those in `manual`, and queues the rest."""
+    """Answers the requests of a session's upkeep, except those in `manual`, and queues the rest.
+
+    Probes come at any time, so they are kept apart. They are served while `serves` is true.
+    """
 
     def __init__(self):
         self.name = "p1"
@@ -31,6 +35,8 @@ class ScriptedPeer:
         self.token = None
         self.tls = None
         self.seen = []
+        self.probes = []
+        self.serves = True
         self._requests = queue.Queue()
         self._socket = None
         self._ttl_millis = 0
@@ -85,6 +91,11 @@ class ScriptedPeer:
             connection.sendall(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: holdfast/1\r\n\r\n")
             while head := stream.read(4):
                 request = json.loads(stream.read(int.from_bytes(head, "big")))
+                if request.get("session") == PROBE_SESSION:
+                    self.probes.append(request | {"socket": connection})
+                    if self.serves:
+                        self.refuse(self.probes[-1], "session-expired")
+                    continue
                 self.seen.append(request | {"cluster": self.cluster})
                 self._handle(request | {"socket": connection})
 

@@ -102,6 +102,48 @@ class CredentialsTest(ScriptedTest):
             self.reconnect()
         self.assertTrue(lease.is_valid())
 
+    def test_every_format_that_a_peer_reads(self):
+        def openssl(*words):
+            return subprocess.run(["openssl", *words], check=True, capture_output=True).stdout
+
+        def pem(change):
+            return lambda path: change(path.read_text())
+
+        def bundle(form):
+            return lambda path: openssl("crl2pkcs7", "-nocrl", "-certfile", path, "-outform", form)
+
+        own = certificate, key = self.issue("both")
+        self.serve_tls(own, certificate)
+        text_formats = {
+            "UTF-8 with a mark": pem(lambda it: it.replace("\n", "\r\n").encode("utf-8-sig")),
+            "UTF-16LE": pem(lambda it: f"\ufeff{it}".encode("utf-16-le")),
+            "UTF-16BE": pem(lambda it: f"\ufeff{it}".encode("utf-16-be")),
+            "escaped": pem(lambda it: it.replace("\n", "\\n").encode()),
+            "escaped in quotes": pem(lambda it: '"{}"'.format(it.replace("\n", r"\r\n")).encode()),
+            "one line": pem(lambda it: it.replace("\n", " ").encode()),
+            "indented": pem(lambda it: it.replace("\n", "\n  ").encode()),
+            "one file": lambda _: key.read_bytes() + b"# \xe9\n" + certificate.read_bytes(),
+        }
+        formats = {name: (it, it) for name, it in text_formats.items()} | {
+            "SEC 1": (Path.read_bytes, lambda it: openssl("pkey", "-traditional", "-in", it)),
+            "DER": (lambda it: openssl("x509", "-outform", "DER", "-in", it), Path.read_bytes),
+            "trusted": (
+                lambda it: openssl("x509", "-addtrust", "serverAuth", "-in", it),
+                Path.read_bytes,
+            ),
+            "PKCS #7": (bundle("PEM"), Path.read_bytes),
+            "PKCS #7 in DER": (bundle("DER"), Path.read_bytes),
+        }
+        chain, secret = self.files / "chain", self.files / "secret"
+        for name, (write_chain, write_key) in formats.items():
+            chain.write_bytes(write_chain(certificate))
+            secret.write_bytes(write_key(key))
+            has_proc = name != "UTF-16BE"  # Without it, the copy is a temporary file.
+            with self.subTest(name), mock.patch("os.path.isdir", return_value=has_proc):
+                self.use(tls_ca=chain, tls_certificate=chain, tls_key=secret)
+                self.assertTrue(self.lease().is_valid())
+                self.client.close()
+
     def test_unusable_files_are_named_without_their_content(self):
         (ca, key), (_, other_key) = self.issue("one"), self.issue("two")
         self.token.write_text("secret\nsecret\n")

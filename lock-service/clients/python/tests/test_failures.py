@@ -12,7 +12,7 @@ from scripted_peer import TIMEOUT, ScriptedPeer, eventually
 from test_protocol import TTL, ScriptedTest
 
 import holdfast
-from holdfast import _dial, _link
+from holdfast import _link, _pace
 
 
 class LookupTest(ScriptedTest):
@@ -44,6 +44,18 @@ class LookupTest(ScriptedTest):
         self.answering.clear()
         self.peer.disconnect()
         eventually(lambda: len(self.seen("attach")) == 2)
+
+    def test_an_address_that_a_name_once_had_does_not_lead_to_another_cluster(self):
+        self.connect()
+        self.answering.set()
+        lease, working = self.lease(), self.look_up.side_effect
+        self.look_up.side_effect = socket.gaierror(socket.EAI_AGAIN, "no name server")
+        self.peer.cluster = "two"
+        self.peer.disconnect()
+        eventually(lambda: len(self.seen("hello")) > 2)
+        self.assertTrue(lease.is_valid())
+        self.look_up.side_effect = working
+        self.assert_lost(lease, "session-ended")
 
     def test_a_name_is_looked_up_again_when_its_address_stops_responding(self):
         port = int(self.peer.address.rpartition(":")[2])
@@ -92,25 +104,30 @@ class ReassignedAddressTest(ScriptedTest):
         eventually(lambda: self.other.seen and not self.other.is_connected())
         self.lease("b")
         self.assertEqual([it["op"] for it in self.other.seen], ["hello"])
+        self.assertEqual(self.other.probes, [])
         self.assertTrue(lease.is_valid())
 
-    def test_a_follower_at_the_address_of_the_leader_gets_only_a_hello(self):
-        self.other.leader = self.old_owner
-        self.assert_stays_after_a_hint()
+    def test_a_follower_at_the_address_of_the_leader_is_used_only_when_it_has_served(self):
+        self.other.leader, self.other.serves = self.old_owner, False
+        lease = self.lease()
+        self.peer.event("leader", leader=self.old_owner)
+        eventually(lambda: self.other.probes)
+        self.lease("b")
+        self.assertEqual([it["op"] for it in self.other.seen], ["hello"])
+        self.other.refuse(self.other.probes[0], "session-expired")
+        eventually(lambda: any(it["op"] == "attach" for it in self.other.seen))
+        self.assertEqual([it["op"] for it in self.other.seen].count("hello"), 1)
+        self.assertTrue(lease.is_valid())
 
     def test_the_leader_of_another_cluster_at_that_address_gets_only_a_hello(self):
         self.other.cluster, self.other.leader = "two", {**self.old_owner, "peer": "p3"}
         self.assert_stays_after_a_hint()
 
     def fail_over(self):
-        """The configured peer refuses one connection, so the client tries the member's address."""
+        """The connection breaks, so the client tries the member's address."""
         self.peer.members = [self.old_owner]
         lease = self.lease()
-        self.peer.manual = {"hello"}
         self.peer.disconnect()
-        hello = self.peer.expect("hello")
-        self.peer.manual = set()
-        self.peer.refuse(hello, "unavailable", retry=True)
         return lease
 
     def test_the_session_moves_to_another_member_at_the_address_of_a_member(self):
@@ -137,16 +154,15 @@ class FailoverTest(ScriptedTest):
 
     def test_a_connection_that_served_is_replaced_without_a_pause(self):
         lease = self.lease()
-        with mock.patch("asyncio.sleep", side_effect=asyncio.sleep) as sleep:
+        with mock.patch.multiple(_pace, BACKOFF_FIRST=TTL, BACKOFF_MAX=TTL):
             self.peer.disconnect()
             eventually(lambda: len(self.seen("attach")) == 2)
-        sleep.assert_not_called()
         self.assertTrue(lease.is_valid())
 
     def test_a_peer_that_serves_one_call_and_closes_causes_no_busy_loop(self):
         self.lease()
         began = time.monotonic()
-        with mock.patch.object(_link, "RECONNECT_SECONDS_FIRST", 0.2):
+        with mock.patch.object(_pace, "AFTER_WELCOME", 0.2):
             for attached in (2, 3):
                 self.peer.disconnect()
                 eventually(lambda count=attached: len(self.seen("attach")) == count)
@@ -155,53 +171,22 @@ class FailoverTest(ScriptedTest):
                 acquiring.result(TIMEOUT)
         self.assertGreaterEqual(time.monotonic() - began, 0.2)
 
-    def test_the_connect_timeout_starts_again_when_the_connection_is_established(self):
-        open_socket = _dial._open_socket
-
-        async def slowly(target):
-            await asyncio.sleep(0.5)
-            return await open_socket(target)
-
-        self.connect(ttl=10)  # The connect timeout is 1.25 s.
-        self.peer.manual = {"hello"}
-        with mock.patch.object(_dial, "_open_socket", slowly):
-            acquiring = self.start()
-            hello = self.peer.expect("hello")
-        time.sleep(1)
-        self.peer.manual = set()
-        self.peer.answer(hello, peer="p1", cluster="one", limits={"requestsInFlightMax": 99})
-        self.grant(1)
-        self.assertTrue(acquiring.result(TIMEOUT).is_valid())
-        self.assertEqual(len(self.seen("hello")), 1)
-
 
 class SilentLeaderTest(ScriptedTest):
-    def test_the_client_moves_when_another_peer_names_the_next_leader(self):
+    def test_the_client_moves_when_another_peer_serves(self):
         other = ScriptedPeer()
         self.addCleanup(other.close)
         other.name, other.leader = "p2", {"peer": "p1", "clientAddress": self.peer.address}
         self.peer.members = [{"peer": "p2", "clientAddress": other.address}]
         lease = self.lease()
         self.peer.manual = {"cluster", "keepAlive"}
+        self.peer.serves = other.serves = False
         releasing = self.threads.submit(lease.release)
-        eventually(lambda: other.seen)
+        eventually(lambda: other.probes)
         self.assertEqual({it["op"] for it in other.seen}, {"hello"})
-        other.leader = {"peer": "p2", "clientAddress": other.address}
-        other.event("leader", leader=other.leader)
-        other.answer(
-            other.expect("release")
-        )  # No timeout of the client is shorter than the test's.
-        releasing.result(TIMEOUT)
-
-    def test_a_peer_without_a_leader_is_left_although_it_answers_pings(self):
-        self.connect(timeout=2)
-
-        def left():
-            with self.assertRaises(holdfast.UnavailableError):
-                self.client.read("a")
-            return len(self.seen("hello")) > 1
-
-        eventually(left)
+        other.refuse(other.probes[0], "session-expired")
+        other.answer(other.expect("release"))
+        releasing.result(TIMEOUT)  # No timeout of the client is shorter than the test's.
 
 
 class MaximumHoldTest(ScriptedTest):

@@ -113,7 +113,7 @@ def resources() -> Message:
 async def perform(request: Message) -> Message:
     match request["op"]:
         case "hello":
-            return {"name": "holdfast-python", "protocol": 2, "features": FEATURES}
+            return {"name": "holdfast-python", "protocol": 3, "features": FEATURES}
         case "open":
             clients[request["client"]] = open_client(request)
         case "acquire" if "locks" in request:

@@ -5,11 +5,11 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from ._connection import Message
+from ._connection import CREDENTIAL_ERRORS, Message
 from ._cycles import Cycles
 from ._errors import AcquireTimeoutError, HoldfastError, deadlock
 from ._holds import Grant, Hold, Keep, Pending, grants_in
-from ._link import CREDENTIAL_ERRORS, Call, Moment, SessionEndedError, failure
+from ._link import Call, Moment, SessionEndedError, failure
 from ._loop import first
 from ._periods import instant_in
 from ._session import Session

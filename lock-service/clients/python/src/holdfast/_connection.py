@@ -1,13 +1,18 @@
-"""One connection to one peer: the upgrade, frames, and the matching of answers to requests."""
+"""One connection to one peer: the handshake, frames, and the matching of answers to requests."""
 
 import asyncio
 import json
+import random
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any, cast
+from typing import Any, NamedTuple, Protocol, cast
+
+from ._credentials import Credentials
+from ._dues import Dues
+from ._loop import backoff
 
 Message = dict[str, Any]
 
@@ -15,6 +20,12 @@ FRAME_BYTES_MAX = 1 << 20
 UPGRADE_BYTES_MAX = 16 << 10
 RESERVED_IN_FLIGHT = 8
 """So many of the requests that a peer allows in flight are kept for urgent ones."""
+CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
+
+PROBE = {"op": "keepAlive", "session": 2**53 - 1}
+"""Needs a quorum, but no permission, and changes nothing: this session never exists."""
+PROBE_PAUSE_SECONDS_FIRST = 0.02
+PROBE_PAUSE_SECONDS_MAX = 1.0
 
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode
 
@@ -29,38 +40,70 @@ class Watch:
     observers: int = 0
 
 
+class Hint(NamedTuple):
+    """The leader, as a peer names it."""
+
+    peer: str
+    address: str
+
+
+class Owner(Protocol):
+    """Learns at once what happens on a connection."""
+
+    def welcomed(self, connection: "Connection") -> None: ...
+
+    def asked(self, connection: "Connection") -> None: ...
+
+    def answered(self, connection: "Connection", reply: Message, served: bool) -> None: ...
+
+    def event(self, connection: "Connection", event: Message) -> None: ...
+
+    def ended(self, connection: "Connection", why: str, refusal: Message | None) -> None:
+        """`refusal` is the peer's answer if it has refused the client's credentials."""
+
+
 class Connection(asyncio.Protocol):
     def __init__(
-        self, address: str, token: str | None, on_event: Callable[["Connection", Message], None]
+        self, address: str, credentials: Credentials, owner: Owner, handshake_timeout: float
     ) -> None:
         self._loop = asyncio.get_running_loop()
         self.address = address
-        self.token = token
+        self.opened_at = time.monotonic()
+        self.jitter = random.uniform(0.75, 1.25)
+        """A factor for the pauses that depend on this connection."""
+        self.silence = "the name lookup timed out"
+        """What the user is told if nothing more happens."""
+        self.at_former_address = False
+        """It goes to an address that the host's name once had, and may have lost."""
+        self.established = False
+        """The socket is connected, and its handshakes have begun."""
+        self.greeted = False
+        self.token: str | None = None
         self.welcome: Message = {}
-        self.established: asyncio.Future[None] = self._loop.create_future()
-        """The socket is connected, and its handshakes begin."""
-        self.upgraded: asyncio.Future[None] = self._loop.create_future()
+        self.peer: str | None = None
         self.closed: asyncio.Future[str] = self._loop.create_future()
-        self.leader: Message | None = None
-        self.leader_changed: asyncio.Future[None] = self._loop.create_future()
-        self.expecting = asyncio.Event()
-        """Set while the peer owes a response, and after the end."""
-        self.received_at = 0.0
-        self._served_at = 0.0
-        self.refusing_since: float | None = None
+        self.leader: Hint | None = None
+        self.leader_named: asyncio.Future[None] = self._loop.create_future()
+        """The next event that names a leader."""
+        self.dues = Dues()
+        self.has_served = False
+        self.refusals = 0
+        """Probes that the peer has refused since it last served."""
+        self.probe_at = self.opened_at
+        """The earliest time for the next probe."""
+        self.leaving = False
+        """The peer has sent the client away."""
         self.watches: dict[str, Watch] = {}
-        self._on_event = on_event
+        self._credentials = credentials
+        self._owner = owner
+        self._probe: asyncio.Future[Message | None] | None = None
+        self._handshake = self._loop.call_later(handshake_timeout, lambda: self.close(self.silence))
         self._transport: asyncio.Transport | None = None
         self._buffer = bytearray()
         self._last_id = 0
         self._in_flight_max = 1
         self._in_flight: dict[int, asyncio.Future[Message | None]] = {}
         self._backlog: deque[tuple[Message, asyncio.Future[Message | None]]] = deque()
-
-    def welcomed(self, welcome: Message) -> None:
-        self.welcome = welcome
-        self.leader = self.leader or welcome.get("leader")
-        self._in_flight_max = max(1, welcome["limits"]["requestsInFlightMax"] - RESERVED_IN_FLIGHT)
 
     def send(self, request: Message, urgent: bool = False) -> "asyncio.Future[Message | None]":
         """Returns the future answer, which is None if the connection ends first."""
@@ -72,6 +115,13 @@ class Connection(asyncio.Protocol):
         else:
             self._backlog.append((request, answer))
         return answer
+
+    def probe(self) -> None:
+        """Asks the peer for service."""
+        self._probe = self.send(PROBE, urgent=True)
+
+    def is_probing(self) -> bool:
+        return self._probe is not None
 
     @contextmanager
     def watching(self, name: str) -> Iterator[Watch]:
@@ -101,20 +151,17 @@ class Connection(asyncio.Protocol):
             answer = self.send({"op": "unwatch", "watch": reply["watch"]})
             answer.add_done_callback(close_if_refused)
 
-    def close(self, why: str) -> None:
+    def close(self, why: str, refusal: Message | None = None) -> None:
         if self.closed.done():
             return
         self.closed.set_result(why)
-        self.expecting.set()
+        self._handshake.cancel()
         if self._transport:
             self._transport.abort()
         for answer in [*self._in_flight.values(), *(answer for _, answer in self._backlog)]:
             if not answer.done():
                 answer.set_result(None)
-
-    def close_if_silent(self, since: float) -> None:
-        if self._served_at < since:
-            self.close("the peer is not responding")
+        self._owner.ended(self, why, refusal)
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
@@ -127,14 +174,14 @@ class Connection(asyncio.Protocol):
         )
 
     def connection_lost(self, exc: Exception | None) -> None:
-        hint = "" if self.upgraded.done() else "; check the port and the TLS settings"
+        hint = "" if self.greeted else "; check the port and the TLS settings"
         self.close(f"{exc or 'the peer closed the connection'}{hint}")
 
     def data_received(self, data: bytes) -> None:
-        self.received_at = time.monotonic()
+        self.dues.heard(time.monotonic())
         self._buffer += data
         try:
-            if self.upgraded.done() or self._read_upgrade():
+            if self.greeted or self._read_upgrade():
                 self._read_frames()
         except (ValueError, LookupError, TypeError, AttributeError) as error:
             self.close(f"protocol error: {error}")
@@ -143,9 +190,10 @@ class Connection(asyncio.Protocol):
         assert self._transport
         self._last_id += 1
         self._in_flight[self._last_id] = answer
-        self.expecting.set()
+        self.dues.asked(self._last_id, request, time.monotonic())
         body = _encode({"id": self._last_id, **request}).encode()
         self._transport.write(len(body).to_bytes(4, "big") + body)
+        self._owner.asked(self)
 
     def _read_upgrade(self) -> bool:
         head, complete, rest = self._buffer.partition(b"\r\n\r\n")
@@ -155,7 +203,9 @@ class Connection(asyncio.Protocol):
         if " 101 " not in lines[0] or "upgrade: holdfast/1" not in map(str.lower, lines):
             raise ValueError(f"not a Holdfast client port; the response is {lines[0][:80]!r}")
         self._buffer = rest
-        self.upgraded.set_result(None)
+        self.greeted, self.token = True, self._credentials.token
+        self.silence = "the peer is not responding"
+        self.send({"op": "hello", "protocol": 1, "client": "python", "token": self.token})
         return True
 
     def _read_frames(self) -> None:
@@ -173,24 +223,68 @@ class Connection(asyncio.Protocol):
                 self._dispatch(message)
 
     def _dispatch(self, message: Message) -> None:
-        # A follower answers pings even if it has lost contact with the leader.
-        is_ping = message.get("result") == "cluster"
-        if not is_ping or (message.get("leader") or {}).get("peer") == message["peer"]:
-            self._served_at = self.received_at
-        if message.get("event") == "leader":
-            self.leader = message.get("leader")
-            self.leader_changed.set_result(None)
-            self.leader_changed = self._loop.create_future()
         if "event" in message:
-            self._on_event(self, message)
+            self._event(message)
         elif message["id"] == 0:
             self.close(message["message"])
-        elif answer := self._in_flight.pop(message["id"], None):
-            if not self._in_flight:
-                self.expecting.clear()
+        elif message["id"] in self._in_flight:
+            served = self.dues.answered(message, time.monotonic())
+            answer = self._in_flight.pop(message["id"])
             if not answer.done():
                 answer.set_result(message)
-            while self._backlog and len(self._in_flight) < self._in_flight_max:
-                request, answer = self._backlog.popleft()
-                if not answer.done():
-                    self._write(request, answer)
+            if self.welcome:
+                self._answered(message, served, answer is self._probe)
+            else:
+                self._hello_answered(message)
+
+    def _event(self, event: Message) -> None:
+        if event["event"] == "goingAway":
+            self.leaving = True
+        elif event["event"] == "leader":
+            self.leader = _hint_in(event)
+            self.probe_at = time.monotonic()
+            if self.leader:
+                self.leader_named.set_result(None)
+                self.leader_named = self._loop.create_future()
+        self._owner.event(self, event)
+
+    def _hello_answered(self, reply: Message) -> None:
+        if not reply["ok"]:
+            is_final = reply["error"] in CREDENTIAL_ERRORS and self.token == self._credentials.token
+            self.close(reply["message"], reply if is_final else None)
+        elif "cluster" not in reply:
+            self.close(
+                "the peer reports no cluster identity:"
+                " it is starting, healing, or below feature level 4"
+            )
+        else:
+            self._handshake.cancel()
+            self._in_flight_max = max(
+                1, reply["limits"]["requestsInFlightMax"] - RESERVED_IN_FLIGHT
+            )
+            self.leader = self.leader or _hint_in(reply)
+            self.peer, self.welcome = reply["peer"], reply
+            self._owner.welcomed(self)
+
+    def _answered(self, reply: Message, served: bool, was_probe: bool) -> None:
+        if served:
+            self.has_served, self.refusals = True, 0
+        elif was_probe:
+            self.refusals += 1
+        if was_probe:
+            self._probe = None
+            self.probe_at = time.monotonic() + backoff(
+                max(1, self.refusals), PROBE_PAUSE_SECONDS_FIRST, PROBE_PAUSE_SECONDS_MAX
+            )
+        if not reply["ok"]:
+            self.leader = _hint_in(reply) or self.leader
+        while self._backlog and len(self._in_flight) < self._in_flight_max:
+            request, answer = self._backlog.popleft()
+            if not answer.done():
+                self._write(request, answer)
+        self._owner.answered(self, reply, served)
+
+
+def _hint_in(message: Message) -> Hint | None:
+    leader = message.get("leader")
+    return Hint(leader["peer"], leader["clientAddress"]) if leader else None

@@ -1,6 +1,5 @@
 """The bearer token and the TLS context, and the files and variables that they come from."""
 
-import codecs
 import os
 import re
 import ssl
@@ -8,17 +7,14 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, Generic, TypeVar
 
-from . import _arguments
+from . import _arguments, _pem
 from ._threads import log
 
 T = TypeVar("T")
 Path = str | os.PathLike[str]
 
 TOKEN_FILE_BYTES_MAX = 64 << 10
-CA_FILE_BYTES_MAX = 16 << 20
-CERTIFICATE = re.compile(
-    r"-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----", re.ASCII
-)
+PEM_FILE_BYTES_MAX = 16 << 20
 
 VARIABLES = {
     "endpoints": "HOLDFAST_ENDPOINTS",
@@ -151,21 +147,17 @@ def _path(field: str, value: Path | None) -> str | None:
     return path if os.path.isabs(path) else os.path.join(os.getcwd(), path)
 
 
-def _read_text(path: str, bytes_max: int, errors: str = "strict") -> str:
+def _read(path: str, bytes_max: int = PEM_FILE_BYTES_MAX) -> bytes:
     with open(path, "rb") as file:
         content = file.read(bytes_max + 1)
     if len(content) > bytes_max:
         raise ValueError(f"it has more than {bytes_max} bytes")
-    is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    try:
-        return content.decode("utf-16" if is_wide else "utf-8-sig", errors)
-    except UnicodeDecodeError:
-        raise ValueError("it is not UTF-8 text") from None
+    return content
 
 
 def _read_token(path: str) -> str | None:
     try:
-        token = _read_text(path, TOKEN_FILE_BYTES_MAX).strip()
+        token = _pem.decode(_read(path, TOKEN_FILE_BYTES_MAX)).strip()
         if not token or re.search(r"[\x00-\x1f\x7f-\x9f]", token):
             raise ValueError("it must have exactly one line, without control characters")
         return _arguments.token(token)
@@ -175,26 +167,25 @@ def _read_token(path: str) -> str | None:
 
 def _read_tls(ca: str | None, certificate: str | None, key: str | None) -> ssl.SSLContext:
     try:
-        context = ssl.create_default_context(cadata=_read_certificates(ca) if ca else None)
+        context = ssl.create_default_context(cadata=_pem.certificates(_read(ca)) if ca else None)
     except (OSError, ValueError) as error:
         raise _unusable(f"the CA file {ca}", error) from None
-    if certificate:
+    if certificate and key:
         try:
-            context.load_cert_chain(certificate, key, password=_no_password)
+            _load_own(context, certificate, key)
         except (OSError, ValueError) as error:
             raise _unusable(f"the certificate {certificate} with the key {key}", error) from None
     return context
 
 
-def _read_certificates(path: str) -> str:
-    """Without the text and the other blocks around them."""
-    text = _read_text(path, CA_FILE_BYTES_MAX, "ignore")
-    certificates = CERTIFICATE.findall(text)
-    if len(certificates) != text.count("-----BEGIN CERTIFICATE-----"):
-        raise ValueError("a certificate is incomplete or damaged")
-    if not certificates:
-        raise ValueError("it has no certificate in PEM format")
-    return "\n".join(certificates)
+def _load_own(context: ssl.SSLContext, certificate: str, key: str) -> None:
+    chain = _read(certificate)
+    secret = chain if key == certificate else _read(key)
+    with (
+        _pem.as_file(_pem.certificates(chain), certificate, chain) as chain_file,
+        _pem.as_file(_pem.private_key(secret), key, secret) as key_file,
+    ):
+        context.load_cert_chain(chain_file, key_file, password=_no_password)
 
 
 def _no_password() -> str:

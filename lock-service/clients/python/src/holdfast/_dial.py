@@ -2,6 +2,7 @@
 
 import asyncio
 import ipaddress
+import math
 import random
 import socket
 import ssl
@@ -12,36 +13,100 @@ from typing import Any
 
 from ._arguments import host_and_port
 from ._connection import Connection
+from ._credentials import Credentials
 from ._loop import Loop, first
 from ._threads import native, start_thread
 
 REFRESH_SECONDS_MAX = 0.1
 """How long an attempt waits for a lookup if the name's last addresses are known."""
+CURRENT_SECONDS = 10.0
+"""For how long a lookup vouches for its addresses while the next one has not ended."""
 
 Target = tuple[int, Any]
 """An address family and a socket address."""
+
+
+class Dialer:
+    def __init__(self, loop: Loop, credentials: Credentials, files_timeout: float) -> None:
+        self._loop = loop
+        self._credentials = credentials
+        self._files_timeout = files_timeout
+        self._resolver = Resolver(loop)
+        self._expected: set[str] = set()
+        self._rereading: asyncio.Future[None] | None = None
+
+    def expect(self, addresses: list[str]) -> None:
+        """Looks up the addresses that may be needed."""
+        if self._expected != set(addresses):
+            self._expected = set(addresses)
+            self._resolver.prepare(self._expected)
+
+    def open(self, connection: Connection) -> None:
+        """Gives the connection its socket, or closes it."""
+
+        def finished(task: "asyncio.Task[None]") -> None:
+            if task.cancelled():
+                connection.close("the connection is not needed")
+            elif error := task.exception():
+                connection.close(f"{type(error).__name__}: {error}")
+
+        dialing = self._loop.spawn(self._open(connection))
+        dialing.add_done_callback(finished)
+        connection.closed.add_done_callback(lambda _: dialing.cancel())
+
+    async def _open(self, connection: Connection) -> None:
+        targets = await self._resolver.resolve(connection.address)
+        connection.at_former_address = not self._resolver.is_current(connection.address)
+        connection.silence = "the connection timed out; check the port and the TLS settings"
+        if self._credentials.has_files():
+            await first(self._reread_files(), until=time.monotonic() + self._files_timeout)
+        await dial(connection, targets, self._credentials.tls)
+
+    def _reread_files(self) -> "asyncio.Future[None]":
+        """On a thread of its own: a file system that hangs must not stop the keep-alives."""
+        if self._rereading and not self._rereading.done():
+            return self._rereading
+        done = self._rereading = self._loop.create_future()
+
+        def reread() -> None:
+            try:
+                self._credentials.reread()
+            finally:
+                with suppress(RuntimeError):  # The loop is closed.
+                    self._loop.call_soon_threadsafe(done.set_result, None)
+
+        try:
+            start_thread("holdfast-files", reread)
+        except RuntimeError:  # No thread can be started, as during the exit.
+            reread()
+        return done
 
 
 class Resolver:
     def __init__(self, loop: Loop) -> None:
         self._loop = loop
         self._known: dict[str, list[Target]] = {}
+        self._found_at: dict[str, float] = {}
         self._lookups: dict[str, asyncio.Future[Exception | None]] = {}
 
     def prepare(self, addresses: set[str]) -> None:
         """Begins the lookups of new addresses together, and forgets all other addresses."""
         self._known = {it: self._known[it] for it in addresses & self._known.keys()}
+        self._found_at = {it: self._found_at[it] for it in addresses & self._found_at.keys()}
         for address in addresses - self._known.keys():
             self._look_up(address)
 
-    async def resolve(self, address: str, timeout: float) -> list[Target]:
+    async def resolve(self, address: str) -> list[Target]:
         """Raises OSError or ValueError. A lookup that ends too late serves the next attempt."""
         lookup = self._look_up(address)
-        seconds = REFRESH_SECONDS_MAX if address in self._known else timeout
+        seconds = REFRESH_SECONDS_MAX if address in self._known else math.inf
         await first(lookup, until=time.monotonic() + seconds)
         if targets := self._known.get(address):
             return random.sample(targets, len(targets))  # so that a dead one hides no other
         raise (lookup.done() and lookup.result()) or TimeoutError("the name lookup timed out")
+
+    def is_current(self, address: str) -> bool:
+        return time.monotonic() - self._found_at.get(address, -math.inf) < CURRENT_SECONDS
 
     def _look_up(self, address: str) -> "asyncio.Future[Exception | None]":
         if address in self._lookups:
@@ -68,8 +133,9 @@ class Resolver:
         return lookup
 
     def _finish(self, address: str, result: list[Target] | Exception) -> None:
+        self._found_at.pop(address, None)
         if isinstance(result, list):
-            self._known[address] = result
+            self._known[address], self._found_at[address] = result, time.monotonic()
         elif getattr(result, "errno", None) != socket.EAI_AGAIN:
             self._known.pop(address, None)
         self._lookups.pop(address).set_result(None if isinstance(result, list) else result)
@@ -90,7 +156,7 @@ async def dial(connection: Connection, targets: list[Target], tls: ssl.SSLContex
             break
     else:
         opened = await _open_socket(targets[-1])
-    connection.established.set_result(None)
+    connection.established = True
     name = host_and_port(connection.address)[0] if tls else None
     await asyncio.get_running_loop().create_connection(
         lambda: connection, sock=opened, ssl=tls, server_hostname=name

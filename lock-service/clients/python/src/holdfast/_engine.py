@@ -148,8 +148,8 @@ class Engine:
                     call = Call(lambda: {"op": "closeSession", "session": session.id})
                     await self.link.call(call, deadline, farewell)
         finally:
+            self.link.search.close()
             await self.loop.cancel_tasks()
-            self.link.close()
             await asyncio.sleep(0)  # The transport closes its socket in a callback.
 
     async def _confirm(self, keeps: list[Message], session: Session, scope: Scope) -> None:

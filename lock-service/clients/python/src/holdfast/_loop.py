@@ -8,6 +8,7 @@ import asyncio
 import atexit
 import math
 import os
+import random
 import selectors
 import sys
 import threading
@@ -41,6 +42,11 @@ async def first(*futures: "asyncio.Future[Any]", until: float = math.inf) -> Non
     if not any(future.done() for future in futures):
         timeout = None if until == math.inf else until - time.monotonic()
         await asyncio.wait(futures, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+
+
+def backoff(failures: int, shortest: float, longest: float) -> float:
+    """The pause after one or more failures. It doubles, with jitter in its upper half."""
+    return min(longest, shortest * (1 << min(failures - 1, 16))) * random.uniform(0.5, 1)
 
 
 def _selector() -> selectors.BaseSelector:

@@ -68,8 +68,9 @@ class Observation:
         """Waits for a change. Refused credentials may be replaced, or accepted again."""
         while True:
             try:
-                if await self._watch(link):
-                    return self.known
+                with link.search.needed():
+                    if await self._watch(link):
+                        return self.known
             except RefusedError as refusal:
                 if refusal.code != "unauthorized":
                     raise

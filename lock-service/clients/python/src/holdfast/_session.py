@@ -107,6 +107,10 @@ class Session:
             await first(self.ended, until=time.monotonic() + pause)
 
     async def _keep_alive(self) -> None:
+        with self.link.search.needed():
+            await self._send_keep_alives()
+
+    async def _send_keep_alives(self) -> None:
         while self.is_alive():
             try:
                 connection = await self.link.connect(math.inf, self.ended)
@@ -118,11 +122,9 @@ class Session:
                 return
             sent = Moment.now()
             answer = connection.send({"op": "keepAlive", "session": self.id}, urgent=True)
-            answer.add_done_callback(partial(self._kept_alive, connection, sent))
+            answer.add_done_callback(partial(self._kept_alive, sent))
             await first(answer, self.ended, until=sent.monotonic + self.ttl * ANSWER_WITHIN)
             if not answer.done():
-                if not self.ended.done():
-                    connection.close_if_silent(sent.monotonic)
                 continue
             reply = answer.result()
             if reply and reply["ok"] and self._attached:
@@ -139,14 +141,9 @@ class Session:
             self.end("session-ended")
         return self.is_alive() and bool(reply["ok"])
 
-    def _kept_alive(
-        self, connection: Connection, sent: Moment, answer: "asyncio.Future[Message | None]"
-    ) -> None:
+    def _kept_alive(self, sent: Moment, answer: "asyncio.Future[Message | None]") -> None:
         reply = answer.result()
-        if reply is None:
-            return
-        self.link.note_health(connection, reply)
-        if not self._accepts(reply):
+        if reply is None or not self._accepts(reply):
             return
         self._renewed = max(self._renewed, sent)
         self.at_risk &= self._renewed.age() >= self.ttl * AT_RISK_AFTER

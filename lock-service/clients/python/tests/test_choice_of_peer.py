@@ -1,0 +1,317 @@
+"""A client leaves a peer because another one has served it. In virtual time, without sockets."""
+
+import asyncio
+import json
+import logging
+import random
+import selectors
+import unittest
+from contextlib import ExitStack, suppress
+from unittest import mock
+
+from scripted_peer import PROBE_SESSION, SESSION
+
+import holdfast
+from holdfast import _dial, _engine, _loop, _reads
+
+PEERS = ["192.0.2.1:1", "192.0.2.2:1", "192.0.2.3:1"]
+"""Only names of simulated peers."""
+TTL = 10
+LATENCY = 0.001
+FAILURES = ["hung", "cut off", "leaderless", "leaving"]
+logging.getLogger("holdfast").setLevel(logging.ERROR)
+
+
+class Clock(selectors.SelectSelector):
+    """Lets the time pass for which the event loop would wait."""
+
+    now = 1000.0
+
+    def select(self, timeout=None):
+        self.now += timeout + 1e-6
+        return []
+
+
+class Line:
+    """The transport of one connection, and the peer at its other end."""
+
+    def __init__(self, world, connection, peer):
+        self.world, self.connection, self.peer = world, connection, peer
+        self.is_open = True
+        self.ops = []
+
+    def abort(self):
+        self.is_open = False
+
+    def write(self, data):
+        if data.startswith(b"GET"):
+            upgrade = b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: holdfast/1\r\n\r\n"
+            self.deliver(upgrade, self.world.handshake)
+            return
+        request = json.loads(data[4:])
+        op = "probe" if request.get("session") == PROBE_SESSION else request["op"]
+        self.ops.append(op)
+        failure = self.world.failure(self.peer)
+        if op in ("hello", "cluster", "watch") or request.get("stale") or not failure:
+            self.tell({"id": request["id"], "ok": True, **self.answer(op, request)})
+        elif failure != "cut off":
+            refusal = {"ok": False, "error": "no-leader", "definite": True, "retry": True}
+            self.tell({"id": request["id"], **refusal}, 1.2 if failure == "leaderless" else LATENCY)
+        if op == "hello" and self.world.sends_away(self.peer):
+            self.tell({"event": "goingAway"}, 2 * LATENCY)
+
+    def answer(self, op, request):
+        limits = {"requestsInFlightMax": 999}
+        return {
+            "hello": {"peer": self.peer, "cluster": self.world.cluster, "limits": limits},
+            "probe": {"ok": False, "error": "session-expired"},
+            "openSession": {"session": SESSION, "ttlMillis": TTL * 1000},
+            "acquire": {"result": "granted", "lock": request.get("lock"), "token": 1},
+            "getLock": {"holders": [], "waiting": 0},
+            "watch": {"watch": 1},
+        }.get(op, {})
+
+    def tell(self, message, delay=LATENCY):
+        body = json.dumps(message).encode()
+        self.deliver(len(body).to_bytes(4, "big") + body, delay)
+
+    def deliver(self, data, delay):
+        def arrive():
+            if self.is_open and self.world.failure(self.peer) != "hung":
+                self.connection.data_received(data)
+
+        self.world.engine.loop.call_later(delay, arrive)
+
+
+class World:
+    """The engine of one client, and the peers that it reaches."""
+
+    def __init__(self, endpoints):
+        self.lines = []
+        self.cluster = "one"
+        self.handshake = LATENCY
+        self.peer_at = lambda address: address
+        self.failure = lambda peer: None
+        self.sends_away = lambda peer: self.failure(peer) == "leaving"
+        self.client = holdfast.Client(endpoints, ttl=TTL)
+        self.engine = _engine.Engine(self.client._settings)
+
+    async def dial(self, connection, targets, tls):
+        self.lines.append(Line(self, connection, self.peer_at(connection.address)))
+        connection.established = True
+        connection.connection_made(self.lines[-1])
+
+    def open_lines(self):
+        return [it for it in self.lines if it.is_open]
+
+    def fail(self, how, peer=None):
+        """Of one peer, or of all."""
+        self.failure = lambda it: how if peer in (None, it) else None
+        for line in self.open_lines():
+            if self.sends_away(line.peer):
+                line.tell({"event": "goingAway"})
+
+    async def acquire(self, name, wait=0, engine=None):
+        (hold,) = await (engine or self.engine).acquire(self.client.lock(name, wait=wait)._terms)
+        return hold
+
+    async def read_stale(self):
+        while True:
+            with suppress(holdfast.UnavailableError):
+                await self.engine.link.read({"op": "getLock", "lock": "x", "stale": True})
+            await asyncio.sleep(0.25)
+
+
+class ChoiceOfPeerTest(unittest.TestCase):
+    def play(self, story, endpoints=PEERS, seed=0):
+        clock, errors = Clock(), []
+        self.addCleanup(random.setstate, random.getstate())
+        random.seed(seed)
+        with ExitStack() as patches:
+            patches.enter_context(mock.patch("time.monotonic", lambda: clock.now))
+            patches.enter_context(mock.patch("time.time", lambda: clock.now))
+            patches.enter_context(mock.patch.object(_loop, "_selector", lambda: clock))
+            patches.enter_context(mock.patch.object(_loop.Loop, "start"))
+            world = World(endpoints)
+            patches.enter_context(mock.patch.object(_dial, "dial", world.dial))
+            loop = world.engine.loop
+            loop.set_exception_handler(lambda _, context: errors.append(context))
+            try:
+                loop.run_until_complete(asyncio.wait_for(story(world), 100 * TTL))
+            finally:
+                loop.run_until_complete(world.engine._end())
+                loop.close()
+        self.assertEqual((errors, world.open_lines()), ([], []))
+
+    def test_one_failed_peer_costs_no_lease_and_no_try(self):
+        async def story(world):
+            if balanced:  # Chooses the failed peer up to three times in a row.
+                stride, peers = case.randint(1, 4), case.choice([3, 5])
+                world.peer_at = lambda _: f"peer {len(world.lines) // stride % peers}"
+            if case.random() < 0.5:
+                world.engine.loop.spawn(world.read_stale())
+            if idle := case.random() < 0.25:
+                await _reads.read(world.engine.link, "x")
+            else:
+                hold = await world.acquire("x")
+            await asyncio.sleep(case.uniform(1.5, 5.5))
+            (first,) = world.lines
+            world.fail(how, first.peer)
+            await asyncio.sleep(case.uniform(0, 5))
+            tried = await world.acquire("y")
+            await asyncio.sleep(2 * TTL)
+            self.assertTrue(tried.session.is_alive() and (idle or hold.session.is_alive()))
+            (last,) = world.open_lines()
+            self.assertNotEqual(last.peer, first.peer)
+            self.assertLessEqual(len(world.lines), 5 if balanced else 2)
+
+        for how in FAILURES:
+            for seed in range(15):
+                case = random.Random(seed)
+                balanced = case.random() < 0.5
+                with self.subTest(how, seed=seed):
+                    self.play(story, PEERS[:1] if balanced else PEERS, seed)
+
+    def test_without_a_majority_the_client_stays_and_asks_little(self):
+        async def story(world):
+            await world.acquire("x")
+            (first,) = world.lines
+            world.engine.loop.spawn(
+                _reads.Observation("x", None, None).next_leader(world.engine.link)
+            )
+            world.fail(how)
+            for _ in range(60):
+                for line in world.open_lines():
+                    line.tell({"event": "goingAway"})
+                await asyncio.sleep(1)
+                self.assertTrue(first.is_open)
+                self.assertLessEqual(len(world.open_lines()), 2 + len(PEERS))
+            self.assertLess(len(world.lines), 50)
+            others = [op for line in world.lines[1:] for op in line.ops]
+            self.assertEqual(set(others), {"hello", "probe"})
+            self.assertLess(len(others), 600)
+            world.fail(None)
+            await world.acquire("y", wait=5)
+            await asyncio.sleep(5)
+            self.assertEqual(len(world.open_lines()), 1)
+
+        for how in FAILURES[1:]:
+            with self.subTest(how):
+                self.play(story)
+
+    def test_a_peer_that_serves_and_sends_every_connection_away_causes_no_storm(self):
+        async def story(world):
+            world.sends_away = lambda peer: True
+            hold = await world.acquire("x")
+            await asyncio.sleep(2 * TTL)
+            self.assertTrue(hold.session.is_alive())
+            self.assertLess(len(world.lines), 100)
+            self.assertLess(sum(len(it.ops) for it in world.lines), 500)
+
+        self.play(story, PEERS[:1])
+
+    def test_a_slow_call_at_a_peer_that_serves_opens_no_connection(self):
+        async def story(world):
+            await world.acquire("x")
+            (line,) = world.lines
+            write = line.write
+            line.write = lambda data: b"getLock" in data or write(data)
+            with self.assertRaises(holdfast.UnavailableError):
+                await _reads.read(world.engine.link, "x")
+            self.assertEqual(world.lines, [line])
+            self.assertIn(line.ops.count("probe"), range(10, 101))
+
+        self.play(story)
+
+    def test_a_handshake_is_not_abandoned_for_another(self):
+        async def story(world):
+            world.handshake = 8
+            acquiring = asyncio.ensure_future(world.acquire("x", wait=TTL))
+            await asyncio.sleep(7.5)
+            self.assertIn(len(world.lines), range(3, 7))
+            self.assertEqual(world.open_lines(), world.lines)
+            await acquiring
+            await asyncio.sleep(TTL)
+            self.assertEqual(world.open_lines(), world.lines[:1])
+
+        self.play(story)
+
+    def test_a_hinted_leader_must_serve_before_the_client_moves(self):
+        async def story(world):
+            hold = await world.acquire("x")
+            (first,) = world.lines
+            world.fail("leaderless", PEERS[1])
+            first.tell({"event": "leader", "leader": {"peer": "b", "clientAddress": PEERS[1]}})
+            await asyncio.sleep(2 * TTL)
+            self.assertEqual([it.is_open for it in world.lines], [True, True])
+            world.fail(None)
+            await asyncio.sleep(3)
+            self.assertEqual([it.is_open for it in world.lines], [False, True])
+            self.assertTrue(hold.session.is_alive())
+
+        self.play(story, PEERS[:1])
+
+    def test_another_cluster_is_not_used_during_an_election(self):
+        async def story(world):
+            hold = await world.acquire("x")
+            world.cluster = "two"
+            world.fail("leaderless", world.lines[0].peer)
+            acquiring = asyncio.ensure_future(world.acquire("y", wait=TTL))
+            await asyncio.sleep(1.5)
+            self.assertEqual({op for line in world.lines[1:] for op in line.ops}, {"hello"})
+            self.assertTrue(hold.session.is_alive())
+            await acquiring
+            self.assertFalse(hold.session.is_alive())
+
+        self.play(story)
+
+    def test_a_welcome_alone_does_not_end_the_other_handshakes(self):
+        async def story(world):
+            world.handshake = 2
+            acquiring = asyncio.ensure_future(world.acquire("x", wait=TTL))
+            await asyncio.sleep(1.9)
+            first, second = world.lines
+            world.fail("cut off", first.peer)
+            await acquiring
+            self.assertIn("acquire", second.ops)
+
+        self.play(story)
+
+    def test_all_clients_pass_a_balancer_that_picks_the_peer_with_the_fewest_connections(self):
+        """Closing a connection to the hung peer makes such a balancer prefer it."""
+
+        async def story(world):
+            def connections(peer):
+                return sum(it.peer == peer for it in world.open_lines())
+
+            world.peer_at = lambda _: min("abc", key=connections)
+            with mock.patch.object(_engine, "Loop", lambda: world.engine.loop):
+                engines = [_engine.Engine(world.client._settings) for _ in range(64)]
+            try:
+                holds = [await world.acquire("x", engine=it) for it in engines]
+                world.fail("hung", "a")
+                await asyncio.sleep(2 * TTL)
+                self.assertTrue(all(it.session.is_alive() for it in holds))
+                self.assertEqual(len(world.open_lines()), len(engines))
+            finally:
+                for engine in engines:
+                    engine.link.search.close()
+
+        self.play(story, PEERS[:1])
+
+    def test_an_outage_does_not_delay_the_next_failover(self):
+        async def story(world):
+            await world.acquire("x")
+            observation = _reads.Observation("x", None, None)
+            world.engine.loop.spawn(observation.next_leader(world.engine.link))
+            world.fail("leaderless")
+            await asyncio.sleep(40)
+            world.fail(None)
+            await world.acquire("y")
+            (line,) = world.open_lines()
+            line.connection.connection_lost(None)
+            await asyncio.sleep(0.02)
+            self.assertEqual(len(world.open_lines()), 1)
+
+        for seed in range(3):
+            self.play(story, seed=seed)
