@@ -10,7 +10,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"slices"
 	"sync"
 	"time"
 )
@@ -19,6 +18,8 @@ const (
 	frameBytesMax = 1 << 20
 	// So many of the requests that a peer allows in flight are kept for keep-alives and the like.
 	reservedInFlight = 8
+	// No session has this id. Its keep-alive needs a quorum but no permission, and changes nothing.
+	probeSession int64 = 1<<53 - 1
 )
 
 // fields are those of a request, without its id.
@@ -51,10 +52,12 @@ type message struct {
 	Waiting                              int
 	Value                                string
 	Peer, Cluster                        string
-	Leader                               struct{ Peer, ClientAddress string }
+	Leader                               leaderHint
 	Peers                                []struct{ ClientAddress string }
 	Limits                               struct{ RequestsInFlightMax int }
 }
+
+type leaderHint struct{ Peer, ClientAddress string }
 
 type lostHold struct {
 	grant
@@ -69,36 +72,38 @@ func (m *message) grants(lock string) []grant {
 	return m.Grants
 }
 
-// showsService is false for a follower's answer to a ping, which needs no contact with the leader.
-func (m *message) showsService() bool { return m.Result != "cluster" || m.Leader.Peer == m.Peer }
+// An answer is a reply, with what it says about the peer.
+type answer struct {
+	*message
+	isService, ofProbe bool
+}
 
 // A conn is one connection to one peer. It matches answers to requests.
 type conn struct {
-	address string
-	token   string // the bearer token that it was opened with
-	socket  net.Conn
-	reader  *bufio.Reader
-	welcome *message
-	slots   chan struct{} // one element for each request in flight that is not urgent
-	unsent  chan struct{} // wakes the writer
-	asked   chan struct{} // wakes the probe
-	closed  chan struct{}
+	address         string
+	token           string // the bearer token that it was opened with
+	socket          net.Conn
+	reader          *bufio.Reader
+	welcome         *message
+	slots           chan struct{} // one element for each request in flight that is not urgent
+	unsent          chan struct{} // wakes the writer
+	closed          chan struct{}
+	early           []*message // events that came with the welcome
+	atFormerAddress bool       // its IP address is one that the name once had, and may have lost
+	onRequest       func()     // must not block
 
-	mu            sync.Mutex
-	why           error // of the close
-	lastID        int64
-	inFlight      map[int64]inFlight
-	output        []byte
-	receivedAt    time.Time
-	servedAt      time.Time // when the last message came that showsService
-	owedSince     time.Time // since when requests are in flight without a break
-	refusingSince time.Time
-	watches       map[string]*watch
+	mu       sync.Mutex
+	why      error // of the close
+	lastID   int64
+	inFlight map[int64]inFlight
+	output   []byte
+	dues     dues
+	watches  map[string]*watch
 }
 
 type inFlight struct {
-	answer  chan *message
-	hasSlot bool
+	answer                        chan *message
+	hasSlot, needsQuorum, isProbe bool
 }
 
 // newConn greets. The error is a *RefusedError if the peer refuses the credentials.
@@ -109,7 +114,6 @@ func newConn(ctx context.Context, socket net.Conn, address, token string) (*conn
 		socket:   socket,
 		reader:   bufio.NewReader(socket),
 		unsent:   make(chan struct{}, 1),
-		asked:    make(chan struct{}, 1),
 		closed:   make(chan struct{}),
 		inFlight: map[int64]inFlight{},
 		watches:  map[string]*watch{},
@@ -117,7 +121,7 @@ func newConn(ctx context.Context, socket net.Conn, address, token string) (*conn
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
 	err := c.greet()
 	if !stop() {
-		err = errors.New("the connection timed out; check the port and the TLS settings")
+		err = established.unfinished()
 	}
 	if err != nil {
 		socket.Close()
@@ -154,6 +158,8 @@ func (c *conn) greet() error {
 		for _, m := range messages {
 			if m.Event == "" {
 				c.welcome = m
+			} else if c.welcome != nil || m.Event == "goingAway" {
+				c.early = append(c.early, m)
 			}
 		}
 	}
@@ -209,41 +215,44 @@ func (c *conn) readFrame() ([]*message, error) {
 }
 
 // read dispatches messages until the connection ends.
-func (c *conn) read(onEvent func(*conn, *message)) error {
+func (c *conn) read(onEvent func(*message), onAnswer func(answer)) error {
+	for _, event := range c.early {
+		onEvent(event)
+	}
 	for {
 		messages, err := c.readFrame()
 		if err != nil {
 			return err
 		}
 		c.mu.Lock()
-		c.receivedAt = time.Now()
-		if slices.ContainsFunc(messages, (*message).showsService) {
-			c.servedAt = c.receivedAt
-		}
+		c.dues.heard(time.Now())
 		c.mu.Unlock()
 		for _, m := range messages {
 			switch {
 			case m.Event != "":
-				onEvent(c, m)
+				onEvent(m)
 			case m.ID == 0:
 				return errors.New(m.Message)
 			default:
-				c.answered(m)
+				onAnswer(c.answered(m))
 			}
 		}
 	}
 }
 
-func (c *conn) answered(reply *message) {
+func (c *conn) answered(reply *message) answer {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if request, ok := c.inFlight[reply.ID]; ok {
-		delete(c.inFlight, reply.ID)
-		request.answer <- reply
-		if request.hasSlot {
-			<-c.slots
-		}
+	request, ok := c.inFlight[reply.ID]
+	if !ok {
+		return answer{message: reply}
 	}
+	delete(c.inFlight, reply.ID)
+	request.answer <- reply
+	if request.hasSlot {
+		<-c.slots
+	}
+	return answer{reply, c.dues.answered(request.needsQuorum, reply, time.Now()), request.isProbe}
 }
 
 // write sends frames until the connection ends, so that a stalled socket blocks no caller.
@@ -277,14 +286,26 @@ func (c *conn) sendLocked(request fields, hasSlot bool) <-chan *message {
 		close(answer)
 		return answer
 	}
-	if len(c.inFlight) == 0 {
-		c.owedSince = time.Now()
-		signal(c.asked)
-	}
-	c.output = c.appendFrame(c.output, request)
-	c.inFlight[c.lastID] = inFlight{answer, hasSlot}
-	signal(c.unsent)
+	c.enqueueLocked(request, inFlight{answer: answer, hasSlot: hasSlot, needsQuorum: needsQuorum(request)})
+	c.onRequest()
 	return answer
+}
+
+// probe asks the peer for service.
+func (c *conn) probe() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.why == nil {
+		probe := inFlight{answer: make(chan *message, 1), needsQuorum: true, isProbe: true}
+		c.enqueueLocked(fields{"op": "keepAlive", "session": probeSession}, probe)
+	}
+}
+
+func (c *conn) enqueueLocked(request fields, sent inFlight) {
+	c.dues.asked(sent.needsQuorum, time.Now())
+	c.output = c.appendFrame(c.output, request)
+	c.inFlight[c.lastID] = sent
+	signal(c.unsent)
 }
 
 // close returns the reason of the first close.
@@ -301,58 +322,6 @@ func (c *conn) close(why error) error {
 		go c.socket.Close() // With TLS it writes, and so may block.
 	}
 	return c.why
-}
-
-var errSilent = errors.New("the peer is not responding")
-
-func (c *conn) isSilentSince(moment time.Time) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.receivedAt.Before(moment)
-}
-
-func (c *conn) closeIfSilent(since time.Time) {
-	c.mu.Lock()
-	served := c.servedAt
-	c.mu.Unlock()
-	if served.Before(since) {
-		c.close(errSilent)
-	}
-}
-
-// silentFor returns for how long the peer has sent nothing while it owes an answer.
-func (c *conn) silentFor() time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.inFlight) == 0 {
-		return 0
-	}
-	return min(time.Since(c.owedSince), time.Since(c.receivedAt))
-}
-
-// awaitRequest waits until a request is or was just in flight. It returns false if the connection ends.
-func (c *conn) awaitRequest() bool {
-	if c.silentFor() == 0 {
-		select {
-		case <-c.asked:
-		case <-c.closed:
-		}
-	}
-	return !isClosed(c.closed)
-}
-
-// refusingFor records whether the latest answer was a refusal, and returns for how long all were.
-func (c *conn) refusingFor(refusing bool) time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !refusing {
-		c.refusingSince = time.Time{}
-		return 0
-	}
-	if c.refusingSince.IsZero() {
-		c.refusingSince = time.Now()
-	}
-	return time.Since(c.refusingSince)
 }
 
 // signal wakes the reader of a channel with a buffer of one, now or at its next read.

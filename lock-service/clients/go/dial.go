@@ -13,9 +13,28 @@ import (
 
 const (
 	lookupTimeout = time.Minute
+	// For so long the result of a lookup is current, which lets a slow name server confirm an address.
+	lookupCurrent = 5 * time.Second
 	// The head start of one address of a name over the next (RFC 8305, section 5).
 	staggerMax = 250 * time.Millisecond
 )
+
+// A stage says how far a dial has come.
+type stage int
+
+const (
+	resolving stage = iota
+	connecting
+	established // The handshakes follow.
+)
+
+// unfinished is what the user is told about a dial that gets no further.
+func (s stage) unfinished() error {
+	if s == resolving {
+		return errors.New("the name lookup has not finished; check the name servers")
+	}
+	return errors.New("the connection timed out; check the port and the TLS settings")
+}
 
 // A dialer opens connections. A name lookup has a timeout of its own and outlives the attempt that
 // began it, so a slow name server delays only the first connection.
@@ -30,12 +49,14 @@ type dialer struct {
 }
 
 type resolvedName struct {
-	addresses []string // of the last lookup that succeeded
+	addresses []string  // of the last lookup that succeeded
+	confirmed time.Time // when that ended; zero if one has failed since
 	lookup    *task
 }
 
-// resolve returns the addresses of a host in random order. ctx ends the lookup, timeout only the wait.
-func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) ([]string, error) {
+// resolve returns the addresses of a host in random order, and whether they are only remembered.
+// ctx ends the lookup, timeout only the wait.
+func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) ([]string, bool, error) {
 	d.mu.Lock()
 	name := d.names[host]
 	if name == nil {
@@ -51,16 +72,16 @@ func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration
 
 	sleep(timeout, lookup.done, ctx.Done())
 	d.mu.Lock()
-	addresses := slices.Clone(name.addresses)
+	addresses, areFormer := slices.Clone(name.addresses), time.Since(name.confirmed) > lookupCurrent
 	d.mu.Unlock()
 	switch {
 	case len(addresses) > 0:
 		rand.Shuffle(len(addresses), func(i, j int) { addresses[i], addresses[j] = addresses[j], addresses[i] })
-		return addresses, nil
+		return addresses, areFormer, nil
 	case isClosed(lookup.done) && lookup.err != nil:
-		return nil, lookup.err
+		return nil, false, lookup.err
 	}
-	return nil, errors.New("the name lookup has not finished; check the name servers")
+	return nil, false, resolving.unfinished()
 }
 
 func (d *dialer) refresh(ctx context.Context, host string, name *resolvedName) error {
@@ -69,6 +90,9 @@ func (d *dialer) refresh(ctx context.Context, host string, name *resolvedName) e
 	addresses, err := d.lookUp(ctx, host)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if name.confirmed = (time.Time{}); err == nil {
+		name.confirmed = time.Now()
+	}
 	// The addresses of a deleted name may be given to a stranger.
 	if failed := (*net.DNSError)(nil); err == nil || errors.As(err, &failed) && failed.IsNotFound {
 		name.addresses = addresses
@@ -78,15 +102,16 @@ func (d *dialer) refresh(ctx context.Context, host string, name *resolvedName) e
 
 // dial returns the first connection to one of the host's addresses that a peer welcomes. The error
 // is a *RefusedError if a peer refuses the credentials.
-func (d *dialer) dial(ctx context.Context, address, token string, timeout time.Duration) (*conn, error) {
+func (d *dialer) dial(ctx context.Context, address, token string, timeout time.Duration, reached func(stage)) (*conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
 	}
-	ips, err := d.resolve(ctx, host, timeout)
+	ips, areFormer, err := d.resolve(ctx, host, timeout)
 	if err != nil {
 		return nil, err
 	}
+	reached(connecting)
 	config := d.files.tlsConfig(d.tls)
 	if config != nil && config.ServerName == "" {
 		config.ServerName = host
@@ -106,7 +131,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 		var next <-chan time.Time
 		if len(ips) > 0 {
 			go func(ip string) {
-				c, err := connectTo(ctx, &tcp, config, address, net.JoinHostPort(ip, port), token, timeout)
+				c, err := connectTo(ctx, &tcp, config, address, net.JoinHostPort(ip, port), token, timeout, reached)
 				select {
 				case results <- result{c, err}:
 				case <-returned:
@@ -121,6 +146,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 		case <-next:
 		case r := <-results:
 			if running--; r.err == nil {
+				r.conn.atFormerAddress = areFormer
 				return r.conn, nil
 			} else if refusal := (*RefusedError)(nil); !errors.As(err, &refusal) {
 				err = r.err
@@ -134,12 +160,13 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 //
 // The timeout starts again once the connection is established. The handshakes take up to three round
 // trips, so on a slow link they also get twice the time that the connection took.
-func connectTo(ctx context.Context, tcp *net.Dialer, config *tls.Config, address, target, token string, timeout time.Duration) (*conn, error) {
+func connectTo(ctx context.Context, tcp *net.Dialer, config *tls.Config, address, target, token string, timeout time.Duration, reached func(stage)) (*conn, error) {
 	began := time.Now()
 	socket, err := tcp.DialContext(ctx, "tcp", target)
 	if err != nil {
 		return nil, err
 	}
+	reached(established)
 	ctx, cancel := context.WithTimeout(ctx, timeout+2*time.Since(began))
 	defer cancel()
 	if config != nil {

@@ -110,6 +110,8 @@ func (c *Client) observe(ctx context.Context, name string, report func(Leader), 
 		return err
 	}
 	defer runtime.KeepAlive(c)
+	c.link.users.Add(1)
+	defer c.link.users.Add(-1)
 	known := Leader{Token: -1}
 	refusals := 0 // since the last read
 	var refusedSince time.Time

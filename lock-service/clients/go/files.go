@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/binary"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -213,59 +212,4 @@ func parseToken(source, text string) (string, error) {
 		return "", invalid("%s has several lines or a control character; it must contain the token alone", source)
 	}
 	return token, checkText(source, token, 1, tokenBytesMax)
-}
-
-// certificates fails if any is damaged, which the standard library would skip.
-func (f *file) certificates(text []byte) ([]*x509.Certificate, error) {
-	var all []*x509.Certificate
-	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
-		if block.Type == "CERTIFICATE" {
-			certificate, err := x509.ParseCertificate(block.Bytes)
-			if err != nil {
-				return nil, invalid("%s has an invalid certificate: %v", f.name, err)
-			}
-			all = append(all, certificate)
-		}
-	}
-	if len(all) < bytes.Count(text, []byte("-----BEGIN CERTIFICATE-----")) {
-		return nil, invalid("%s has an incomplete certificate", f.name)
-	} else if len(all) == 0 {
-		return nil, invalid("%s has no PEM certificate", f.name)
-	}
-	return all, nil
-}
-
-func (f *file) roots() (*x509.CertPool, error) {
-	text, err := f.text()
-	if err != nil {
-		return nil, err
-	}
-	certificates, err := f.certificates(text)
-	roots := x509.NewCertPool()
-	for _, certificate := range certificates {
-		roots.AddCert(certificate)
-	}
-	return roots, err
-}
-
-func keyPair(chainFile, keyFile *file) (none tls.Certificate, err error) {
-	chain, err := chainFile.text()
-	if err != nil {
-		return none, err
-	}
-	if _, err := chainFile.certificates(chain); err != nil {
-		return none, err
-	}
-	key, err := keyFile.text()
-	if err != nil {
-		return none, err
-	}
-	pair, err := tls.X509KeyPair(chain, key)
-	switch {
-	case err == nil:
-		return pair, nil
-	case bytes.Contains(key, []byte("ENCRYPTED")):
-		return none, invalid("%s has an encrypted key; remove its password", keyFile.name)
-	}
-	return none, invalid("%s has no key for %s: %v", keyFile.name, chainFile.name, err)
 }

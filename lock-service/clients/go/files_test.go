@@ -217,7 +217,7 @@ func TestTheEnvironmentSuppliesWhatTheConfigurationOmits(t *testing.T) {
 		client, err := FromEnvironment(config)
 		must(t, err)
 		defer client.Close()
-		described := fmt.Sprintf("%v %q", client.config.Endpoints, client.link.currentToken())
+		described := fmt.Sprintf("%v %q", client.config.Endpoints, client.link.token.current())
 		if used := client.link.dialer.files.tlsConfig(client.config.TLS); used != nil {
 			described += fmt.Sprintf(" own CA: %v, certificates: %d", hasRoots(config.TLS) && used.RootCAs == config.TLS.RootCAs, len(used.Certificates))
 		}

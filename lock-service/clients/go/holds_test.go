@@ -99,7 +99,7 @@ func TestATokenFromAFileIsStrippedAndAnInvalidOneIgnored(t *testing.T) {
 	must(t, err)
 	defer client.Close()
 	client.SetToken("\xff")
-	equal(t, client.link.currentToken(), "secret")
+	equal(t, client.link.token.current(), "secret")
 }
 
 func TestALossDuringAnUnconfirmedReleaseIsReported(t *testing.T) {

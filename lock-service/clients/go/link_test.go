@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net"
 	"net/http/httptest"
-	"runtime"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -16,10 +15,22 @@ import (
 
 // awaitMembers waits until the client has learned another address, which it does in the background.
 func (s script) awaitMembers() {
-	for timeout := time.Now().Add(testTimeout); len(s.client.link.addressesExcept(s.address)) == 0; runtime.Gosched() {
-		equal(s.t, time.Now().Before(timeout), true)
+	l := s.client.link
+	eventually(s.t, func() bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return len(l.endpoints.all) > 1
+	})
+}
+
+func eventually(t *testing.T, holds func() bool) {
+	t.Helper()
+	for timeout := time.Now().Add(testTimeout); !holds(); time.Sleep(5 * time.Millisecond) {
+		equal(t, time.Now().Before(timeout), true)
 	}
 }
+
+func anyStage(stage) {}
 
 // named makes the client reach its peer by a name, which lookUp resolves.
 func (s script) named(host string, lookUp func(context.Context, string) ([]string, error)) (port string) {
@@ -44,7 +55,7 @@ func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
 			return nil, ctx.Err()
 		}
 	})
-	_, err := s.client.link.open(s.client.config.Endpoints[0], time.Millisecond)
+	_, err := s.client.link.dialer.dial(background, s.client.config.Endpoints[0], "", time.Millisecond, anyStage)
 	mentions(t, err, "the name lookup has not finished")
 	select {
 	case answers <- []string{"127.0.0.1"}:
@@ -57,7 +68,7 @@ func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
 func TestTheAddressesOfANameAreShuffledAndOutlastAFailedLookupButNotTheName(t *testing.T) {
 	d := &dialer{lookUp: resolvingTo("127.0.0.1", "127.0.0.2"), names: map[string]*resolvedName{}}
 	resolve := func() ([]string, error) {
-		addresses, err := d.resolve(background, "lock.test", testTimeout)
+		addresses, _, err := d.resolve(background, "lock.test", testTimeout)
 		await(t, d.names["lock.test"].lookup.done)
 		return addresses, err
 	}
@@ -94,7 +105,7 @@ func TestAHungAddressDoesNotHideTheOthersOfItsName(t *testing.T) {
 	t.Parallel()
 	peer := newScriptedPeerOn(t, hungListener{listen(t, "127.0.0.1:0"), t})
 	d := &dialer{lookUp: resolvingTo("127.0.0.1", "127.0.0.1"), names: map[string]*resolvedName{}}
-	c, err := d.dial(background, peer.address, "", testTimeout)
+	c, err := d.dial(background, peer.address, "", testTimeout, anyStage)
 	must(t, err)
 	c.close(ErrClosed)
 }
@@ -108,7 +119,7 @@ func TestTheConnectTimeoutStartsAgainWhenTheConnectionIsEstablished(t *testing.T
 	s.takeOver("hello")
 	opened := make(chan error)
 	go func() {
-		c, err := s.client.link.open(s.address, 1250*time.Millisecond)
+		c, err := s.client.link.dialer.dial(background, s.address, "", 1250*time.Millisecond, anyStage)
 		if err == nil {
 			c.close(ErrClosed)
 		}
@@ -121,28 +132,21 @@ func TestTheConnectTimeoutStartsAgainWhenTheConnectionIsEstablished(t *testing.T
 }
 
 func TestOnlyARoundInWhichNoPeerServedIsFollowedByAPause(t *testing.T) {
-	s := newScript(t)
-	s.lease("a", 1)
-	_, pause, _ := s.client.link.nextAddress()
-	equal(t, pause, 0)
-
-	unserved := newScriptedPeer(t)
-	client, err := New(Config{Endpoints: []string{unserved.address}})
-	must(t, err)
-	defer client.Close()
-	client.link.nextAddress()
-	_, pause, _ = client.link.nextAddress()
-	equal(t, pause > 0, true)
+	var p pace
+	equal(t, p.failed(&line{}, 2, false), 0)
+	equal(t, p.failed(&line{}, 2, false) > 0, true)
+	p.lost(&line{hasServed: true}, 2)
+	equal(t, p.failed(&line{}, 2, false), 0)
 }
 
 func TestAPeerThatServesOneCallAndClosesCausesNoBusyLoop(t *testing.T) {
 	s := newScript(t)
 	s.lease("a", 1)
-	l, began := s.client.link, time.Now()
-	l.nextAddress()
-	l.noteHealth(l.conn, &message{OK: true})
-	_, pause, _ := l.nextAddress()
-	equal(t, time.Since(began)+pause >= reconnectFirst, true)
+	began := time.Now()
+	for range 6 {
+		s.keepAlive().answer(nil)
+	}
+	equal(t, time.Since(began) >= 5*afterWelcome, true)
 }
 
 func TestOnlyTheFirstUnknownOutcomeIsRetriedAtOnce(t *testing.T) {
@@ -168,18 +172,20 @@ func TestStaleMemberAddressesDoNotOutlastALeaseWithTheDefaultTTL(t *testing.T) {
 	must(t, lease.Context().Err())
 }
 
-func TestAnotherPeerAtTheAddressOfTheLeaderIsNotUsed(t *testing.T) {
-	for name, it := range map[string]struct{ cluster, leader string }{
-		"a follower":                    {"one", "p2"},
-		"the leader of another cluster": {"two", "p3"},
-	} {
+func TestThePeerAtTheAddressOfTheLeaderIsUsedOnlyIfItServesTheSameCluster(t *testing.T) {
+	for name, it := range map[string]struct {
+		cluster string
+		fault   fault
+	}{"cut off": {"one", leaderless}, "of another cluster": {"two", ""}} {
 		t.Run(name, func(t *testing.T) {
 			s, other := newScript(t), newScriptedPeer(t)
-			other.set(func() { other.name, other.cluster, other.leader = "p3", it.cluster, fields{"peer": it.leader} })
+			other.set(func() { other.name, other.cluster, other.fault = "p3", it.cluster, it.fault })
 			lease := s.lease("a", 1)
-			s.client.link.follow(other.address)
+			s.event(fields{"event": "leader", "leader": fields{"peer": "p3", "clientAddress": other.address}})
+			other.await(func() bool { return len(other.probes) > 1 || len(other.seen) > 0 && other.open == 0 })
 			s.lease("b", 2)
 			other.set(func() { equal(t, len(other.seen), 1) }) // the hello
+			other.set(func() { equal(t, len(other.probes) > 0, it.cluster == "one") })
 			must(t, lease.Context().Err())
 		})
 	}
@@ -193,15 +199,13 @@ func TestAnotherPeerAtTheAddressOfAMemberGetsTheSessionOnlyInTheSameCluster(t *t
 			other.takeOver("hello", "attach")
 			lease := s.lease("a", 1)
 			s.awaitMembers()
-			s.takeOver("hello")
+			s.takeOver("hello", "attach")
 			s.disconnect()
-			hello := s.expect("hello")
-			s.takeOver("attach")
-			hello.refuse("unavailable")
 			other.expect("hello").answer(fields{"peer": "p3", "cluster": cluster, "limits": fields{"requestsInFlightMax": 99}})
 			if cluster == "one" {
 				other.expect("attach")
 			} else {
+				s.expect("hello").answer(fields{"peer": "p1", "cluster": "one"})
 				s.expect("attach")
 			}
 			must(t, lease.Context().Err())
@@ -222,6 +226,25 @@ func TestANameIsLookedUpAgainWhenItsAddressStopsResponding(t *testing.T) {
 	s.lease("a", 1)
 }
 
+func TestAnAddressThatANameOnceHadDoesNotLeadToAnotherCluster(t *testing.T) {
+	s := newScript(t)
+	var fails atomic.Bool
+	s.named("lock.test", func(context.Context, string) ([]string, error) {
+		if fails.Load() {
+			return nil, errors.New("no name server")
+		}
+		return []string{"127.0.0.1"}, nil
+	})
+	lease := s.lease("a", 1)
+	fails.Store(true)
+	s.set(func() { s.cluster = "two" })
+	s.disconnect()
+	s.await(func() bool { return len(s.sent("hello")) > 2 })
+	must(t, lease.Context().Err())
+	fails.Store(false)
+	s.assertLost(lease, SessionEnded)
+}
+
 func TestTheCertificateMustMatchTheNameNotItsAddress(t *testing.T) {
 	t.Parallel()
 	issuer := httptest.NewTLSServer(nil) // Its certificate is for example.com and 127.0.0.1.
@@ -230,52 +253,9 @@ func TestTheCertificateMustMatchTheNameNotItsAddress(t *testing.T) {
 	_, port, _ := net.SplitHostPort(peer.address)
 	d := &dialer{tls: &tls.Config{RootCAs: x509.NewCertPool()}, lookUp: resolvingTo("127.0.0.1"), names: map[string]*resolvedName{}}
 	d.tls.RootCAs.AddCert(issuer.Certificate())
-	c, err := d.dial(background, "example.com:"+port, "", testTimeout)
+	c, err := d.dial(background, "example.com:"+port, "", testTimeout, anyStage)
 	must(t, err)
 	c.close(ErrClosed)
-	_, err = d.dial(background, "lock.test:"+port, "", testTimeout)
+	_, err = d.dial(background, "lock.test:"+port, "", testTimeout, anyStage)
 	mentions(t, err, "not lock.test")
-}
-
-// The timeouts are minutes long, so only the probe can make the client move within the test's.
-func TestASilentLeaderIsLeftWhenAnotherPeerNamesTheNext(t *testing.T) {
-	s := newScript(t)
-	next := newScriptedPeer(t)
-	oldLeader := fields{"peer": "p1", "clientAddress": s.address}
-	newLeader := fields{"peer": "p2", "clientAddress": next.address}
-	next.set(func() { next.name, next.leader, next.manual = "p2", newLeader, []string{"hello"} })
-	s.set(func() { s.members = []fields{oldLeader, newLeader} })
-	lease := s.lease("a", 1)
-	s.awaitMembers()
-	s.takeOver("cluster")
-	acquiring := s.start(background, "b")
-	unanswered := await(t, s.requests)
-	for unanswered.Op == "cluster" {
-		unanswered = await(t, s.requests)
-	}
-
-	probe := next.expect("hello")
-	next.takeOver()
-	probe.answer(fields{"peer": "p2", "cluster": "one", "leader": oldLeader})
-	next.event(fields{"event": "leader", "leader": newLeader})
-	repeated := next.expect("acquire")
-	equal(t, repeated.RequestID, unanswered.RequestID)
-	repeated.answer(fields{"token": 2})
-	s.granted(acquiring)
-	must(t, lease.Context().Err())
-}
-
-func TestOnlyTheLeaderKeepsAClientByAnsweringPings(t *testing.T) {
-	for name, leader := range map[string]string{"no leader": "", "follower": "p2", "leader": "p1"} {
-		t.Run(name, func(t *testing.T) {
-			s := newScript(t)
-			s.set(func() { s.leader = fields{"peer": leader} })
-			c, err := s.client.link.connect(background, nil)
-			must(t, err)
-			sent := time.Now()
-			equal(t, await(t, c.send(fields{"op": "cluster"}, false)).OK, true)
-			c.closeIfSilent(sent)
-			equal(t, isClosed(c.closed), leader != "p1")
-		})
-	}
 }

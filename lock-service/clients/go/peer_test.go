@@ -47,8 +47,22 @@ type scriptedPeer struct {
 	holds   []fields
 	members []fields
 	seen    []received
-	socket  net.Conn
+	socket  net.Conn // which the client uses
+	cut     net.Conn // by the last disconnect
+	fault   fault
+	grants  bool       // every acquire
+	probes  []received // which are not among the seen
+	open    int        // connections
 }
+
+// A fault is how a scriptedPeer fails.
+type fault string
+
+const (
+	hung       fault = "hung"       // It answers nothing.
+	cutOff     fault = "cut off"    // It answers only what needs no quorum.
+	leaderless fault = "leaderless" // It refuses what needs a quorum.
+)
 
 func listen(t *testing.T, address string) net.Listener {
 	listener, err := net.Listen("tcp", address)
@@ -79,10 +93,12 @@ func (p *scriptedPeer) set(change func()) {
 
 func (p *scriptedPeer) takeOver(ops ...string) { p.set(func() { p.manual = ops }) }
 
-func (p *scriptedPeer) disconnect() { p.set(func() { p.socket.Close() }) }
+func (p *scriptedPeer) disconnect() { p.set(func() { p.cut = p.socket; p.socket.Close() }) }
 
 func (p *scriptedPeer) serve(socket net.Conn) {
 	defer socket.Close()
+	p.set(func() { p.open++ })
+	defer p.set(func() { p.open-- })
 	reader := bufio.NewReader(socket)
 	if _, err := http.ReadRequest(reader); err != nil {
 		return
@@ -99,10 +115,30 @@ func (p *scriptedPeer) serve(socket net.Conn) {
 }
 
 func (p *scriptedPeer) handle(request received) {
-	if request.cluster = p.cluster; request.Op == "hello" {
+	request.cluster = p.cluster
+	isProbe := request.Op == "keepAlive" && request.Session == 1<<53-1
+	if request.socket != p.cut && (p.socket == p.cut || request.Op != "hello" && !isProbe) {
 		p.socket = request.socket
 	}
-	p.seen = append(p.seen, request)
+	if isProbe {
+		p.probes = append(p.probes, request)
+	} else {
+		p.seen = append(p.seen, request)
+	}
+	switch isLocal := slices.Contains([]string{"hello", "cluster", "watch", "unwatch"}, request.Op); {
+	case p.fault == hung || p.fault == cutOff && !isLocal:
+	case p.fault == leaderless && !isLocal:
+		request.refuse("unavailable")
+	case isProbe:
+		request.refuse("session-expired")
+	case p.grants && request.Op == "acquire":
+		request.answer(fields{"token": request.RequestID})
+	default:
+		p.answerUpkeep(request)
+	}
+}
+
+func (p *scriptedPeer) answerUpkeep(request received) {
 	reply, isUpkeep := map[string]fields{
 		"hello":        {"peer": p.name, "leader": p.leader, "cluster": p.cluster, "limits": fields{"requestsInFlightMax": 99}},
 		"cluster":      {"result": "cluster", "peer": p.name, "leader": p.leader, "peers": p.members},

@@ -148,6 +148,8 @@ func (s *session) watchClock() {
 }
 
 func (s *session) keepAlive() {
+	s.link.users.Add(1)
+	defer s.link.users.Add(-1)
 	for s.remaining() > 0 {
 		c, err := s.link.connect(context.Background(), s.ended)
 		if err != nil {
@@ -166,9 +168,7 @@ func (s *session) keepAlive() {
 		}()
 		sleep(s.answerWithin(), answered, s.ended)
 		switch {
-		case isClosed(s.ended):
-		case !isClosed(answered):
-			c.closeIfSilent(sent)
+		case isClosed(s.ended) || !isClosed(answered):
 		case renewed:
 			sleep(s.renewAfter()-time.Since(sent), c.closed, s.ended)
 		default:
@@ -186,9 +186,6 @@ func (s *session) acceptsLocked(reply *message) bool {
 
 // keptAlive reports whether the session is renewed and attached.
 func (s *session) keptAlive(c *conn, sent time.Time, reply *message) bool {
-	if reply != nil {
-		s.link.noteHealth(c, reply)
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.acceptsLocked(reply) {

@@ -103,7 +103,7 @@ func perform(ctx context.Context, r request) (answer, error) {
 	case "hello":
 		features := []string{"shared", "semaphore", "election", "read", "events", "tls", "token"}
 		features = append(features, "scoped", "observe", "setToken", "resources", "stream", "maxHold", "acquireAll")
-		return answer{"name": "holdfast-go", "protocol": 2, "features": features}, nil
+		return answer{"name": "holdfast-go", "protocol": 3, "features": features}, nil
 	case "open":
 		return answer{}, open(r)
 	case "resources":
