@@ -247,6 +247,8 @@ func (s *search) endLocked(l *line, why error) {
 	s.attempts = slices.DeleteFunc(s.attempts, func(it *line) bool { return it == l })
 	var refusal *RefusedError
 	isRefused := errors.As(why, &refusal)
+	s.configuredFailed = s.configuredFailed || l.conn == nil && s.endpoints.isConfigured(l.address)
+	isOwn := l == s.used || s.configuredFailed
 	switch used := s.used; {
 	case l == used:
 		s.used, s.lateSince = nil, time.Time{}
@@ -261,7 +263,7 @@ func (s *search) endLocked(l *line, why error) {
 			s.endLocked(used, errSilent)
 		}
 	}
-	if isRefused && s.used == nil && s.bestAttemptLocked() == nil {
+	if isRefused && isOwn && s.used == nil && s.bestAttemptLocked() == nil {
 		s.announceLocked(refusal)
 	}
 }

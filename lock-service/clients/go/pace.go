@@ -49,17 +49,17 @@ func (p *pace) beforeFollowing(l *line) time.Duration {
 	return max(afterWelcome, scaled(p.handshake, l.jitter))
 }
 
-// headStart is the time that a line which may yet serve has to itself. It is short if the line is
-// doubtful, and doubles with every second attempt beside it.
+// headStart is the time that a line which may yet serve has to itself. It doubles with every second
+// attempt beside it. For a doubtful line it is short, and doubles with every fourth.
 func (p *pace) headStart(l *line, isDoubtful bool, beside int) time.Duration {
 	pause := min(max(200*time.Millisecond, p.config.TTL/8), p.config.attemptTimeout()/2, 2*time.Second)
+	doublings := beside / 2
 	if isDoubtful {
-		pause = min(pause, staggerMax)
-	}
-	if l.stage == established && time.Since(p.welcomed) < handshakeMemory {
+		pause, doublings = min(pause, staggerMax), beside/4
+	} else if time.Since(p.welcomed) < handshakeMemory {
 		pause = max(pause, p.handshake)
 	}
-	doubled := max(pause, afterWelcome) << min(beside/2, 8)
+	doubled := max(pause, afterWelcome) << min(doublings, 8)
 	return scaled(min(doubled, p.config.handshakeTimeout()/4), l.jitter)
 }
 

@@ -24,6 +24,10 @@ func pemBlocks(content []byte) []pem.Block {
 	var blocks []pem.Block
 	text := string(content)
 	for _, at := range pemBegin.FindAllStringSubmatchIndex(text, -1) {
+		before := text[:at[0]]
+		if strings.HasPrefix(strings.TrimSpace(before[strings.LastIndexAny(before, "\r\n")+1:]), "#") {
+			continue // It is commented out.
+		}
 		block := pem.Block{Type: text[at[2]:at[3]]}
 		body, rest, _ := strings.Cut(text[at[1]:], "-----")
 		der, err := base64.RawStdEncoding.DecodeString(headerOrLayout.ReplaceAllString(unescapeLineEnds.Replace(body), ""))

@@ -79,3 +79,10 @@ func TestTraditionalKeysAreRead(t *testing.T) {
 	must(t, err)
 	assertChain(t, pemOf("CERTIFICATE", der), pemOf("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(rsaKey)), 1)
 }
+
+func TestABlockThatIsCommentedOutIsIgnored(t *testing.T) {
+	blocks := pemBlocks([]byte("# -----BEGIN OLD-----\n# AAAA\n# -----END OLD-----\n-----BEGIN NEW-----\nAAAA\n-----END NEW-----\n"))
+	if len(blocks) != 1 || blocks[0].Type != "NEW" {
+		t.Fatalf("read %v", blocks)
+	}
+}

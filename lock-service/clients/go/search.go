@@ -42,6 +42,8 @@ type search struct {
 	followAt  time.Time
 	searching bool
 	troubles  map[string]string
+	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
+	configuredFailed bool
 }
 
 // connect returns the connection in use. It fails if a peer refuses the credentials.
@@ -162,7 +164,7 @@ func (s *search) reviewLocked(alarm *alarm) {
 	if s.used != nil && s.isBroken(s.used) && s.bestAttemptLocked() != nil {
 		s.endLocked(s.used, errSilent)
 	}
-	for s.used == nil && s.bestAttemptLocked() != nil {
+	for s.used == nil && s.ctx.Err() == nil && s.bestAttemptLocked() != nil {
 		s.useLocked(s.bestAttemptLocked())
 	}
 	needed, searched := s.users.Load() > 0, s.searching
@@ -311,6 +313,7 @@ func (s *search) useLocked(l *line) {
 	s.log.debug("connected", "address", l.address, "peer", l.peer())
 	s.attempts = slices.DeleteFunc(s.attempts, func(it *line) bool { return it == l })
 	s.used, s.lateSince, s.followAt = l, time.Time{}, time.Now().Add(s.pace.beforeFollowing(l))
+	s.configuredFailed = false
 	s.endpoints.reached(l.address)
 	if l.leaving {
 		s.fruitlessLocked(l)

@@ -1,6 +1,7 @@
 """Token and PEM files, and the environment, against a scripted peer."""
 
 import os
+import re
 import ssl
 import subprocess
 import tempfile
@@ -122,6 +123,10 @@ class CredentialsTest(ScriptedTest):
             "escaped in quotes": pem(lambda it: '"{}"'.format(it.replace("\n", r"\r\n")).encode()),
             "one line": pem(lambda it: it.replace("\n", " ").encode()),
             "indented": pem(lambda it: it.replace("\n", "\n  ").encode()),
+            "CR only": pem(lambda it: it.replace("\n", "\r").encode()),
+            "after a comment": pem(
+                lambda it: (re.sub("(?m)^", "# ", it[:99]) + "\n" + it).encode()
+            ),
             "one file": lambda _: key.read_bytes() + b"# \xe9\n" + certificate.read_bytes(),
         }
         formats = {name: (it, it) for name, it in text_formats.items()} | {
@@ -143,6 +148,15 @@ class CredentialsTest(ScriptedTest):
                 self.use(tls_ca=chain, tls_certificate=chain, tls_key=secret)
                 self.assertTrue(self.lease().is_valid())
                 self.client.close()
+
+    def test_a_ca_that_its_file_rejects_is_not_trusted(self):
+        ca, _ = self.issue("one")
+        marked = self.files / "marked"
+        for setting in ["-addreject serverAuth", "-addtrust emailProtection"]:
+            command = ["openssl", "x509", *setting.split(), "-in", ca, "-out", marked]
+            subprocess.run(command, check=True)
+            with self.subTest(setting), self.assertRaisesRegex(ValueError, "no certificate"):
+                self.use(tls_ca=marked)
 
     def test_unusable_files_are_named_without_their_content(self):
         (ca, key), (_, other_key) = self.issue("one"), self.issue("two")

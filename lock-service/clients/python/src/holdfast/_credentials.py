@@ -167,7 +167,8 @@ def _read_token(path: str) -> str | None:
 
 def _read_tls(ca: str | None, certificate: str | None, key: str | None) -> ssl.SSLContext:
     try:
-        context = ssl.create_default_context(cadata=_pem.certificates(_read(ca)) if ca else None)
+        trusted = _pem.certificates(_read(ca), to_trust=True) if ca else None
+        context = ssl.create_default_context(cadata=trusted)
     except (OSError, ValueError) as error:
         raise _unusable(f"the CA file {ca}", error) from None
     if certificate and key:

@@ -64,16 +64,17 @@ class Pace:
         """How long a connection that may yet serve has to itself.
 
         That is short if it probably leads to the peer that has failed. It doubles with every
-        second attempt that is open.
+        second attempt that is open, and the short one with every fourth.
         """
         pause = self.long_pause
-        if not connection.established or self._leads_to_same_peer(connection, used):
+        is_doubtful = not connection.established or self._leads_to_same_peer(connection, used)
+        if is_doubtful:
             pause = min(pause, SHORT_PAUSE)
-        if connection.established and time.monotonic() - self._welcomed_at < HANDSHAKE_MEMORY:
+        elif time.monotonic() - self._welcomed_at < HANDSHAKE_MEMORY:
             pause = max(pause, self._handshake)
         if self._may_cost_a_peer(connection):
             beside = sum(it is not connection and self._may_cost_a_peer(it) for it in attempts)
-            pause *= 1 << min(beside // 2, DOUBLINGS_MAX)
+            pause *= 1 << min(beside // (4 if is_doubtful else 2), DOUBLINGS_MAX)
         return min(pause, self.handshake_timeout / 4) * connection.jitter
 
     def _may_cost_a_peer(self, connection: Connection) -> bool:

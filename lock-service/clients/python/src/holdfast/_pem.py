@@ -19,6 +19,8 @@ SEQUENCE = 0x30
 OBJECT_IDENTIFIER = 0x06
 FIRST_OPTION = 0xA0
 LONG_LENGTH = 0x80
+SERVER_AUTHENTICATION = bytes.fromhex("06082b06010505070301")
+ANY_PURPOSE = bytes.fromhex("0604551d2500")
 
 
 def decode(content: bytes, errors: str = "strict") -> str:
@@ -30,14 +32,19 @@ def decode(content: bytes, errors: str = "strict") -> str:
         raise ValueError("it is not UTF-8 text") from None
 
 
-def certificates(content: bytes) -> str:
-    """All of them in order, from PEM or DER, and from PKCS #7 in either."""
+def certificates(content: bytes, *, to_trust: bool = False) -> str:
+    """All of them in order, from PEM or DER, and from PKCS #7 in either.
+
+    OpenSSL's settings may follow a trusted certificate, and `to_trust` obeys them.
+    """
     found: list[bytes] = []
     try:
         for label, body in _blocks(content, ("CERTIFICATE", "PKCS7")):
             inside = _certificates_in(_from_base64(body))
-            # OpenSSL's settings follow a trusted certificate.
-            found += [next(inside)] if label == "TRUSTED CERTIFICATE" else inside
+            if label != "TRUSTED CERTIFICATE":
+                found += inside
+            elif not to_trust or _may_trust(_from_base64(body)):
+                found.append(next(inside))
         if not found and content.startswith(bytes([SEQUENCE])):
             found += _certificates_in(content)
     except (ValueError, StopIteration):
@@ -62,7 +69,8 @@ def as_file(pem: str, path: str, content: bytes) -> Iterator[str]:
 
     That is the original if it has the same lines. A copy stays in memory where the system can.
     """
-    if os.path.isfile(path) and set(pem.encode().splitlines()) <= set(content.splitlines()):
+    lines = content.replace(b"\r\n", b"\n").split(b"\n")
+    if os.path.isfile(path) and set(pem.encode().splitlines()) <= set(lines):
         yield path
     elif hasattr(os, "memfd_create") and os.path.isdir("/proc/self/fd"):
         with open(os.memfd_create("holdfast"), "w") as memory:
@@ -77,10 +85,11 @@ def as_file(pem: str, path: str, content: bytes) -> Iterator[str]:
 
 
 def _blocks(content: bytes, kinds: tuple[str, ...]) -> Iterator[tuple[str, str]]:
-    """The label and the body of each block whose label ends in one of `kinds`."""
+    """The label and the body of each block whose label ends in one of `kinds`, except comments."""
     text = decode(content, "ignore")
     for begin in BEGIN.finditer(text):
-        if begin[1].endswith(kinds):
+        line = re.split(r"[\r\n]", text[max(0, begin.start() - 80) : begin.start()])[-1]
+        if begin[1].endswith(kinds) and not line.lstrip().startswith("#"):
             end = text.find("-----", begin.end())
             if end < 0 or not text.startswith(f"-----END {begin[1]}-----", end):
                 raise ValueError("the PEM format is incomplete")
@@ -107,6 +116,16 @@ def _certificates_in(der: bytes) -> Iterator[bytes]:
             yield whole
         else:
             raise ValueError("not a certificate")
+
+
+def _may_trust(der: bytes) -> bool:
+    """Whether the lists of trusted and rejected purposes after a certificate allow servers."""
+    for _, settings in list(_elements(der))[1:]:
+        for whole, purposes in _elements(settings):
+            is_listed = SERVER_AUTHENTICATION in purposes or ANY_PURPOSE in purposes
+            if whole[0] == (FIRST_OPTION if is_listed else SEQUENCE):
+                return False
+    return True
 
 
 def _child(der: bytes, tag: int) -> bytes:

@@ -77,6 +77,8 @@ class Search:
         self._cluster: str | None = None
         self._troubles: dict[str, str] = {}
         self._needs = 0
+        self._configured_failed = False
+        """Until then, a learned address that refuses the credentials may be a stranger's."""
         self._late_since: float | None = None
         self._open_at = self._follow_at = -math.inf
         self._searching = self._watching = self._closed = False
@@ -236,7 +238,7 @@ class Search:
     def _use(self, attempt: Connection) -> None:
         self._drop(lambda it: it is self.used, f"{attempt.address} has served")
         self._attempts.remove(attempt)
-        self.used = attempt
+        self.used, self._configured_failed = attempt, False
         log.debug("connected to %s", attempt.address)
         self._follow_at = time.monotonic() + self._pace.before_following(attempt)
         self._endpoints.reached(attempt.address)
@@ -348,6 +350,10 @@ class Search:
         if connection not in self._connections():
             return
         used = self.used
+        if connection.address in self._endpoints.configured:
+            self._configured_failed |= not connection.welcome
+        elif connection is not self.used and not self._configured_failed:
+            refusal = None
         self._forget(connection)
         self._troubles[connection.address] = why
         self._endpoints.avoid(connection, AVOIDED_BROKEN_SECONDS)

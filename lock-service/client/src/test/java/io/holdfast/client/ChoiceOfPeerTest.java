@@ -327,4 +327,47 @@ class ChoiceOfPeerTest {
     script.advanceMillis(2_000);
     assertThat(lease.isValid()).isFalse();
   }
+
+  @Test
+  void aSlowFirstHandshakeDoesNotDelayTheWayPastAHungPeer() {
+    for (int seed = 0; seed < 20; seed++) {
+      Script world = new Script(seed);
+      world.answersGreetings = false;
+      world.acquireAnswer = Script.granted("x", 4);
+      HoldfastClient client = world.client("balancer:1");
+      CompletableFuture<Lease> unused = client.lock("x").acquireAsync();
+      world.advanceMillis(2_000);
+      world.answersGreetings = true;
+      world.lines.forEach(line -> line.send(line.last(Request.Hello.class)));
+      int before = world.lines.size();
+      world.peerAt = address -> world.lines.size() < before + 5 ? "peer balancer:1" : "other";
+      fail(world, "peer balancer:1", Failure.HUNG);
+      world.acquireAnswer = Script.granted("y", 5);
+
+      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      world.advanceMillis(3_300);
+
+      assertThat(acquiring).as("seed %d", seed).isCompleted();
+    }
+  }
+
+  @Test
+  void aStrangerAtALearnedAddressFailsNoCall() {
+    HoldfastClient client = script.client("tunnel:1");
+    script.held(client.lock("x"));
+    Script.Line first = script.line();
+    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    script.answersGreetings = false;
+    first.tell(new Event.LeaderChanged(new LeaderHint("other", "stranger:1")));
+    first.breakOff();
+    Script.Line stranger = script.line();
+    assertThat(stranger.address).isEqualTo("stranger:1");
+
+    script.answersGreetings = true;
+    script.acquireAnswer = Script.granted("y", 5);
+    stranger.answer(Request.Hello.class, Reply.Failed.of(ErrorCode.UNAUTHORIZED, "who?"));
+    script.advanceMillis(1_000);
+
+    assertThat(acquiring).isCompleted();
+  }
 }

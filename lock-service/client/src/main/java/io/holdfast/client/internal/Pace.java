@@ -76,7 +76,8 @@ final class Pace {
 
   /**
    * How long a line that may yet serve has to itself. That is short if it probably leads to the
-   * peer that has failed. It doubles with every second attempt that is open.
+   * peer that has failed. It doubles with every second attempt that is open, and the short one with
+   * every fourth.
    */
   long pauseNanos(Line line, @Nullable Line used, List<Line> attempts, long nowNanos) {
     boolean isDoubtful = !line.isEstablished() || leadsToSamePeer(line, used, nowNanos);
@@ -85,9 +86,9 @@ final class Pace {
         mayCostAPeer(line)
             ? attempts.stream().filter(it -> it != line && mayCostAPeer(it)).count()
             : 0;
-    boolean mayBeSlow = line.isEstablished() && nowNanos - welcomedNanos < HANDSHAKE_MEMORY_NANOS;
-    long doubled =
-        Math.max(pause, mayBeSlow ? handshakeNanos : 0) << Math.min(beside / 2, DOUBLINGS_MAX);
+    boolean mayBeSlow = !isDoubtful && nowNanos - welcomedNanos < HANDSHAKE_MEMORY_NANOS;
+    long doublings = Math.min(beside / (isDoubtful ? 4 : 2), DOUBLINGS_MAX);
+    long doubled = Math.max(pause, mayBeSlow ? handshakeNanos : 0) << doublings;
     return (long) (Math.min(doubled, pauseNanosMax) * line.jitter);
   }
 

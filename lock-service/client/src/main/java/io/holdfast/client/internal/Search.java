@@ -78,6 +78,10 @@ final class Search implements Line.Owner {
 
   private long openAtNanos;
   private long followAtNanos;
+
+  /** Until a configured address has failed too, a learned one that refuses may be a stranger's. */
+  private boolean configuredFailed;
+
   private boolean searching;
   private boolean watching;
   private boolean closed;
@@ -313,6 +317,7 @@ final class Search implements Line.Owner {
     attempts.remove(line);
     closeAttempts(it -> it == renewal); // Later attempts have brought the new credentials.
     used = line;
+    configuredFailed = false;
     lateNanos = null;
     followAtNanos = runtime.nanoTime() + pace.beforeFollowingNanos(line);
     endpoints.reached(line.address);
@@ -411,6 +416,7 @@ final class Search implements Line.Owner {
     endpoints.avoid(line.address, line.peer(), now, AVOIDED_BROKEN_NANOS);
     attempts.remove(line);
     renewal = line == renewal ? null : renewal;
+    configuredFailed |= !line.wasWelcomed() && endpoints.isConfigured(line.address);
     Line current = used;
     if (line == current) {
       used = null;
@@ -429,7 +435,7 @@ final class Search implements Line.Owner {
     Line next = used == null ? bestAttempt() : null;
     if (next != null) {
       use(next);
-    } else if (used == null && refusal != null) {
+    } else if (used == null && refusal != null && (line == current || configuredFailed)) {
       user.refused(refusal);
     }
     watching = false;

@@ -18,6 +18,9 @@ final class Names {
   /** How long to wait for a lookup if the name's last addresses are known. */
   private static final long REFRESH_MILLIS_MAX = 100;
 
+  /** For how long addresses are current, so that those of a slow name server can be. */
+  private static final long CURRENT_NANOS = 5_000_000_000L;
+
   private static final Pattern LITERAL = Pattern.compile("[0-9.]+|.*:.*");
 
   /** The name server. */
@@ -34,6 +37,10 @@ final class Names {
 
   private final Lookup lookup;
   private final Map<String, List<InetAddress>> known = new ConcurrentHashMap<>();
+
+  /** When each name was looked up, unless its last lookup failed. */
+  private final Map<String, Long> foundNanos = new ConcurrentHashMap<>();
+
   private final Map<String, CountDownLatch> running = new ConcurrentHashMap<>();
 
   Names(Lookup lookup) {
@@ -43,6 +50,7 @@ final class Names {
   /** Begins to look up those names that are new, and forgets all others. */
   void expect(Set<String> hosts) {
     known.keySet().retainAll(hosts);
+    foundNanos.keySet().retainAll(hosts);
     for (String host : hosts) {
       if (!known.containsKey(host) && !LITERAL.matcher(host).matches()) {
         lookUp(host);
@@ -66,7 +74,8 @@ final class Names {
     if (found == null) {
       throw new UnknownHostException(host);
     }
-    return new Found(found, found != last); // Each lookup that succeeds stores a new list.
+    Long at = foundNanos.get(host);
+    return new Found(found, at != null && System.nanoTime() - at < CURRENT_NANOS);
   }
 
   private CountDownLatch lookUp(String host) {
@@ -84,8 +93,10 @@ final class Names {
   private void ask(String host, CountDownLatch done) {
     try {
       known.put(host, List.of(lookup.addressesOf(host)));
+      foundNanos.put(host, System.nanoTime());
     } catch (UnknownHostException unknown) {
       // The last addresses stay, and without any the caller reports the name.
+      foundNanos.remove(host);
     } finally {
       running.remove(host);
       done.countDown();

@@ -37,7 +37,7 @@ class NamesTest {
     CompletableFuture<InetAddress[]> late = new CompletableFuture<>();
     server.set(host -> late.join());
 
-    assertThat(names.addressesOf("peer")).isEqualTo(new Names.Found(List.of(HERE), false));
+    assertThat(names.addressesOf("peer").addresses()).containsExactly(HERE);
     late.complete(new InetAddress[] {HERE});
   }
 
