@@ -17,6 +17,7 @@ type endpoints struct {
 	configured, all []string
 	leader          leaderHint
 	triedLearned    bool
+	reachedLearned  bool
 	turn            int // in all
 	configuredTurn  int
 	avoided         avoidance
@@ -61,9 +62,15 @@ func (e *endpoints) avoid(l *line, duration time.Duration) {
 }
 
 func (e *endpoints) reached(address string) {
+	e.reachedLearned = e.reachedLearned || !e.isConfigured(address)
 	e.triedLearned = false
 	delete(e.avoided, address)
 	delete(e.avoidedHints, address)
+}
+
+// isUnproven says whether it is a learned address, and no such address has led to a peer so far.
+func (e *endpoints) isUnproven(address string) bool {
+	return !e.reachedLearned && !e.isConfigured(address)
 }
 
 func (e *endpoints) followsHintTo(address string) bool {

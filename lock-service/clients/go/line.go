@@ -247,7 +247,7 @@ func (s *search) endLocked(l *line, why error) {
 	s.attempts = slices.DeleteFunc(s.attempts, func(it *line) bool { return it == l })
 	var refusal *RefusedError
 	isRefused := errors.As(why, &refusal)
-	s.configuredFailed = s.configuredFailed || l.conn == nil && s.endpoints.isConfigured(l.address)
+	s.configuredFailed = s.configuredFailed || l != s.used && s.endpoints.isConfigured(l.address)
 	isOwn := l == s.used || s.configuredFailed
 	switch used := s.used; {
 	case l == used:
@@ -259,7 +259,7 @@ func (s *search) endLocked(l *line, why error) {
 			used.leader = leaderHint{}
 		}
 	default:
-		if s.fruitlessLocked(l); isRefused && used != nil && s.isBroken(used) {
+		if s.fruitlessLocked(l); isRefused && isOwn && used != nil && s.isBroken(used) {
 			s.endLocked(used, errSilent)
 		}
 	}

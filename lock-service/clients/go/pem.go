@@ -24,7 +24,7 @@ func pemBlocks(content []byte) []pem.Block {
 	var blocks []pem.Block
 	text := string(content)
 	for _, at := range pemBegin.FindAllStringSubmatchIndex(text, -1) {
-		before := text[:at[0]]
+		before := unescapeLineEnds.Replace(text[:at[0]])
 		if strings.HasPrefix(strings.TrimSpace(before[strings.LastIndexAny(before, "\r\n")+1:]), "#") {
 			continue // It is commented out.
 		}

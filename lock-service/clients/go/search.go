@@ -238,7 +238,8 @@ func (s *search) nextOpeningLocked() time.Time {
 				beside++
 			}
 		}
-		isDoubtful := l.stage != established || s.leadsToPeerInUseLocked(l)
+		isDoubtful := l.stage != established || s.leadsToPeerInUseLocked(l) ||
+			l.conn == nil && s.endpoints.isUnproven(l.address)
 		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, beside)))
 	}
 	return due
@@ -325,7 +326,9 @@ func (s *search) useLocked(l *line) {
 	s.announceLocked(nil)
 }
 
-func (s *search) succeededLocked() { s.pace.failures, s.openAt = 0, time.Time{} }
+func (s *search) succeededLocked() {
+	s.pace.failures, s.openAt, s.configuredFailed = 0, time.Time{}, false
+}
 
 // fruitlessLocked delays the attempt after one that has brought nothing.
 func (s *search) fruitlessLocked(l *line) {

@@ -38,6 +38,7 @@ class Endpoints:
         self._avoided = _Avoided()
         # Separate: one failed move to a peer must not exclude it, because it may be the last one.
         self._avoided_hints = _Avoided()
+        self._reached_learned = False
         self._tried_learned = False
         self.learn(())
 
@@ -64,7 +65,12 @@ class Endpoints:
         self._tried_learned = address not in self.configured
         self.all.sort(key=lambda it: it == address)
 
+    def is_unproven(self, address: str) -> bool:
+        """Whether it is a learned address, and no such address has led to a peer so far."""
+        return not self._reached_learned and address not in self.configured
+
     def reached(self, address: str) -> None:
+        self._reached_learned |= address not in self.configured
         self._tried_learned = False
         self._avoided.discard(address)
         self._avoided_hints.discard(address)

@@ -63,11 +63,15 @@ class Pace:
     ) -> float:
         """How long a connection that may yet serve has to itself.
 
-        That is short if it probably leads to the peer that has failed. It doubles with every
-        second attempt that is open, and the short one with every fourth.
+        That is short if it probably leads to the peer that has failed, or to none. It doubles with
+        every second attempt that is open, and the short one with every fourth.
         """
         pause = self.long_pause
-        is_doubtful = not connection.established or self._leads_to_same_peer(connection, used)
+        is_doubtful = (
+            not connection.established
+            or self._leads_to_same_peer(connection, used)
+            or (not connection.welcome and self._endpoints.is_unproven(connection.address))
+        )
         if is_doubtful:
             pause = min(pause, SHORT_PAUSE)
         elif time.monotonic() - self._welcomed_at < HANDSHAKE_MEMORY:

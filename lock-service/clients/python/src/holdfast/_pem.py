@@ -86,15 +86,15 @@ def as_file(pem: str, path: str, content: bytes) -> Iterator[str]:
 
 def _blocks(content: bytes, kinds: tuple[str, ...]) -> Iterator[tuple[str, str]]:
     """The label and the body of each block whose label ends in one of `kinds`, except comments."""
-    text = decode(content, "ignore")
+    # A file that was copied out of JSON or a variable has its line ends escaped.
+    text = re.sub(r"\\[rn]|\r", "\n", decode(content, "ignore"))
     for begin in BEGIN.finditer(text):
-        line = re.split(r"[\r\n]", text[max(0, begin.start() - 80) : begin.start()])[-1]
+        line = text[text.rfind("\n", 0, begin.start()) + 1 : begin.start()]
         if begin[1].endswith(kinds) and not line.lstrip().startswith("#"):
             end = text.find("-----", begin.end())
             if end < 0 or not text.startswith(f"-----END {begin[1]}-----", end):
                 raise ValueError("the PEM format is incomplete")
-            # A file that was copied out of JSON or a variable has its line ends escaped.
-            yield begin[1], re.sub(r"\\[rn]", "", text[begin.end() : end])
+            yield begin[1], text[begin.end() : end]
 
 
 def _from_base64(body: str) -> bytes:

@@ -254,6 +254,7 @@ class Search:
         self.outcome = self._loop.create_future()
 
     def _succeeded(self, used: Connection) -> None:
+        self._configured_failed = False
         self._pace.succeeded()
         self._open_at = used.opened_at + AFTER_WELCOME
 
@@ -303,9 +304,8 @@ class Search:
             return
         self._endpoints.leader = connection.leader
         if self.used is None:
-            self._use(
-                connection
-            )  # There is no peer to leave. Unless it serves, the search goes on.
+            # There is no peer to leave. Unless it serves, the search goes on.
+            self._use(connection)
         elif twins := [
             it for it in self._attempts if it is not connection and it.peer == connection.peer
         ]:
@@ -351,7 +351,7 @@ class Search:
             return
         used = self.used
         if connection.address in self._endpoints.configured:
-            self._configured_failed |= not connection.welcome
+            self._configured_failed |= connection is not self.used
         elif connection is not self.used and not self._configured_failed:
             refusal = None
         self._forget(connection)

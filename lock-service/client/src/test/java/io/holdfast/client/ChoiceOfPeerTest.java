@@ -370,4 +370,24 @@ class ChoiceOfPeerTest {
 
     assertThat(acquiring).isCompleted();
   }
+
+  @Test
+  void membersThatAcceptAndNeverAnswerDoNotDelayTheBalancer() {
+    for (int seed = 0; seed < 20; seed++) {
+      Script world = new Script(seed);
+      world.peerAt = address -> address.startsWith("balancer") ? "p" + world.lines.size() : "none";
+      world.failure = peer -> peer.equals("none") ? Failure.HUNG : null;
+      HoldfastClient client = world.client("balancer:1");
+      world.held(client.lock("x"));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("p0", "member:1")));
+      world.failure = peer -> peer.equals("none") || peer.equals("p0") ? Failure.HUNG : null;
+      world.acquireAnswer = Script.granted("y", 5);
+
+      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      world.advanceMillis(700);
+
+      assertThat(world.lines.get(1).address).isEqualTo("member:1");
+      assertThat(acquiring).as("seed %d", seed).isCompleted();
+    }
+  }
 }

@@ -36,6 +36,7 @@ final class Endpoints {
   private int next = -1;
   private int nextConfigured;
   private boolean triedLearned;
+  private boolean reachedLearned;
   private @Nullable LeaderHint leader;
 
   Endpoints(List<String> configured) {
@@ -106,7 +107,13 @@ final class Endpoints {
     avoided.put(address, untilNanos);
   }
 
+  /** Whether it is a learned address, and no such address has led to a peer so far. */
+  boolean isUnproven(String address) {
+    return !reachedLearned && !isConfigured(address);
+  }
+
   void reached(String address) {
+    reachedLearned |= !isConfigured(address);
     triedLearned = false;
     avoidedUntil.remove(address);
     hintAvoidedUntil.remove(address);

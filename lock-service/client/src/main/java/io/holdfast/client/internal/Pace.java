@@ -76,11 +76,14 @@ final class Pace {
 
   /**
    * How long a line that may yet serve has to itself. That is short if it probably leads to the
-   * peer that has failed. It doubles with every second attempt that is open, and the short one with
-   * every fourth.
+   * peer that has failed, or to none. It doubles with every second attempt that is open, and the
+   * short one with every fourth.
    */
   long pauseNanos(Line line, @Nullable Line used, List<Line> attempts, long nowNanos) {
-    boolean isDoubtful = !line.isEstablished() || leadsToSamePeer(line, used, nowNanos);
+    boolean isDoubtful =
+        !line.isEstablished()
+            || leadsToSamePeer(line, used, nowNanos)
+            || (!line.wasWelcomed() && endpoints.isUnproven(line.address));
     long pause = Math.min(isDoubtful ? SHORT_PAUSE_NANOS : Long.MAX_VALUE, longPauseNanos);
     long beside =
         mayCostAPeer(line)

@@ -334,6 +334,7 @@ final class Search implements Line.Owner {
   }
 
   private void succeeded() {
+    configuredFailed = false;
     pace.succeeded();
     openAtNanos = runtime.nanoTime();
   }
@@ -416,7 +417,7 @@ final class Search implements Line.Owner {
     endpoints.avoid(line.address, line.peer(), now, AVOIDED_BROKEN_NANOS);
     attempts.remove(line);
     renewal = line == renewal ? null : renewal;
-    configuredFailed |= !line.wasWelcomed() && endpoints.isConfigured(line.address);
+    configuredFailed |= line != used && endpoints.isConfigured(line.address);
     Line current = used;
     if (line == current) {
       used = null;
@@ -428,7 +429,7 @@ final class Search implements Line.Owner {
       current.forgetLeader(line.address);
     } else {
       fruitless(line);
-      if (refusal != null && current != null && isBroken(current)) {
+      if (refusal != null && configuredFailed && current != null && isBroken(current)) {
         current.die(current.silence(), null);
       }
     }

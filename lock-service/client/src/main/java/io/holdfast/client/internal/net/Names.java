@@ -70,11 +70,11 @@ final class Names {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+    Long at = foundNanos.get(host);
     List<InetAddress> found = known.getOrDefault(host, last);
     if (found == null) {
       throw new UnknownHostException(host);
     }
-    Long at = foundNanos.get(host);
     return new Found(found, at != null && System.nanoTime() - at < CURRENT_NANOS);
   }
 

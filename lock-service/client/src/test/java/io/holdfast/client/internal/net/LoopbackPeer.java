@@ -163,7 +163,7 @@ final class LoopbackPeer implements AutoCloseable {
           all.locks().stream().map(lock -> new Grant(lock, tokens.incrementAndGet())).toList();
       return new Reply.GrantedAll(grants, all.session(), 1);
     }
-    if (request instanceof Request.KeepAlive && sessionsEnded) {
+    if (request.isProbe() || (request instanceof Request.KeepAlive && sessionsEnded)) {
       return Reply.Failed.of(ErrorCode.SESSION_EXPIRED, "ended by the test");
     }
     if (request instanceof Request.KeepAlive alive) {
