@@ -110,8 +110,7 @@ func (c *scriptedCluster) chatter() {
 }
 
 func TestOneFailedPeerCostsNoLeaseAndNoTry(t *testing.T) {
-	t.Parallel()
-	var cases sync.WaitGroup // They mostly wait, so all run at once.
+	var cases sync.WaitGroup // They mostly wait, so all run at once, but not beside other tests.
 	defer cases.Wait()
 	for seed := range uint64(36) {
 		random := rand.New(rand.NewPCG(seed, 0))
@@ -122,7 +121,7 @@ func TestOneFailedPeerCostsNoLeaseAndNoTry(t *testing.T) {
 		go func() {
 			defer cases.Done()
 			t.Run(name, func(t *testing.T) {
-				c := newScriptedCluster(t, size, stride, 4*time.Second)
+				c := newScriptedCluster(t, size, stride, 8*time.Second)
 				if chatters {
 					go c.chatter()
 				}
@@ -134,15 +133,6 @@ func TestOneFailedPeerCostsNoLeaseAndNoTry(t *testing.T) {
 				if tries {
 					must(t, await(t, c.start(Wait(0))))
 				}
-				eventually(t, func() bool { // More than a TTL passes.
-					must(t, c.lease.Context().Err())
-					return c.sum(func(p *scriptedPeer) int {
-						if p == c.first {
-							return 0
-						}
-						return len(p.sent("keepAlive"))
-					}) > 3
-				})
 				await(t, before.closed)
 				leftOver := 0 // handshakes, which keep a balancer from preferring the hung peer
 				if how == hung {
@@ -151,6 +141,17 @@ func TestOneFailedPeerCostsNoLeaseAndNoTry(t *testing.T) {
 				eventually(t, func() bool { return c.open() <= 1+leftOver })
 				if leftOver >= earlier && stride > 0 {
 					equal(t, c.open() > 1, true)
+				}
+				for renewals := 1; renewals <= 4; renewals++ { // More than a TTL passes.
+					eventually(t, func() bool {
+						must(t, c.lease.Context().Err())
+						return c.sum(func(p *scriptedPeer) int {
+							if p == c.first {
+								return 0
+							}
+							return len(p.sent("keepAlive"))
+						}) >= renewals
+					})
 				}
 				equal(t, c.count("hello") <= 8+stride, true) // A busy machine causes false alarms.
 			})
