@@ -54,33 +54,39 @@ class ConformanceIT {
 
   @Test
   void validityFromTheAnswerAndNewIdOnRetryAreCaught() throws IOException, InterruptedException {
-    Catalogue catalogue = Catalogue.find();
-    PlantedBug fromAnswer = catalogue.named("L10");
-    List<Edit> edits = new ArrayList<>(fromAnswer.edits());
-    edits.add(NEW_ID_ON_RETRY);
-    PlantedBug both =
+    PlantedBug fromAnswer = Catalogue.find().named("L10");
+    PlantedBug newId =
         new PlantedBug(
             "X01",
-            "two bugs",
+            "a new id on retry",
             "exclusion",
             "this test",
             fromAnswer.attack(),
             fromAnswer.campaign(),
             "",
-            edits);
+            List.of(NEW_ID_ON_RETRY));
+
+    // Apart, because slow responses can make the client move to another peer and retry there.
+    assertThat(failuresWith(fromAnswer, "exclusive", "validity-from-sending"))
+        .singleElement()
+        .asString()
+        .contains("measure from the request, not from the response");
+    assertThat(failuresWith(newId, "retry-acquire"))
+        .singleElement()
+        .asString()
+        .contains("retry with the same request id");
+  }
+
+  private static List<String> failuresWith(PlantedBug bug, String... scenarios)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(JavaDriver.command());
     int classPath = command.indexOf("-cp") + 1;
     command.set(
-        classPath, Planter.of(catalogue).plant(both) + File.pathSeparator + command.get(classPath));
-
-    Report report =
-        suite.check(command, List.of("exclusive", "validity-from-sending", "retry-acquire"));
-
-    assertThat(report.with(Verdict.FAILED))
-        .extracting(Result::detail)
-        .satisfiesExactly(
-            seen -> assertThat(seen).contains("measure from the request, not from the response"),
-            seen -> assertThat(seen).contains("retry with the same request id"));
+        classPath,
+        Planter.of(Catalogue.find()).plant(bug) + File.pathSeparator + command.get(classPath));
+    return suite.check(command, List.of(scenarios)).with(Verdict.FAILED).stream()
+        .map(Result::detail)
+        .toList();
   }
 
   @Test
