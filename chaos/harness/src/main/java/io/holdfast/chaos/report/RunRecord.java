@@ -3,12 +3,11 @@ package io.holdfast.chaos.report;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of {@code run.json}: everything about a run but its history.
+ * The content of {@code run.json}: everything about a run but its history. The nested types are
+ * public API under these names, so they hold only data, and other classes have the logic.
  *
  * @param startedAt ISO 8601, UTC
  * @param command repeats the run
@@ -61,7 +60,7 @@ public record RunRecord(
 
   /** Completes the records of earlier versions. */
   public RunRecord {
-    findings = findings == null ? Finding.ofProblems(problems) : findings;
+    findings = findings == null ? EarlierRecords.findings(problems) : findings;
     notTested = notTested == null ? unsupported(settings) : notTested;
     failures = failures == null ? List.of() : failures;
     promises = promises == null ? List.of() : promises;
@@ -187,7 +186,7 @@ public record RunRecord(
         outcome,
         faults,
         judged,
-        Finding.ofProblems(problems),
+        EarlierRecords.findings(problems),
         unsupported(settings));
   }
 
@@ -237,29 +236,12 @@ public record RunRecord(
 
   /** The same with another conclusion. */
   public RunRecord concluded(String word, List<String> why, List<Judged> verdicts) {
-    return new RunRecord(
-        id, startedAt, command, word, why, problems, settings, outcome, faults, verdicts, findings,
-        notTested, failures, promises, failovers);
+    return new RecordCopy(this).concluded(word, why, verdicts).record();
   }
 
   /** The same with other results. */
   public RunRecord with(Outcome result, List<Fault> made, List<Fact> untested) {
-    return new RunRecord(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        result,
-        made,
-        judged,
-        findings,
-        untested,
-        failures,
-        promises,
-        failovers);
+    return new RecordCopy(this).results(result, made, untested).record();
   }
 
   /** The faults that were active at some time during the events of a finding. */
@@ -272,42 +254,12 @@ public record RunRecord(
 
   /** The same with a table of promises. */
   public RunRecord withPromises(List<Cell> cells) {
-    return new RunRecord(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        outcome,
-        faults,
-        judged,
-        findings,
-        notTested,
-        failures,
-        cells,
-        failovers);
+    return new RecordCopy(this).promises(cells).record();
   }
 
   /** The same with counts of lost leases. */
   public RunRecord withFailovers(List<Failover> counts) {
-    return new RunRecord(
-        id,
-        startedAt,
-        command,
-        conclusion,
-        reasons,
-        problems,
-        settings,
-        outcome,
-        faults,
-        judged,
-        findings,
-        notTested,
-        failures,
-        promises,
-        counts);
+    return new RecordCopy(this).failovers(counts).record();
   }
 
   /**
@@ -381,8 +333,6 @@ public record RunRecord(
    */
   public record Finding(
       String check, long fromMillis, long atMillis, @Nullable String peer, String text) {
-    private static final Pattern TIME =
-        Pattern.compile("\\b(?:[Aa]t|[Ff]rom) (\\d{1,12}(?:\\.\\d+)?) (ms|s)\\b");
 
     /** What a workload's own check found between two times. The harness names the check. */
     public static Finding between(long fromNanos, long atNanos, String text) {
@@ -396,19 +346,8 @@ public record RunRecord(
 
     /** For runs and checks of earlier versions, which give the time only in a sentence. */
     public static Finding ofSentence(String check, String sentence) {
-      Matcher time = TIME.matcher(sentence);
-      long millis =
-          time.find()
-              ? Math.round(
-                  Double.parseDouble(time.group(1)) * (time.group(2).equals("s") ? 1000 : 1))
-              : -1;
+      long millis = EarlierRecords.millisIn(sentence);
       return new Finding(check, millis, millis, null, sentence);
-    }
-
-    private static List<Finding> ofProblems(@Nullable List<String> problems) {
-      return problems == null
-          ? List.of()
-          : problems.stream().map(it -> ofSentence(it.split(":", 2)[0], it)).toList();
     }
 
     /** The same, found by this check. */
@@ -498,6 +437,8 @@ public record RunRecord(
    *     of early versions
    * @param exposure what it could hit; null in a simulation and in records of earlier versions
    * @param note why it counts or does not, or null
+   * @param shape its shape in the schedule, as in {@code --shapes}; null in a simulation and in
+   *     records of earlier versions
    */
   public record Fault(
       String nemesis,
@@ -511,7 +452,37 @@ public record RunRecord(
       long recoveryMillis,
       @Nullable Boolean metTraffic,
       @Nullable Exposure exposure,
-      @Nullable String note) {
+      @Nullable String note,
+      @Nullable String shape) {
+    /** A fault without a shape. */
+    public Fault(
+        String nemesis,
+        long seed,
+        long startMillis,
+        long stopMillis,
+        String description,
+        @Nullable String verified,
+        @Nullable String error,
+        long gapMillis,
+        long recoveryMillis,
+        @Nullable Boolean metTraffic,
+        @Nullable Exposure exposure,
+        @Nullable String note) {
+      this(
+          nemesis,
+          seed,
+          startMillis,
+          stopMillis,
+          description,
+          verified,
+          error,
+          gapMillis,
+          recoveryMillis,
+          metTraffic,
+          exposure,
+          note,
+          null);
+    }
 
     /** A fault without a contended hold. */
     public Fault(
@@ -583,7 +554,8 @@ public record RunRecord(
           recoveryMillis,
           met,
           exposure,
-          why);
+          why,
+          shape);
     }
 
     /** Whether it cannot have touched the service. */
@@ -689,23 +661,7 @@ public record RunRecord(
   public record Violation(String key, String title, String summary, List<Call> operations) {
     /** From its first invocation to the operation that exposes the anomaly. */
     public Finding finding() {
-      List<Call> events = events();
-      Call last = events.get(events.size() - 1);
-      double from = events.stream().mapToDouble(Call::invokedMillis).min().orElseThrow();
-      double at = Math.max(last.invokedMillis(), last.returnedMillis());
-      return new Finding(key + ": " + title, (long) from, Math.round(at), last.peer(), summary);
-    }
-
-    /**
-     * The checker orders grants by token, so it may accuse any early grant of being above a later
-     * one. Only the later grant then says when the tokens went back.
-     */
-    private List<Call> events() {
-      boolean accusesEarlyGrant =
-          title.equals("token regression")
-              && operations.size() == 2
-              && operations.get(0).invokedMillis() > operations.get(1).returnedMillis();
-      return accusesEarlyGrant ? operations.subList(0, 1) : operations;
+      return ViolationTimes.finding(this);
     }
   }
 
