@@ -6,13 +6,11 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.holdfast.chaos.clients.DriverProcess;
 import io.holdfast.chaos.clients.ExistingCluster;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
-import io.holdfast.chaos.containers.Images;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.Dialect;
@@ -24,21 +22,16 @@ import io.holdfast.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.testcontainers.utility.DockerImageName;
 
 /** A lock service that a JSON file describes; docs/other-systems.md has the format. Thread-safe. */
 public final class SystemFile implements SystemUnderTest {
@@ -62,30 +55,11 @@ public final class SystemFile implements SystemUnderTest {
           "driver",
           "promises");
 
-  /** The promise that selects faults, and no workload. */
-  private static final String CLOCKS = "clocks";
-
-  private static final List<String> PROMISES =
-      List.of("tokens", "leases", "reads", "shared", "semaphores", "fairness", CLOCKS);
-
-  /** Promises that can only be tested together with another. */
-  private static final Map<String, String> NEEDS =
-      Map.of("reads", "tokens", "shared", "tokens", "fairness", "reads");
-
-  /** A peer has minutes to start, which is too long to wait for news of a wrong probe. */
-  private static final Duration HINT_AFTER = Duration.ofSeconds(15);
-
-  private static final int HINT_CHARS_MAX = 200;
-
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
-
-  private interface Image {
-    String name() throws IOException, InterruptedException;
-  }
 
   private final Path file;
   private final Path directory;
@@ -94,28 +68,19 @@ public final class SystemFile implements SystemUnderTest {
   /** The system that supplies the driver, the workloads and the probes, if the file names one. */
   private final Optional<SystemUnderTest> installed;
 
-  /** Whether the file says how to run the peers in containers. */
-  private final boolean hasImage;
+  /** Empty unless the file says how to run the peers in containers. */
+  private final Optional<ContainerFields> containers;
 
   private final HostFields hosts;
   private final String name;
   private final ServiceVersion version;
-  private final Image image;
-  private final int peers;
   private final int port;
-  private final Map<String, Path> files = new LinkedHashMap<>();
   private final Map<String, String> defaults = new LinkedHashMap<>();
-  private final Probe ready;
+  private final ReadyProbe ready;
   private final Optional<Probe> leader;
   private final boolean elections;
   private final String driver;
-  private final Set<Capability> capabilities;
-
-  /** When each endpoint was first probed. */
-  private final Map<String, Long> probedNanos = new ConcurrentHashMap<>();
-
-  /** The endpoints that were ready once, or whose hint was printed. */
-  private final Set<String> needNoHint = ConcurrentHashMap.newKeySet();
+  private final PromiseFields promises;
 
   /**
    * Reads and checks a descriptor.
@@ -144,7 +109,7 @@ public final class SystemFile implements SystemUnderTest {
     root.refuseBeside("hosts", "image", "files", "peers", "command", "environment");
     root.refuseBeside("system", "name", "image", "leader", "elections", "driver", "promises");
     installed = installed(root.get("system"));
-    hasImage =
+    boolean hasImage =
         root.get("image").isGiven()
             || HostFields.NAMES.stream().noneMatch(it -> root.get(it).isGiven());
     if (hasImage && installed.isPresent()) {
@@ -152,32 +117,18 @@ public final class SystemFile implements SystemUnderTest {
     }
     name = installed.map(SystemUnderTest::name).orElseGet(() -> name(root.get("name")));
     version = new ServiceVersion(root.get("version"), directory);
-    image = hasImage ? image(root.get("image"), name) : this::noImage;
-    port = port();
+    port = port(hasImage);
+    root.get("settings").members().forEach((key, value) -> defaults.put(key, value.text()));
+    containers =
+        hasImage
+            ? Optional.of(new ContainerFields(root, directory, name, port, defaults))
+            : Optional.empty();
     hosts = new HostFields(root, directory, port);
-    peers = hasImage ? root.get("peers").number(1, PEERS_MAX) : hosts.count();
-    ready = new Probe(root.get("ready"), directory);
+    ready = new ReadyProbe(file, new Probe(root.get("ready"), directory));
     leader = leader(root.get("leader"), directory);
     elections = root.get("elections").flag(true);
     driver = installed.isPresent() ? "" : root.get("driver").shellCommand();
-    capabilities = installed.isPresent() ? Set.of() : capabilities(root.get("promises"));
-    root.get("files")
-        .members()
-        .forEach((target, source) -> files.put(target, local(target, source, directory)));
-
-    Peer sample = new Peer(1, Collections.nCopies(Math.max(1, peers), ""), Map.of());
-    Set<String> builtIn = placeholders(sample).keySet();
-    for (Map.Entry<String, Field> setting : root.get("settings").members().entrySet()) {
-      if (builtIn.contains(setting.getKey())) {
-        throw setting.getValue().wrong("has the name of a built-in placeholder");
-      }
-      defaults.put(setting.getKey(), setting.getValue().text());
-    }
-    if (hasImage) {
-      // Finds unknown placeholders now, not when a container starts.
-      var unusedCommand = command(sample);
-      var unusedEnvironment = environment(sample);
-    }
+    promises = installed.isPresent() ? PromiseFields.NONE : PromiseFields.read(root);
     if (isForExistingMachines()) {
       hosts.check(defaults);
     }
@@ -196,7 +147,7 @@ public final class SystemFile implements SystemUnderTest {
   }
 
   /** 0 if only {@code --endpoints} names the ports. */
-  private int port() {
+  private int port(boolean hasImage) {
     Field field = root.get("port");
     if (!field.isGiven() && installed.isPresent()) {
       return installed.get().clientPort();
@@ -204,12 +155,8 @@ public final class SystemFile implements SystemUnderTest {
     return field.isGiven() || hasImage || root.get("hosts").isGiven() ? field.port() : 0;
   }
 
-  private String noImage() throws IOException {
-    throw new IOException(file + " describes existing machines, and no 'image'");
-  }
-
   private boolean isForExistingMachines() {
-    return !hasImage || root.get("faults").isGiven();
+    return containers.isEmpty() || root.get("faults").isGiven();
   }
 
   /**
@@ -221,7 +168,7 @@ public final class SystemFile implements SystemUnderTest {
    * @throws IllegalArgumentException if these do not suit a field; the message names it
    */
   public Optional<Testbed> existingMachines(List<String> endpoints, Map<String, String> settings) {
-    if (endpoints.isEmpty() ? hasImage : !isForExistingMachines()) {
+    if (endpoints.isEmpty() ? containers.isPresent() : !isForExistingMachines()) {
       return Optional.empty();
     }
     if (!endpoints.isEmpty() && hosts.count() > 0) {
@@ -269,25 +216,6 @@ public final class SystemFile implements SystemUnderTest {
     return name;
   }
 
-  private static Image image(Field field, String system) {
-    if (field.value().isObject()) {
-      field.allow("packages");
-      List<String> packages =
-          field.get("packages").elements().stream()
-              .map(it -> it.text("[a-z0-9][a-z0-9+.-]+", "the name of a Debian package"))
-              .toList();
-      return () -> Images.debian(system, packages);
-    }
-    String meaning = "the name of an image, or {\"packages\": [...]}";
-    String image = field.text("[\\w./-]+([:@][\\w./-]+)*", meaning);
-    try {
-      DockerImageName.parse(image).assertValid();
-    } catch (IllegalArgumentException invalid) {
-      throw field.expected(meaning);
-    }
-    return () -> image;
-  }
-
   private static Optional<Probe> leader(Field field, Path directory) {
     if (!field.isGiven()) {
       return Optional.empty();
@@ -299,46 +227,6 @@ public final class SystemFile implements SystemUnderTest {
     return Optional.of(probe);
   }
 
-  private static Set<Capability> capabilities(Field promises) {
-    List<String> words =
-        promises.elements().stream()
-            .map(it -> it.text(String.join("|", PROMISES), "one of " + String.join(", ", PROMISES)))
-            .filter(it -> !it.equals(CLOCKS))
-            .toList();
-    Set<Capability> capabilities = EnumSet.of(Capability.CLIENT_FAULTS);
-    for (String word : words) {
-      if (!words.contains(NEEDS.getOrDefault(word, word))) {
-        throw promises.wrong("has " + word + ", which cannot be tested without " + NEEDS.get(word));
-      }
-      capabilities.add(Capability.valueOf(word.toUpperCase(Locale.ROOT)));
-    }
-    return Set.copyOf(capabilities);
-  }
-
-  private static Path local(String target, Field source, Path directory) {
-    if (!target.startsWith("/") || (target + "/").startsWith("/data/")) {
-      throw source.wrong("must be named by an absolute path in the container, outside /data");
-    }
-    Path path = directory.resolve(source.text("[^\\x00]+", "a local path")).normalize();
-    if (!Files.isReadable(path)) {
-      throw source.wrong("names " + path + ", which cannot be read");
-    }
-    return path;
-  }
-
-  private Map<String, String> placeholders(Peer peer) {
-    Map<String, String> values = new LinkedHashMap<>();
-    values.put("peer", Integer.toString(peer.number()));
-    values.put("host", peer.host());
-    values.put("port", Integer.toString(port));
-    for (int number = 1; number <= peer.hosts().size(); number++) {
-      values.put("host" + number, peer.hosts().get(number - 1));
-    }
-    values.putAll(defaults);
-    values.putAll(peer.settings());
-    return values;
-  }
-
   @Override
   public String name() {
     return name;
@@ -346,16 +234,19 @@ public final class SystemFile implements SystemUnderTest {
 
   @Override
   public String image() throws IOException, InterruptedException {
-    return image.name();
+    return containers
+        .orElseThrow(() -> new IOException(file + " describes existing machines, and no 'image'"))
+        .image();
   }
 
   @Override
   public Map<String, Path> files() {
-    return Collections.unmodifiableMap(files);
+    return containers.map(ContainerFields::files).orElse(Map.of());
   }
 
   @Override
   public OptionalInt peers() {
+    int peers = containers.map(ContainerFields::peers).orElseGet(hosts::count);
     return peers == 0 ? OptionalInt.empty() : OptionalInt.of(peers);
   }
 
@@ -366,7 +257,7 @@ public final class SystemFile implements SystemUnderTest {
 
   @Override
   public boolean needsOtherPorts() {
-    return ready.needsOwnAddress(port)
+    return ready.probe().needsOwnAddress(port)
         || version.needsOwnAddress(port)
         || leader.filter(probe -> probe.needsOwnAddress(port)).isPresent();
   }
@@ -384,16 +275,12 @@ public final class SystemFile implements SystemUnderTest {
 
   @Override
   public List<String> command(Peer peer) {
-    Map<String, String> values = placeholders(peer);
-    return root.get("command").elements().stream().map(word -> word.expand(values)).toList();
+    return containers.map(it -> it.command(peer)).orElse(List.of());
   }
 
   @Override
   public Map<String, String> environment(Peer peer) {
-    Map<String, String> values = placeholders(peer);
-    Map<String, String> variables = new LinkedHashMap<>();
-    root.get("environment").members().forEach((key, it) -> variables.put(key, it.expand(values)));
-    return variables;
+    return containers.map(it -> it.environment(peer)).orElse(Map.of());
   }
 
   @Override
@@ -408,8 +295,7 @@ public final class SystemFile implements SystemUnderTest {
 
   @Override
   public boolean withstandsClockFaults() {
-    return installed.isEmpty()
-        && root.get("promises").elements().stream().anyMatch(it -> it.text().equals(CLOCKS));
+    return promises.clocks();
   }
 
   @Override
@@ -428,17 +314,7 @@ public final class SystemFile implements SystemUnderTest {
     if (installed.isPresent() && !root.get("ready").isGiven()) {
       return installed.get().isReady(peer, endpoint);
     }
-    Probe.Result result = ready.ask(peer, endpoint, port);
-    long since = probedNanos.computeIfAbsent(endpoint, first -> System.nanoTime());
-    if (result.passed()) {
-      needNoHint.add(endpoint);
-    } else if (System.nanoTime() - since > HINT_AFTER.toNanos() && needNoHint.add(endpoint)) {
-      String text = result.text().substring(0, Math.min(result.text().length(), HINT_CHARS_MAX));
-      System.err.printf(
-          "%s: still waiting for the probe 'ready' to pass at %s; its last result: %s%n",
-          file, endpoint, TextNode.valueOf(text));
-    }
-    return result.passed();
+    return ready.passes(peer, endpoint, port);
   }
 
   @Override
@@ -496,7 +372,9 @@ public final class SystemFile implements SystemUnderTest {
 
   @Override
   public LockDriver.Factory driver() {
-    return installed.map(SystemUnderTest::driver).orElseGet(() -> new Promises(capabilities));
+    return installed
+        .map(SystemUnderTest::driver)
+        .orElseGet(() -> new Promises(promises.capabilities()));
   }
 
   private record Promises(Set<Capability> capabilities) implements LockDriver.Factory {

@@ -1,0 +1,51 @@
+package io.holdfast.chaos.descriptor;
+
+import io.holdfast.chaos.driver.Capability;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The fields of a descriptor that say what its service guarantees.
+ *
+ * @param clocks whether the promises hold while a wall clock jumps
+ */
+record PromiseFields(Set<Capability> capabilities, boolean clocks) {
+  /** Of a descriptor that names an installed system. */
+  static final PromiseFields NONE = new PromiseFields(Set.of(), false);
+
+  /** The promise that selects faults, and no workload. */
+  private static final String CLOCKS = "clocks";
+
+  private static final List<String> PROMISES =
+      List.of("tokens", "leases", "reads", "shared", "semaphores", "fairness", CLOCKS);
+
+  /** Promises that can only be tested together with another. */
+  private static final Map<String, String> NEEDS =
+      Map.of("reads", "tokens", "shared", "tokens", "fairness", "reads");
+
+  static PromiseFields read(Field root) {
+    Field promises = root.get("promises");
+    return new PromiseFields(
+        capabilities(promises),
+        promises.elements().stream().anyMatch(it -> it.text().equals(CLOCKS)));
+  }
+
+  private static Set<Capability> capabilities(Field promises) {
+    List<String> words =
+        promises.elements().stream()
+            .map(it -> it.text(String.join("|", PROMISES), "one of " + String.join(", ", PROMISES)))
+            .filter(it -> !it.equals(CLOCKS))
+            .toList();
+    Set<Capability> capabilities = EnumSet.of(Capability.CLIENT_FAULTS);
+    for (String word : words) {
+      if (!words.contains(NEEDS.getOrDefault(word, word))) {
+        throw promises.wrong("has " + word + ", which cannot be tested without " + NEEDS.get(word));
+      }
+      capabilities.add(Capability.valueOf(word.toUpperCase(Locale.ROOT)));
+    }
+    return Set.copyOf(capabilities);
+  }
+}
