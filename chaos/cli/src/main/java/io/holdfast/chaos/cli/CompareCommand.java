@@ -154,7 +154,7 @@ final class CompareCommand implements Callable<Integer> {
           case UNFENCED -> List.of("--workload", "unguarded-counter", "--faults", "none");
           default -> List.of("--workload", "fenced-lock", "--faults", fault);
         });
-    command.addAll(List.of("--time-limit", timeLimit, "--every", every));
+    command.addAll(List.of("--time-limit", timeLimit, "--every", every, "--shapes", "spaced"));
     command.addAll(List.of("--seed", Long.toString(seed), "--out", folder.toString()));
     if (run(command, log) == RunExit.USAGE) {
       throw wrong(

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,12 @@ final class NightlyCommand implements Callable<Integer> {
       description =
           "Repeat the groups, and start no run after N minutes. Default: each group runs once.")
   private @Nullable Integer minutes;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "S",
+      description = "Seed from which each run's seed derives. Default: random, and printed.")
+  private @Nullable Long seed;
 
   @Option(
       names = "--on",
@@ -155,7 +162,7 @@ final class NightlyCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw wrong("cannot create the directory " + out.toAbsolutePath() + "; change --out");
     }
-    Night night = run(plan, new NightlyRuns(runner, out, plan.system()));
+    Night night = run(plan, new NightlyRuns(runner, out, plan.system(), plan.seed()));
     print.print(night.markdown());
     print.flush();
     if (onFailure != null && !night.conclusion().equals("valid")) {
@@ -175,7 +182,8 @@ final class NightlyCommand implements Callable<Integer> {
       String on,
       List<NightlyGroup> usable,
       List<Fact> untested,
-      List<String> options) {
+      List<String> options,
+      long seed) {
     List<String> arguments(NightlyGroup group) {
       return group.arguments(on, options);
     }
@@ -183,7 +191,11 @@ final class NightlyCommand implements Callable<Integer> {
 
   private Plan plan() {
     ParseResult given = parsed(overrides);
-    List<String> options = new ArrayList<>(overrides);
+    List<String> options = without("--seed", overrides);
+    Long chosen = given.matchedOptionValue("--seed", seed);
+    if (seed != null && !seed.equals(chosen)) {
+      throw wrong("--seed is " + seed + ", but " + chosen + " after --");
+    }
     String name = given.matchedOptionValue("--system", systemName);
     if (systemName != null && !systemName.equals(name)) {
       throw wrong("--system is " + systemName + ", but " + name + " after --");
@@ -197,7 +209,8 @@ final class NightlyCommand implements Callable<Integer> {
     List<String> named = List.of();
     if (!OWN_TESTBEDS.contains(testbed.name())) {
       named = given.matchedOptionValue("--faults", named);
-      options = withoutFaults(options);
+      // Each group takes its own share of the named faults.
+      options = without("--faults", options);
     }
     Offer offer = new Offer(system, testbed, named, former != null);
     if (!OWN_TESTBEDS.contains(testbed.name())) {
@@ -207,8 +220,13 @@ final class NightlyCommand implements Callable<Integer> {
     List<NightlyGroup> usable = groups.stream().filter(NightlyGroup::applies).toList();
     Plan plan =
         new Plan(
-            system.name(), testbed.name(), usable, NightlyGroup.untested(groups, offer), options);
-    // Such as a second --seed, which would otherwise fail every run of the night.
+            system.name(),
+            testbed.name(),
+            usable,
+            NightlyGroup.untested(groups, offer),
+            options,
+            chosen == null ? new SecureRandom().nextInt(Integer.MAX_VALUE) : chosen);
+    // Such as a second --out, which would otherwise fail every run of the night.
     List<String> first = new ArrayList<>(List.of("--out", out.toString(), "--seed", "0"));
     first.addAll(plan.arguments(usable.get(0)));
     var unused = parsed(first);
@@ -223,13 +241,12 @@ final class NightlyCommand implements Callable<Integer> {
     }
   }
 
-  /** Each group takes its own share of the named faults. */
-  private static List<String> withoutFaults(List<String> options) {
+  private static List<String> without(String option, List<String> options) {
     List<String> rest = new ArrayList<>(options);
-    for (int at = rest.indexOf("--faults"); at >= 0; at = rest.indexOf("--faults")) {
+    for (int at = rest.indexOf(option); at >= 0; at = rest.indexOf(option)) {
       rest.subList(at, at + 2).clear();
     }
-    rest.removeIf(word -> word.startsWith("--faults="));
+    rest.removeIf(word -> word.startsWith(option + "="));
     return rest;
   }
 
@@ -298,6 +315,7 @@ final class NightlyCommand implements Callable<Integer> {
     List<NightlyGroup> usable = plan.usable();
     long start = System.nanoTime();
     List<Attempt> attempts = new ArrayList<>();
+    spec.commandLine().getErr().println("nightly: seed " + plan.seed());
     boolean more = true;
     while (more) {
       int done = attempts.size();
@@ -331,11 +349,14 @@ final class NightlyCommand implements Callable<Integer> {
       }
     }
     notRun.addAll(plan.untested());
-    Night night = Night.of(plan.system(), attempts, notRun, running);
+    Night night = Night.of(plan.system(), attempts, notRun, running).withSeed(plan.seed());
     Files.writeString(out.resolve("junit.xml"), night.junitXml());
     Files.writeString(out.resolve("summary.md"), night.markdown());
-    Files.writeString(out.resolve("index.html"), IndexPage.of(out, "", night.skipped()));
-    Files.writeString(out.resolve("results.md"), ResultsPage.of(IndexPage.entries(out)));
+    Files.writeString(out.resolve("index.html"), IndexPage.of(out, night));
+    Files.writeString(
+        out.resolve("results.md"),
+        night.unfinishedWhy().map(why -> why + "\n\n").orElse("")
+            + ResultsPage.of(IndexPage.entries(out)));
     return night;
   }
 

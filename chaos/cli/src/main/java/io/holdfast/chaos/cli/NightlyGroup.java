@@ -104,7 +104,7 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
         if (refusal.isPresent()) {
           return leftOut(refusal.get());
         }
-        if (offer.isHoldfast() || !options.get(at).equals(PEER_SET)) {
+        if (!options.get(at).equals(PEER_SET) || offer.takesSetting(options.get(at + 1))) {
           kept.addAll(options.subList(at, at + 2));
         }
       }

@@ -8,19 +8,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Starts the runs of a night. Each leaves a folder with its log, and its record or the cause. */
-record NightlyRuns(NightlyCommand.Runner runner, Path out, String system) {
+record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long nightSeed) {
+  /** Depends on no other run, so that a night with fewer groups repeats the same runs. */
+  private int seedOf(String group, int round) {
+    long mixed =
+        new SplittableRandom(nightSeed).nextLong()
+            ^ ((long) group.hashCode() << Integer.SIZE)
+            ^ round;
+    return new SplittableRandom(mixed).nextInt(Integer.MAX_VALUE);
+  }
+
   /**
    * Executes one run.
    *
@@ -28,7 +36,8 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system) {
    */
   Attempt attempt(String group, int round, List<String> options)
       throws IOException, InterruptedException {
-    String seed = Integer.toString(new SecureRandom().nextInt(Integer.MAX_VALUE));
+    String seed = Integer.toString(seedOf(group, round));
+    List<Path> earlier = foldersOf(seed);
     Instant startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     long start = System.nanoTime();
     Path log = out.resolve("running-" + seed + ".log");
@@ -51,7 +60,12 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system) {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
 
     String stamp = RunCommand.STAMP.format(startedAt.atZone(ZoneOffset.UTC));
-    Path path = folderOf(seed).orElse(out.resolve(String.join("-", stamp, system, group, seed)));
+    // An earlier night with this seed has left folders with the same ending.
+    Path path =
+        foldersOf(seed).stream()
+            .filter(it -> !earlier.contains(it))
+            .max(Path::compareTo)
+            .orElse(out.resolve(String.join("-", stamp, system, group, seed)));
     RunFolder folder = new RunFolder(Files.createDirectories(path));
     Files.move(log, folder.log(), StandardCopyOption.REPLACE_EXISTING);
     if (Files.exists(folder.record())) {
@@ -70,9 +84,9 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system) {
     return Attempt.of(round, millis, failed);
   }
 
-  private Optional<Path> folderOf(String seed) throws IOException {
+  private List<Path> foldersOf(String seed) throws IOException {
     try (Stream<Path> folders = Files.list(out)) {
-      return folders.filter(it -> it.toString().endsWith("-" + seed)).max(Path::compareTo);
+      return folders.filter(it -> it.toString().endsWith("-" + seed)).toList();
     }
   }
 

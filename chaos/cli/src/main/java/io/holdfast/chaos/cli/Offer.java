@@ -2,12 +2,12 @@ package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.clients.ClientFault;
 import io.holdfast.chaos.driver.Capability;
-import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workloads;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ final class Offer {
       add(nemesis.name(), named, named.isEmpty() ? nemesis.onlyByNameWhy() : Optional.empty());
     }
     ClientFault.all().forEach(fault -> add(fault.faultName(), named, Optional.empty()));
-    if (isHoldfast()) {
+    if (Testbeds.of(system).stream().anyMatch(Offer::upgrades)) {
       String why =
           "needs --upgrade-from with an archive of a former version, from .ci/former-program";
       add(UPGRADE, named, hasFormer ? Optional.empty() : Optional.of(why));
@@ -49,6 +49,16 @@ final class Offer {
       other.nemeses().stream()
           .filter(it -> !faults.contains(it.name()))
           .forEach(it -> withheld.putIfAbsent(it.name(), "needs --on " + other.name()));
+    }
+  }
+
+  /** A testbed reads the archive only when it starts peers. */
+  private static boolean upgrades(Testbed testbed) {
+    try {
+      return testbed.upgradingFrom(Path.of("former.jar")).nemeses().stream()
+          .anyMatch(it -> it.name().equals(UPGRADE));
+    } catch (UnsupportedOperationException cannot) {
+      return false;
     }
   }
 
@@ -84,9 +94,9 @@ final class Offer {
     return system.name();
   }
 
-  /** Only then do the groups' values of {@code --peer-set} mean anything. */
-  boolean isHoldfast() {
-    return system instanceof Holdfast;
+  /** Whether a group's {@code KEY=VALUE} for {@code --peer-set} means anything to the system. */
+  boolean takesSetting(String setting) {
+    return system.takesNightlySetting(setting.split("=", 2)[0]);
   }
 
   List<String> faults() {

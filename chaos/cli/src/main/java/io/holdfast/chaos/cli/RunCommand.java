@@ -117,7 +117,7 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "10s",
       description =
-          "Interval between the starts of two faults; ignored in a simulation. Default: "
+          "Interval between the starts of two spaced faults; other shapes come in between. Ignored in a simulation. Default: "
               + "${DEFAULT-VALUE}")
   private String every;
 

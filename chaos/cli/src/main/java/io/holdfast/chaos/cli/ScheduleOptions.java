@@ -1,5 +1,6 @@
 package io.holdfast.chaos.cli;
 
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options of {@code chaos run} that overlap, replay and shrink faults. */
+/** The options of {@code chaos run} that shape, overlap, replay and shrink faults. */
 final class ScheduleOptions {
   /** Clients go on for this long after the last replayed fault. */
   private static final long TAIL_MILLIS = 5_000;
@@ -40,6 +41,14 @@ final class ScheduleOptions {
       description =
           "Keep up to N faults active, from independent schedules. Default: ${DEFAULT-VALUE}")
   private int overlap;
+
+  @Option(
+      names = "--shapes",
+      paramLabel = "S[,S]",
+      split = ",",
+      description =
+          "Shapes of the faults: spaced, brief, long, same-peer, new-leader, all-peers, or all. Default: all that fit into the run; with --overlap, spaced")
+  private List<String> shapes = List.of();
 
   @Option(
       names = "--schedule",
@@ -64,6 +73,12 @@ final class ScheduleOptions {
       throw wrong(
           "--overlap, --schedule and --shrink need real peers; a simulation overlaps its faults by itself, and 'holdfast simulate' shrinks them");
     }
+    if (simulated && !shapes.isEmpty()) {
+      throw wrong("--shapes needs real peers; in a simulation the seed shapes the faults");
+    }
+    if (file != null && !shapes.isEmpty()) {
+      throw wrong("--schedule determines the shapes; remove --shapes");
+    }
     if (tries != null && tries < 1) {
       throw wrong("--shrink must be at least 1; it is " + tries);
     }
@@ -72,7 +87,9 @@ final class ScheduleOptions {
     }
     try {
       schedule =
-          file == null ? new Schedule.Drawn(overlap) : new Schedule.Replayed(FaultPlan.read(file));
+          file == null
+              ? new Schedule.Drawn(overlap, Shape.named(shapes))
+              : new Schedule.Replayed(FaultPlan.read(file));
     } catch (IllegalArgumentException e) {
       throw wrong("--" + e.getMessage());
     } catch (IOException e) {
@@ -102,7 +119,11 @@ final class ScheduleOptions {
 
   /** These options, for the command that repeats the run. */
   String arguments() {
-    return file != null ? " --schedule " + file : overlap == 1 ? "" : " --overlap " + overlap;
+    if (file != null) {
+      return " --schedule " + file;
+    }
+    return (overlap == 1 ? "" : " --overlap " + overlap)
+        + (shapes.isEmpty() ? "" : " --shapes " + String.join(",", shapes));
   }
 
   /** Shrinks an invalid run, if that was asked for. The further runs are kept in its folder. */
@@ -111,8 +132,8 @@ final class ScheduleOptions {
     if (tries == null || !record.conclusion().equals("invalid")) {
       return;
     }
-    if (record.fact(RunRecord.STOPPED).isPresent()) {
-      progress.say("not shrinking: a driver broke the protocol");
+    if (Conductor.brokeDownWhy(record).isPresent()) {
+      progress.say("not shrinking: " + Conductor.brokeDownWhy(record).get());
       return;
     }
     FaultPlan failing = FaultPlan.read(new RunFolder(settings.folder()).schedule());
@@ -133,8 +154,8 @@ final class ScheduleOptions {
               Progress shown = new TrialProgress(progress, runs.get(), System::nanoTime);
               RunRecord run =
                   new Conductor(testbed, again, new Schedule.Replayed(plan), shown).run();
-              if (run.fact(RunRecord.STOPPED).isPresent()) {
-                throw new IOException("a driver broke the protocol; see " + folder);
+              if (Conductor.brokeDownWhy(run).isPresent()) {
+                throw new IOException(Conductor.brokeDownWhy(run).get() + "; see " + folder);
               }
               progress.say(
                   "shrinking: run %d with %d faults is %s"

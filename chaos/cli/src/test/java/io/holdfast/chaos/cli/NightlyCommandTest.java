@@ -175,6 +175,43 @@ class NightlyCommandTest {
   }
 
   @Test
+  void nightThatIsCutShortLeavesAnErrorInEveryFormat() throws Exception {
+    nightly(Map.of("crash", "valid"), "--group", "crash");
+    assertThat(out.resolve("junit.xml")).content().doesNotContain("no verdict");
+
+    nightly(
+        (arguments, log) -> {
+          throw new InterruptedException();
+        },
+        "--group",
+        "crash");
+
+    assertThat(junit().getAttribute("errors")).isEqualTo("1");
+    for (String report : List.of("junit.xml", "summary.md", "index.html", "results.md")) {
+      assertThat(out.resolve(report)).content().contains("Error: the night has no verdict");
+    }
+  }
+
+  @Test
+  void seedOfTheNightDeterminesThoseOfItsRuns() {
+    nightly(Map.of(), "--seed", "7", "--group", "crash,disk");
+    nightly(Map.of(), "--group", "disk", "--", "--seed", "7");
+    nightly(Map.of(), "--group", "disk", "--", "--seed=8");
+
+    List<String> seeds = started.stream().map(it -> it.get(it.lastIndexOf("--seed") + 1)).toList();
+    assertThat(seeds.get(2)).isEqualTo(seeds.get(1)).isNotIn(seeds.get(0), seeds.get(3));
+    assertThat(out.resolve("summary.md")).content().contains("Seed of the night: 8.");
+    assertThat(nightly(Map.of(), "--seed", "7", "--", "--seed", "8")).isEqualTo(2);
+  }
+
+  @Test
+  void repeatedNightDoesNotTakeTheRecordOfTheEarlierOne() {
+    assertThat(nightly(Map.of("crash", "valid"), "--group", "crash", "--seed", "7")).isZero();
+
+    assertThat(nightly(Map.of(), "--group", "crash", "--seed", "7")).isEqualTo(3);
+  }
+
+  @Test
   void faultThatNoGroupNamesIsRunInTheGroupOther() {
     Offer offer = new Offer(new Holdfast(), new Meteors(), List.of(), false);
 

@@ -103,5 +103,9 @@ class RunCommandTest {
     assertThat(refused("--on", "simulation", "--overlap", "2")).contains("need real peers");
     assertThat(refused("--schedule", "missing.json")).contains("--schedule missing.json:");
     assertThat(refused("--schedule", "a.json", "--overlap", "2")).contains("remove --overlap");
+    assertThat(refused("--shapes", "brief,round"))
+        .contains("--shapes must be all or some of spaced, brief", "'round'");
+    assertThat(refused("--schedule", "a.json", "--shapes", "all")).contains("remove --shapes");
+    assertThat(refused("--on", "simulation", "--shapes", "all")).contains("needs real peers");
   }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -146,6 +147,11 @@ public record ExistingCluster(SystemUnderTest system, List<String> endpoints, bo
     @Override
     public void stop(int peer) throws IOException {
       throw new IOException(NOT_OURS);
+    }
+
+    @Override
+    public Optional<String> followExits(Consumer<Exit> listener) {
+      return Optional.of(NOT_OURS);
     }
 
     @Override

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A cluster that faults can hurt. Its places are numbered from 1 and keep their addresses, even if
- * a new peer replaces the old one. Used by one thread at a time, except for {@link #status} and
- * {@link #metrics}, which any thread may call; {@link #close} must clean up whatever state it
- * finds.
+ * a new peer replaces the old one. Each peer is changed by one thread at a time, and any thread may
+ * ask for its state; {@link #close} must clean up whatever state it finds.
  */
 public interface ClusterUnderTest extends AutoCloseable {
   /** Where the peers run: {@code processes}, {@code containers}, {@code hosts}. */
@@ -56,6 +56,45 @@ public interface ClusterUnderTest extends AutoCloseable {
     PAUSED,
     /** Does not run. */
     DOWN
+  }
+
+  /**
+   * From now on, reports each server process that ends without a {@link #kill} or {@link #stop},
+   * also if a supervisor replaces it. Called once, when the peers are ready.
+   *
+   * @param listener called from any thread
+   * @return why this cluster cannot; then a run notices only a peer that is down between faults
+   */
+  default Optional<String> followExits(Consumer<Exit> listener) throws InterruptedException {
+    return Optional.of("the testbed does not follow its processes");
+  }
+
+  /**
+   * Returns when every exit until now has been reported, for a cluster that polls its processes.
+   */
+  default void lookForExits() throws InterruptedException {
+    peers().forEach(this::condition);
+  }
+
+  /**
+   * A server process that the harness did not end. Times are those of {@link System#nanoTime}.
+   *
+   * @param aliveNanos when it was last seen to run
+   * @param goneNanos when it was seen to be gone
+   * @param how for example "exited with code 134"
+   * @param log the end of its log; empty if there is none
+   */
+  record Exit(int peer, long aliveNanos, long goneNanos, String how, String log) {
+    private static final int LOG_LINES_MAX = 15;
+    private static final int LOG_CHARS_MAX = 3_000;
+
+    /** Keeps only the end of the log. */
+    public Exit {
+      String end = log.substring(Math.max(0, log.length() - LOG_CHARS_MAX));
+      List<String> lines = end.strip().lines().toList();
+      log =
+          String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES_MAX), lines.size()));
+    }
   }
 
   /** Cuts links between peers, or says why this cluster cannot. */

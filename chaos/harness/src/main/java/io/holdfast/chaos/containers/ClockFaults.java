@@ -94,6 +94,11 @@ public final class ClockFaults {
     }
 
     @Override
+    public boolean mayEndServers() {
+      return false;
+    }
+
+    @Override
     public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
         throws IOException, InterruptedException {
       return plain.inject(cluster, choices);

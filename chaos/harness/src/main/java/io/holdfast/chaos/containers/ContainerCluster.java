@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.MountableFile;
 
@@ -350,6 +351,19 @@ public class ContainerCluster implements ClusterUnderTest {
   }
 
   @Override
+  public Optional<String> followExits(Consumer<Exit> listener) {
+    containers.values().forEach(peer -> peer.watch().follow(listener));
+    return Optional.empty();
+  }
+
+  @Override
+  public void lookForExits() throws InterruptedException {
+    for (PeerContainers peer : containers.values()) {
+      peer.watch().look();
+    }
+  }
+
+  @Override
   public boolean isReady(int peer) {
     return system.isReady(peer, clientAddress(peer));
   }
@@ -410,6 +424,7 @@ public class ContainerCluster implements ClusterUnderTest {
     closed = true;
     Thread.interrupted();
     for (PeerContainers peer : containers.values()) {
+      peer.watch().close();
       try {
         if (disks.isPresent()) {
           engine.run(peer.disk(), "fsfreeze", "-u", "/data");

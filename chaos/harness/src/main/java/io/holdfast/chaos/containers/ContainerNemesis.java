@@ -44,4 +44,47 @@ public record ContainerNemesis(
     }
     throw new IOException(name + " needs a cluster in containers");
   }
+
+  /** The same, but a server that exits by itself during it is a violation. */
+  public Nemesis sparingServers() {
+    return new Sparing(this, false);
+  }
+
+  /** As {@link #sparingServers}, for a fault that {@linkplain Nemesis#takesShapes takes shapes}. */
+  Nemesis takingShapes() {
+    return new Sparing(this, true);
+  }
+
+  private record Sparing(Nemesis plain, boolean takesShapes) implements Nemesis {
+    @Override
+    public String name() {
+      return plain.name();
+    }
+
+    @Override
+    public String description() {
+      return plain.description();
+    }
+
+    @Override
+    public Scope scope() {
+      return plain.scope();
+    }
+
+    @Override
+    public Optional<String> unsupportedWhy(ClusterUnderTest cluster) {
+      return plain.unsupportedWhy(cluster);
+    }
+
+    @Override
+    public boolean mayEndServers() {
+      return false;
+    }
+
+    @Override
+    public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
+        throws IOException, InterruptedException {
+      return plain.inject(cluster, choices);
+    }
+  }
 }

@@ -84,11 +84,12 @@ final class DiskFaults {
             ContainerCluster::noLoopDisksWhy,
             DiskFaults::hang),
         new ContainerNemesis(
-            "disk-stutter",
-            Scope.MACHINE,
-            "Repeatedly freezes one peer's disk for a few hundred milliseconds.",
-            ContainerCluster::noLoopDisksWhy,
-            DiskFaults::stutter));
+                "disk-stutter",
+                Scope.MACHINE,
+                "Repeatedly freezes one peer's disk for a few hundred milliseconds.",
+                ContainerCluster::noLoopDisksWhy,
+                DiskFaults::stutter)
+            .sparingServers());
   }
 
   /**

@@ -251,7 +251,7 @@ final class DockerEngine {
     return true;
   }
 
-  private static boolean isUp(InspectContainerResponse.ContainerState state) {
+  static boolean isUp(InspectContainerResponse.ContainerState state) {
     return Boolean.TRUE.equals(state.getRunning()) || Boolean.TRUE.equals(state.getPaused());
   }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
@@ -38,7 +39,8 @@ public final class PeerContainers {
   private final Optional<GenericContainer<?>> disk;
   private final String publishedHost;
   private volatile GenericContainer<?> node;
-  private String formerLog = "";
+  private volatile String formerLog = "";
+  private final ServerWatch watch;
 
   private PeerContainers(
       DockerEngine engine,
@@ -53,6 +55,7 @@ public final class PeerContainers {
     this.holder = holder;
     this.disk = disk;
     this.node = node;
+    this.watch = new ServerWatch(plan.peer(), plan.clientPort(), new Watched());
   }
 
   /**
@@ -207,6 +210,10 @@ public final class PeerContainers {
     node = next;
   }
 
+  ServerWatch watch() {
+    return watch;
+  }
+
   PeerPlan plan() {
     return plan;
   }
@@ -280,6 +287,7 @@ public final class PeerContainers {
 
   /** Starts the disk first: a peer cannot run on a file system that was shut down. */
   void start() throws IOException {
+    watch.lookAtContainer();
     if (disk.isPresent()) {
       engine.start(disk());
     }
@@ -288,6 +296,7 @@ public final class PeerContainers {
     } else {
       node.start();
     }
+    watch.started();
   }
 
   private boolean isMade() {
@@ -296,6 +305,7 @@ public final class PeerContainers {
 
   void kill() throws IOException, InterruptedException {
     if (isMade()) {
+      watch.expectEnd();
       engine.kill(node());
     }
   }
@@ -305,6 +315,7 @@ public final class PeerContainers {
     if (!isMade()) {
       return true;
     }
+    watch.expectEnd();
     engine.signal(node(), "TERM");
     return engine.endsInTime(node());
   }
@@ -323,10 +334,12 @@ public final class PeerContainers {
     }
     try {
       var state = engine.state(node());
-      if (Boolean.TRUE.equals(state.getPaused())) {
-        return Condition.PAUSED;
+      if (!DockerEngine.isUp(state)) {
+        watch.lookAtContainer();
+        return Condition.DOWN;
       }
-      return Boolean.TRUE.equals(state.getRunning()) ? Condition.RUNNING : Condition.DOWN;
+      watch.sawRunning();
+      return Boolean.TRUE.equals(state.getPaused()) ? Condition.PAUSED : Condition.RUNNING;
     } catch (IOException gone) {
       return Condition.DOWN;
     }
@@ -338,6 +351,38 @@ public final class PeerContainers {
       return formerLog + (isMade() ? node.getLogs() : "");
     } catch (DockerException e) {
       throw DockerEngine.refused("logs", e);
+    }
+  }
+
+  private final class Watched implements ServerWatch.Container {
+    /** The exit codes of a command that cannot be executed or found. */
+    private static final Set<Integer> NO_SHELL = Set.of(126, 127);
+
+    @Override
+    public Optional<String> endedHow() throws IOException {
+      var state = engine.state(node());
+      String memory = Boolean.TRUE.equals(state.getOOMKilled()) ? ", out of memory" : "";
+      return DockerEngine.isUp(state)
+          ? Optional.empty()
+          : Optional.of("its container exited with code " + state.getExitCodeLong() + memory);
+    }
+
+    @Override
+    public Optional<String> run(String user, String script)
+        throws IOException, InterruptedException {
+      DockerEngine.Output said = engine.runAs(user, node(), "sh", "-c", script);
+      if (said.succeeded()) {
+        return Optional.of(said.output());
+      }
+      if (NO_SHELL.contains(said.exitCode()) && condition() == Condition.RUNNING) {
+        return Optional.empty();
+      }
+      throw new IOException(said.output());
+    }
+
+    @Override
+    public String log() throws IOException {
+      return PeerContainers.this.log();
     }
   }
 }

@@ -28,50 +28,54 @@ final class PowerFaults {
         cut("powercut-majority", "a majority of the peers", List.of(Kind.MAJORITY)),
         cut("powercut-all", "all peers at once", List.of(Kind.ALL)),
         new ContainerNemesis(
-            "poweroff",
-            Scope.MACHINE,
-            "Kills a peer without closing its connections: the others detect it only by "
-                + "timeout.",
-            cluster -> Optional.empty(),
-            PowerFaults::off),
+                "poweroff",
+                Scope.MACHINE,
+                "Kills a peer without closing its connections: the others detect it only by "
+                    + "timeout.",
+                cluster -> Optional.empty(),
+                PowerFaults::off)
+            .takingShapes(),
         new ContainerNemesis(
-            "slow-cpu",
-            Scope.MACHINE,
-            "Limits one peer, the leader or a minority to 2 to 10 % of a CPU.",
-            PowerFaults::noCpuLimitWhy,
-            PowerFaults::starve));
+                "slow-cpu",
+                Scope.MACHINE,
+                "Limits one peer, the leader or a minority to 2 to 10 % of a CPU.",
+                PowerFaults::noCpuLimitWhy,
+                PowerFaults::starve)
+            .sparingServers());
   }
 
   private static Nemesis cut(String name, String whom, List<Kind> kinds) {
     return new ContainerNemesis(
-        name,
-        Scope.MACHINE,
-        "Cuts the power of "
-            + whom
-            + ": writes that were not fsynced are lost, but acknowledged changes must "
-            + "survive.",
-        ContainerCluster::noLoopDisksWhy,
-        (cluster, choices) -> {
-          Targets targets = Targets.draw(cluster, choices, kinds);
-          for (int peer : targets.peers()) {
-            // Stopped, not frozen: it writes nothing more, and SIGKILL still ends it.
-            cluster.engine().signal(cluster.containers(peer).node(), "STOP");
-          }
-          Optional<String> idle = DiskFaults.unusedWhy(cluster, targets);
-          for (int peer : targets.peers()) {
-            lose(cluster.containers(peer));
-          }
-          return new Made(
-                  "cut the power of " + targets.describe(),
-                  targets.spareMajorityOf(cluster),
-                  () -> seenLost(cluster, targets),
-                  () -> {
-                    for (int peer : targets.peers()) {
-                      cluster.containers(peer).start();
-                    }
-                  })
-              .harmlessIf(idle);
-        });
+            name,
+            Scope.MACHINE,
+            "Cuts the power of "
+                + whom
+                + ": writes that were not fsynced are lost, but acknowledged changes must "
+                + "survive.",
+            ContainerCluster::noLoopDisksWhy,
+            (cluster, choices) -> {
+              Targets targets = Targets.draw(cluster, choices, kinds);
+              for (int peer : targets.peers()) {
+                cluster.containers(peer).watch().expectEnd();
+                // Stopped, not frozen: it writes nothing more, and SIGKILL still ends it.
+                cluster.engine().signal(cluster.containers(peer).node(), "STOP");
+              }
+              Optional<String> idle = DiskFaults.unusedWhy(cluster, targets);
+              for (int peer : targets.peers()) {
+                lose(cluster.containers(peer));
+              }
+              return new Made(
+                      "cut the power of " + targets.describe(),
+                      targets.spareMajorityOf(cluster),
+                      () -> seenLost(cluster, targets),
+                      () -> {
+                        for (int peer : targets.peers()) {
+                          cluster.containers(peer).start();
+                        }
+                      })
+                  .harmlessIf(idle);
+            })
+        .takingShapes();
   }
 
   /** Writes the mark that must survive every power cut. */

@@ -237,7 +237,7 @@ final class HostFields {
         || CommonNemeses.all().stream().anyMatch(it -> it.name().equals(name))) {
       throw field.wrong("has a name that is reserved for built-in faults");
     }
-    field.allow("on", "begin", "verify", "end");
+    field.allow("on", "begin", "verify", "end", "endsServers");
     // No default where both are possible: a command for a host could damage this machine.
     Field on = field.get("on");
     boolean onHost =
@@ -257,7 +257,8 @@ final class HostFields {
                         expand.apply(field.get("begin")),
                         expand.apply(field.get("verify")),
                         expand.apply(field.get("end"))))
-            .toList());
+            .toList(),
+        field.get("endsServers").flag(true));
   }
 
   private List<Integer> peerPorts() {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -52,6 +53,7 @@ public final class SystemFile implements SystemUnderTest {
           "ready",
           "leader",
           "elections",
+          "mayExit",
           "driver",
           "promises");
 
@@ -79,6 +81,7 @@ public final class SystemFile implements SystemUnderTest {
   private final ReadyProbe ready;
   private final Optional<Probe> leader;
   private final boolean elections;
+  private final Predicate<List<String>> mayExit;
   private final String driver;
   private final PromiseFields promises;
 
@@ -127,6 +130,7 @@ public final class SystemFile implements SystemUnderTest {
     ready = new ReadyProbe(file, new Probe(root.get("ready"), directory));
     leader = leader(root.get("leader"), directory);
     elections = root.get("elections").flag(true);
+    mayExit = mayExit(root.get("mayExit"));
     driver = installed.isPresent() ? "" : root.get("driver").shellCommand();
     promises = installed.isPresent() ? PromiseFields.NONE : PromiseFields.read(root);
     if (isForExistingMachines()) {
@@ -144,6 +148,21 @@ public final class SystemFile implements SystemUnderTest {
       throw field.expected("one of the installed systems " + names);
     }
     return Optional.of(all.get(names.indexOf(field.text())));
+  }
+
+  private static Predicate<List<String>> mayExit(Field field) {
+    if (!field.isGiven() || field.value().isBoolean()) {
+      boolean always = field.flag(false);
+      return faults -> always;
+    }
+    if (!field.value().isArray()) {
+      throw field.expected("true, or an array of the faults under which a server may exit");
+    }
+    List<String> named =
+        field.elements().stream()
+            .map(it -> it.text("[a-z][a-z0-9-]*", "the name of a fault"))
+            .toList();
+    return faults -> !Collections.disjoint(faults, named);
   }
 
   /** 0 if only {@code --endpoints} names the ports. */
@@ -286,6 +305,11 @@ public final class SystemFile implements SystemUnderTest {
   @Override
   public Optional<String> version(String endpoint) {
     return Optional.of(version.at(endpoint, port));
+  }
+
+  @Override
+  public boolean mayExit(List<String> faults) {
+    return mayExit.test(faults) || installed.filter(it -> it.mayExit(faults)).isPresent();
   }
 
   @Override

@@ -24,6 +24,11 @@ record CommandNemesis(OwnFault fault) implements Nemesis {
   }
 
   @Override
+  public boolean mayEndServers() {
+    return fault.endsServers();
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     HostCluster hosts = (HostCluster) cluster;

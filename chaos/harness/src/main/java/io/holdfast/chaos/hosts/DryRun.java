@@ -1,10 +1,12 @@
 package io.holdfast.chaos.hosts;
 
+import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.cluster.PacketFilter;
 import io.holdfast.chaos.hosts.Inventory.Commands;
 import io.holdfast.chaos.hosts.Inventory.Host;
 import io.holdfast.chaos.hosts.Inventory.OwnFault;
 import io.holdfast.chaos.hosts.Inventory.Service;
+import io.holdfast.chaos.system.SystemUnderTest;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +25,7 @@ final class DryRun {
   /** By purpose, by script: the commands that receive it. */
   private final Map<String, Map<String, Set<String>>> steps = new LinkedHashMap<>();
 
-  DryRun(Inventory inventory, List<String> faults) {
+  DryRun(SystemUnderTest system, Inventory inventory, List<String> faults) {
     this.inventory = inventory;
     this.faults = faults;
     List<Integer> peers = IntStream.rangeClosed(1, inventory.hosts().size()).boxed().toList();
@@ -36,7 +38,8 @@ final class DryRun {
           add("check the watchdog", shell, Scripts.NOTHING);
         }
       }
-      host.service().ifPresent(service -> addService(shell, service));
+      host.service()
+          .ifPresent(service -> addService(shell, service, HostCluster.ports(system, host)));
       if (Need.FIREWALL.isIn(faults)) {
         PacketFilter filter = HostLinks.filter(inventory, ID);
         List<String> rules = HostLinks.rules(inventory, filter, peer, peers);
@@ -55,8 +58,9 @@ final class DryRun {
     }
   }
 
-  private void addService(String shell, Service service) {
+  private void addService(String shell, Service service, List<Integer> ports) {
     add("find the server", shell, Scripts.find(service));
+    add("find the server among several processes", shell, Listeners.owners(ports, PROCESSES));
     add("start the server if it is down", shell, Scripts.start(service));
     add("stop the server if it was down before the run", shell, Scripts.command(service.stop()));
     if (Need.processes(faults)) {
@@ -103,6 +107,9 @@ final class DryRun {
     text.append("# Each script is the standard input of the commands above it, under 'set -e'.\n");
     text.append(
         "# %s is random; %s are the processes that 'find' shows.\n".formatted(ID, PROCESSES));
+    if (Need.processes(faults) || Need.FIREWALL.isIn(faults)) {
+      text.append("# A fault may hit all hosts at once, unless --shapes leaves out all-peers.\n");
+    }
     steps.forEach(
         (purpose, scripts) ->
             scripts.forEach(

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -57,11 +59,13 @@ final class HostCluster implements ClusterUnderTest {
     this.faults = faults;
     this.guards = guards;
     this.links = new HostLinks(inventory, peer -> shell(peer, true), guards);
+    AtomicBoolean startWorks = new AtomicBoolean();
     for (int peer : peers()) {
       inventory
           .host(peer)
           .service()
-          .map(it -> new HostService(shell(peer, true), it, guards, () -> isReady(peer)))
+          .map(
+              it -> new HostService(shell(peer, true), it, guards, () -> isReady(peer), startWorks))
           .ifPresent(service -> services.put(peer, service));
     }
   }
@@ -188,7 +192,52 @@ final class HostCluster implements ClusterUnderTest {
   @Override
   public Condition condition(int peer) {
     HostService service = services.get(peer);
-    return service != null && controlsProcesses ? service.condition() : Condition.RUNNING;
+    return service != null && (controlsProcesses || service.isFollowed())
+        ? service.condition()
+        : Condition.RUNNING;
+  }
+
+  /** Without a fault of processes, a wrong {@code find} does not stop the run. */
+  @Override
+  public Optional<String> followExits(Consumer<Exit> listener) throws InterruptedException {
+    if (services.isEmpty()) {
+      return Optional.of("the descriptor has no field 'find'");
+    }
+    Optional<String> failure = Optional.empty();
+    for (Map.Entry<Integer, HostService> at : services.entrySet()) {
+      int peer = at.getKey();
+      try {
+        at.getValue()
+            .follow(
+                ports(system, inventory.host(peer)),
+                (aliveNanos, how) ->
+                    listener.accept(
+                        new Exit(peer, aliveNanos, System.nanoTime(), how, log(peer).orElse(""))));
+      } catch (IOException e) {
+        failure = Optional.of(String.valueOf(e.getMessage()));
+      }
+    }
+    return failure;
+  }
+
+  /** An endpoint may be a forwarded port, or the peer's own. */
+  static List<Integer> ports(SystemUnderTest system, Host host) {
+    String endpoint = host.endpoint();
+    return List.of(
+        system.clientPort(), Integer.valueOf(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
+  }
+
+  @Override
+  public void lookForExits() throws InterruptedException {
+    for (HostService service : services.values()) {
+      try {
+        if (service.isFollowed()) {
+          service.look();
+        }
+      } catch (IOException e) {
+        System.err.println("chaos: a server's exit may go unnoticed: " + e.getMessage());
+      }
+    }
   }
 
   @Override
@@ -198,7 +247,12 @@ final class HostCluster implements ClusterUnderTest {
 
   @Override
   public boolean isReady(int peer) {
-    return system.isReady(peer, clientAddress(peer));
+    boolean ready = system.isReady(peer, clientAddress(peer));
+    HostService service = services.get(peer);
+    if (ready && service != null) {
+      service.sawReady();
+    }
+    return ready;
   }
 
   @Override

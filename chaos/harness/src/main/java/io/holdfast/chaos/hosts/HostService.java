@@ -1,13 +1,18 @@
 package io.holdfast.chaos.hosts;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
+import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.hosts.Guards.Guard;
 import io.holdfast.chaos.hosts.Inventory.Service;
 import io.holdfast.chaos.hosts.ProcessTable.Server;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +22,23 @@ import org.jspecify.annotations.Nullable;
  * may use it; any thread may call {@link #condition}.
  */
 final class HostService {
-  /** Each look costs a connection, and the sampler asks five times a second. */
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+  /** Each look costs a connection, so the interval is a multiple of its duration, within limits. */
+  private static final int LOOK_FACTOR = 20;
+
+  private static final long LOOK_EVERY_NANOS_MIN = Duration.ofSeconds(1).toNanos();
+  private static final long LOOK_EVERY_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
   private static final long POLL_MILLIS = 250;
+
+  /** Receives the ends of the server that the harness did not cause. */
+  interface Exits {
+    void ended(long aliveNanos, String how) throws InterruptedException;
+  }
+
+  /**
+   * @param ports one of which is the server's client port
+   */
+  private record Following(List<Integer> ports, Exits exits) {}
 
   private final Shell shell;
   private final Service service;
@@ -31,7 +49,7 @@ final class HostService {
   private final ReentrantLock looking = new ReentrantLock();
 
   private volatile Condition seen = Condition.RUNNING;
-  private volatile long seenNanos = System.nanoTime();
+  private volatile long dueNanos = System.nanoTime() + LOOK_EVERY_NANOS_MAX;
   private volatile String warnings = "";
 
   /** The server's program before the first fault; null until {@link #check}. */
@@ -40,7 +58,26 @@ final class HostService {
   private volatile @Nullable Guard down;
   private volatile @Nullable Guard paused;
 
-  HostService(Shell shell, Service service, Guards guards, BooleanSupplier isReady) {
+  /** Guarded by {@link #looking}. */
+  private final ServerLife life = new ServerLife();
+
+  private volatile @Nullable Following following;
+
+  /** Whether the peer has been ready since the harness last started it. */
+  private volatile boolean wasReady;
+
+  private final AtomicBoolean startWorks;
+
+  /**
+   * @param startWorks whether the command {@code start} has started a server of this cluster
+   */
+  HostService(
+      Shell shell,
+      Service service,
+      Guards guards,
+      BooleanSupplier isReady,
+      AtomicBoolean startWorks) {
+    this.startWorks = startWorks;
     this.shell = shell;
     this.service = service;
     this.guards = guards;
@@ -56,9 +93,28 @@ final class HostService {
     program = server.main().program();
   }
 
+  /** Reports the ends of the running server and its successors from now on. */
+  void follow(List<Integer> ports, Exits exits) throws IOException, InterruptedException {
+    program = server().main().program();
+    following = new Following(ports, exits);
+    look();
+  }
+
+  boolean isFollowed() {
+    return following != null;
+  }
+
+  /** The next look comes at once, because it ends the time in which the server may daemonize. */
+  void sawReady() {
+    if (!wasReady) {
+      wasReady = true;
+      dueNanos = System.nanoTime();
+    }
+  }
+
   /** What the last look showed, which is at most a few seconds old while the host responds. */
   Condition condition() {
-    if (System.nanoTime() - seenNanos > LOOK_EVERY.toNanos() && looking.tryLock()) {
+    if (System.nanoTime() - dueNanos > 0 && looking.tryLock()) {
       try {
         look();
       } catch (IOException unknown) {
@@ -75,24 +131,57 @@ final class HostService {
   /** The server, if it runs. */
   Optional<Server> look() throws IOException, InterruptedException {
     looking.lockInterruptibly();
+    long askedNanos = System.nanoTime();
+    boolean ready = wasReady;
     try {
       String output = shell.run("the command 'find'", Scripts.find(service));
       warnings = ProcessTable.warnings(output);
-      Optional<Server> server;
+      Optional<Server> server = Optional.empty();
       try {
-        server = ProcessTable.server(output);
-      } catch (IOException e) {
-        throw wrongFind(String.valueOf(e.getMessage()));
+        server = serverIn(output);
+        seen = server.map(it -> it.main().condition()).orElse(Condition.DOWN);
+        return server;
+      } finally {
+        compare(ProcessTable.identities(output), server, askedNanos, ready);
       }
-      if (server.isPresent() && program != null && !server.get().main().program().equals(program)) {
-        throw wrongFind(
-            "matches %s, but the server was %s".formatted(server.get().main(), program));
-      }
-      seen = server.map(it -> it.main().condition()).orElse(Condition.DOWN);
-      return server;
     } finally {
-      seenNanos = System.nanoTime();
+      long nowNanos = System.nanoTime();
+      long everyNanos = Math.max(LOOK_EVERY_NANOS_MIN, LOOK_FACTOR * (nowNanos - askedNanos));
+      dueNanos = nowNanos + Math.min(LOOK_EVERY_NANOS_MAX, everyNanos);
       looking.unlock();
+    }
+  }
+
+  private Optional<Server> serverIn(String output) throws IOException {
+    Optional<Server> server;
+    try {
+      server = ProcessTable.server(output);
+    } catch (IOException e) {
+      throw wrongFind(String.valueOf(e.getMessage()));
+    }
+    if (server.isPresent() && program != null && !server.get().main().program().equals(program)) {
+      throw wrongFind("matches %s, but the server was %s".formatted(server.get().main(), program));
+    }
+    return server;
+  }
+
+  private void compare(Set<String> live, Optional<Server> server, long askedNanos, boolean ready)
+      throws InterruptedException {
+    Following follows = following;
+    if (follows == null || live.isEmpty()) {
+      return;
+    }
+    Optional<ServerLife.Ended> ended = life.compare(live, server, askedNanos, ready);
+    if (ended.isPresent()) {
+      follows.exits().ended(ended.get().aliveNanos(), ended.get().how());
+    }
+    if (server.isPresent() && life.needsListener(server.get())) {
+      try {
+        String script = Listeners.owners(follows.ports(), server.get().identities());
+        Listeners.oldest(shell.run("finding the listener", script)).ifPresent(life::listens);
+      } catch (IOException notNow) {
+        // The next look tries again.
+      }
     }
   }
 
@@ -111,24 +200,46 @@ final class HostService {
 
   void kill() throws IOException, InterruptedException {
     Server server = server();
-    Guard guard = strike("the kill", Scripts.kill(service, server.identities()), Condition.DOWN);
+    Guard guard = end("the kill", Scripts.kill(service, server.identities()));
     if (isReady.getAsBoolean()) {
       IOException wrong =
           wrongFind("matched " + server.main() + ", but the peer is still ready after its death");
       guard.abandon(wrong);
+      changeLife(life::resume);
       throw wrong;
     }
     down = guard;
   }
 
   void stop() throws IOException, InterruptedException {
-    down = strike("the command 'stop'", Scripts.stop(service), Condition.DOWN);
+    look();
+    down = end("the command 'stop'", Scripts.stop(service));
+  }
+
+  private Guard end(String what, Scripts.Fault fault) throws IOException, InterruptedException {
+    changeLife(life::suspend);
+    try {
+      return strike(what, fault, Condition.DOWN);
+    } catch (IOException e) {
+      changeLife(life::resume);
+      throw e;
+    }
+  }
+
+  private void changeLife(Runnable change) throws InterruptedException {
+    looking.lockInterruptibly();
+    try {
+      change.run();
+    } finally {
+      looking.unlock();
+    }
   }
 
   /** Stops a server that the run has started, and leaves it stopped. */
   void stopForGood() throws IOException, InterruptedException {
+    changeLife(life::suspend);
     shell.run("the command 'stop'", Scripts.command(service.stop()));
-    await(Condition.DOWN, "the command 'stop'", "");
+    await(EnumSet.of(Condition.DOWN), "the command 'stop'", "");
   }
 
   void pause() throws IOException, InterruptedException {
@@ -145,7 +256,7 @@ final class HostService {
       looking.unlock();
     }
     try {
-      await(leaves, what, guard.output());
+      await(EnumSet.of(leaves), what, guard.output());
       return guard;
     } catch (IOException e) {
       guard.abandon(e);
@@ -158,7 +269,9 @@ final class HostService {
     Guard guard = paused;
     paused = null;
     if (guard != null) {
-      undo(guard, "SIGCONT");
+      String output = undo(guard::end);
+      // A server that exits as it resumes has resumed.
+      await(EnumSet.of(Condition.RUNNING, Condition.DOWN), "SIGCONT", output);
     }
   }
 
@@ -166,10 +279,29 @@ final class HostService {
   void start() throws IOException, InterruptedException {
     Guard guard = down;
     down = null;
-    if (guard != null) {
-      undo(guard, "the command 'start'");
-    } else if (look().isEmpty()) {
-      undo(() -> shell.run("the command 'start'", Scripts.start(service)), "the command 'start'");
+    if (guard == null && look().isPresent()) {
+      return;
+    }
+    String what = "the command 'start'";
+    long beganNanos = System.nanoTime();
+    wasReady = false;
+    try {
+      String output =
+          undo(
+              () -> {
+                life.resume();
+                return guard == null ? shell.run(what, Scripts.start(service)) : guard.end();
+              });
+      await(EnumSet.of(Condition.RUNNING), what, output);
+      startWorks.set(true);
+    } catch (Shell.Failed e) {
+      // A command that has never worked may simply be wrong.
+      Following follows = following;
+      boolean isServers = e.isBySignal() || startWorks.get();
+      if (follows != null && isServers && look().isEmpty() && !isReady.getAsBoolean()) {
+        follows.exits().ended(beganNanos, "it ended as it started: " + e.getMessage());
+      }
+      throw e;
     }
   }
 
@@ -177,32 +309,26 @@ final class HostService {
     String run() throws IOException, InterruptedException;
   }
 
-  private void undo(Guard guard, String what) throws IOException, InterruptedException {
-    undo(guard::end, what);
-  }
-
-  private void undo(Undo undo, String what) throws IOException, InterruptedException {
-    String output;
+  private String undo(Undo undo) throws IOException, InterruptedException {
     looking.lockInterruptibly();
     try {
-      output = undo.run();
+      return undo.run();
     } finally {
       // After a failure, the next look shows what has become of the server.
-      seenNanos = System.nanoTime() - LOOK_EVERY.toNanos();
+      dueNanos = System.nanoTime();
       looking.unlock();
     }
-    await(Condition.RUNNING, what, output);
   }
 
   /** While a server starts, {@code find} may see a missing file or a start script. */
-  private void await(Condition wanted, String after, String output)
+  private void await(EnumSet<Condition> wanted, String after, String output)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + shell.timeout().toNanos();
     String last;
     do {
       try {
         Optional<Server> server = look();
-        if (server.map(it -> it.main().condition()).orElse(Condition.DOWN) == wanted) {
+        if (wanted.contains(server.map(it -> it.main().condition()).orElse(Condition.DOWN))) {
           return;
         }
         last = "'find' matches " + server.map(it -> it.main().toString()).orElseGet(this::nothing);
@@ -211,14 +337,15 @@ final class HostService {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     } while (System.nanoTime() - deadline < 0);
-    throw new IOException(
+    throw new Shell.Failed(
         "on %s, the server is not %s %d s after %s; %s%s"
             .formatted(
                 shell.where(),
-                wanted,
+                wanted.iterator().next(),
                 shell.timeout().toSeconds(),
                 after,
                 last,
-                output.isBlank() ? "" : "; the output was" + Shell.excerpt(output)));
+                output.isBlank() ? "" : "; the output was" + Shell.excerpt(output)),
+        0);
   }
 }

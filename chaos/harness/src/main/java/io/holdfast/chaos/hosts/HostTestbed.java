@@ -64,7 +64,7 @@ public final class HostTestbed implements Testbed {
 
   /** Every script that a run could execute, and where. Executes nothing. */
   public String dryRun() {
-    return new DryRun(inventory, faults).toString();
+    return new DryRun(system, inventory, faults).toString();
   }
 
   @Override

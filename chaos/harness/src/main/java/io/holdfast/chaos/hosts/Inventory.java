@@ -44,8 +44,15 @@ public record Inventory(
    * A fault of the descriptor's own.
    *
    * @param commands for each peer
+   * @param endsServers whether a server may end because of it
    */
-  public record OwnFault(String name, boolean onHost, List<Commands> commands) {
+  public record OwnFault(
+      String name, boolean onHost, List<Commands> commands, boolean endsServers) {
+    /** A fault that may end servers. */
+    public OwnFault(String name, boolean onHost, List<Commands> commands) {
+      this(name, onHost, commands, true);
+    }
+
     /** Whether it matters which peer is drawn. */
     boolean hitsOnePeer() {
       return onHost || commands.stream().distinct().count() > 1;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,9 +22,10 @@ import java.util.stream.Stream;
  * its descendants, and that process must not be init, the shell, the harness or their ancestor.
  */
 final class ProcessTable {
-  /** The fields 1 to 4, 20 and 22 of /proc/PID/stat; see proc(5). */
+  /** The fields 1 to 4, 6, 20 and 22 of /proc/PID/stat; see proc(5). */
   private static final Pattern STAT =
-      Pattern.compile("(\\d{1,9}) \\((.*)\\) (\\S) (\\d{1,9})(?: \\S+){15} (\\d+) \\S+ (\\d+) .*");
+      Pattern.compile(
+          "(\\d{1,9}) \\((.*)\\) (\\S) (\\d{1,9}) \\S+ (\\S+)(?: \\S+){13} (\\d+) \\S+ (\\d+) .*");
 
   private static final Optional<Entry> HARNESS = harness();
 
@@ -32,7 +34,8 @@ final class ProcessTable {
    *
    * @param identity {@code pid:start-time}, which a later process with that id does not have
    */
-  record Entry(int pid, String program, Condition condition, int parent, String identity) {
+  record Entry(
+      int pid, String program, Condition condition, int parent, String session, String identity) {
     @Override
     public String toString() {
       return pid + " (" + program + ")";
@@ -68,6 +71,12 @@ final class ProcessTable {
     ProcessTable table = new ProcessTable(rest.length == 2 ? rest[1] : "");
     String printed = output.substring(warnings(output).length() + Scripts.FOUND.length(), at);
     return table.server(printed.strip(), Integer.parseInt(rest[0]));
+  }
+
+  /** The identities of all live processes in the output of {@link Scripts#find}. */
+  static Set<String> identities(String output) {
+    return new ProcessTable(output.substring(output.lastIndexOf(Scripts.TABLE)))
+        .live.values().stream().map(Entry::identity).collect(Collectors.toSet());
   }
 
   /** What {@code find} wrote to standard error, such as that a stopped server has no pid file. */
@@ -132,7 +141,7 @@ final class ProcessTable {
   /** Empty for a process that has exited. A zombie that still has threads keeps its ports. */
   private static Optional<Entry> entry(String stat) {
     Matcher field = STAT.matcher(stat);
-    if (!field.matches() || ("ZX".contains(field.group(3)) && field.group(5).matches("[01]"))) {
+    if (!field.matches() || ("ZX".contains(field.group(3)) && field.group(6).matches("[01]"))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -141,7 +150,8 @@ final class ProcessTable {
             field.group(2),
             field.group(3).equals("T") ? Condition.PAUSED : Condition.RUNNING,
             Integer.parseInt(field.group(4)),
-            field.group(1) + ":" + field.group(6)));
+            field.group(5),
+            field.group(1) + ":" + field.group(7)));
   }
 
   private static Optional<Entry> harness() {

@@ -164,19 +164,21 @@ final class Scripts {
   }
 
   /**
-   * Starts the server unless it runs. Waits only a second for the command, which may stay in the
-   * foreground, or wait for a quorum as {@code systemctl start etcd} does.
+   * Starts the server unless it runs. Waits for the command until the server appears, and at most a
+   * second, because it may stay in the foreground, or wait for a quorum as {@code systemctl start
+   * etcd} does.
    */
   static String start(Service service) {
     return """
         if
-        %s
+        %1$s
         then
           hf_out=$(mktemp)
-          %s >"$hf_out" 2>&1 &
+          %2$s >"$hf_out" 2>&1 &
           for hf_try in 1 2 3 4 5 6 7 8 9 10; do
             kill -0 "$!" 2>/dev/null || break
             sleep 0.1 2>/dev/null || sleep 1
+        %1$s || break
           done
           tail -n 20 "$hf_out"
           rm -f "$hf_out"

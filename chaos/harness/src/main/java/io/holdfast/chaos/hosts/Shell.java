@@ -70,10 +70,11 @@ record Shell(String where, String command, Path directory, Duration timeout) {
               "did not run; the field 'shell' (%s) must start sh and pass on standard input"
                   .formatted(command);
         }
-        throw failure(what, how, output.replace(mark, "") + read(err));
+        throw new IOException(message(what, how, output.replace(mark, "") + read(err)));
       }
       if (!result.group(2).equals("0")) {
-        throw failure(what, "exited with " + result.group(2), result.group(1));
+        String message = message(what, "exited with " + result.group(2), result.group(1));
+        throw new Failed(message, Integer.parseInt(result.group(2)));
       }
       return result.group(1);
     } finally {
@@ -108,8 +109,25 @@ record Shell(String where, String command, Path directory, Duration timeout) {
     }
   }
 
-  private IOException failure(String what, String how, String output) {
-    return new IOException("on " + where + ", " + what + " " + how + excerpt(output));
+  private String message(String what, String how, String output) {
+    return "on " + where + ", " + what + " " + how + excerpt(output);
+  }
+
+  /** A command ran on the machine, and did not succeed. */
+  static final class Failed extends IOException {
+    private static final long serialVersionUID = 1L;
+    private static final int SIGNALLED = 128;
+
+    private final int exitCode;
+
+    Failed(String message, int exitCode) {
+      super(message);
+      this.exitCode = exitCode;
+    }
+
+    boolean isBySignal() {
+      return exitCode > SIGNALLED;
+    }
   }
 
   /** The end of some output, to append to a sentence. */

@@ -42,6 +42,11 @@ record ElectionNemesis() implements Nemesis {
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     ProcessNemesis.Blow signal = choices.nextBoolean() ? ProcessNemesis.KILL : ProcessNemesis.PAUSE;

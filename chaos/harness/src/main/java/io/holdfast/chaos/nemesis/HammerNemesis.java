@@ -21,6 +21,11 @@ record HammerNemesis(String name, String description) implements Nemesis {
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws InterruptedException {
     Targets targets = Targets.draw(cluster, choices, List.of(Kind.LEADER, Kind.ONE));

@@ -43,6 +43,24 @@ public interface Nemesis {
   }
 
   /**
+   * Whether a correct server may exit because of it, as on a full disk. Otherwise such an exit is a
+   * violation. A kill or stop through the cluster is never one. By default, every fault may end a
+   * server unless its scope is the network or the clients.
+   */
+  default boolean mayEndServers() {
+    return scope() != Scope.LINKS && scope() != Scope.INTERFACE && scope() != Scope.CLIENTS;
+  }
+
+  /**
+   * Whether a schedule may give it any shape. It must then work if it lasts a millisecond, on a
+   * peer that is still starting, and on all peers, and it must take its peers from {@link
+   * Targets#draw}.
+   */
+  default boolean takesShapes() {
+    return false;
+  }
+
+  /**
    * Makes the fault.
    *
    * @param choices draws which peers it hits and how; seeded by the schedule, so that a repeated
@@ -75,8 +93,9 @@ public interface Nemesis {
     }
 
     /**
-     * Proves from outside that the fault works. Called at least half a second after the injection,
-     * and again after a failure if another fault may have hidden the effect.
+     * Proves from outside that the fault works. Called at least half a second after the injection
+     * unless it {@linkplain Nemesis#takesShapes takes shapes}, and again after a failure if another
+     * fault may have hidden the effect.
      *
      * @return how it was seen: "peer 2's process is gone"
      * @throws NemesisException when it did nothing; this fails the run

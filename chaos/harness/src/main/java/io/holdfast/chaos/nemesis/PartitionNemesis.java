@@ -5,6 +5,7 @@ import io.holdfast.chaos.cluster.Links;
 import io.holdfast.chaos.nemesis.Targets.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,15 +37,31 @@ record PartitionNemesis(String name, String description, boolean bothWays) imple
   }
 
   @Override
+  public boolean takesShapes() {
+    return true;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
-    if (!(choices instanceof Reservations.Reservation shared && shared.isOverlapping())) {
+    Optional<Aim> aim = Aim.of(choices);
+    if (aim.isEmpty()
+        && !(choices instanceof Reservations.Reservation shared && shared.isOverlapping())) {
       for (int peer : cluster.peers()) {
         // A peer that is still starting after the last fault sends nothing that could be lost.
         boolean unused = Readiness.await(cluster, peer, READY_MILLIS_MAX);
       }
     }
-    Partition partition = bothWays ? draw(cluster, choices) : drawOneWay(cluster, choices);
+    Partition partition;
+    if (aim.filter(Aim::isAll).isPresent()) {
+      partition = separate(Targets.shuffled(cluster.peers(), choices));
+    } else if (!bothWays) {
+      partition = drawOneWay(cluster, choices);
+    } else if (aim.isPresent()) {
+      partition = isolate(Targets.draw(cluster, choices, List.of(Kind.ONE)), cluster.peers());
+    } else {
+      partition = draw(cluster, choices);
+    }
     Links links = cluster.links();
     links.cut(partition.cuts());
     Set<Integer> touched = new TreeSet<>();
@@ -58,6 +75,24 @@ record PartitionNemesis(String name, String description, boolean bothWays) imple
             links::heal);
     Optional<Integer> isolated = partition.isolated(cluster.peers());
     return isolated.isPresent() ? new OnePeer(isolated.get(), made) : made;
+  }
+
+  /** No two peers can talk to each other. */
+  private Partition separate(List<Integer> order) {
+    Set<Links.Link> cuts = new HashSet<>();
+    for (int at = 0; at < order.size(); at++) {
+      for (int later : order.subList(at + 1, order.size())) {
+        cuts.add(new Links.Link(order.get(at), later));
+        if (bothWays) {
+          cuts.add(new Links.Link(later, order.get(at)));
+        }
+      }
+    }
+    return new Partition(
+        bothWays
+            ? "cut every peer off"
+            : "blocked the traffic from each of peers " + order + " to the later ones",
+        cuts);
   }
 
   private String seenLost(Links links, Set<Integer> peers)

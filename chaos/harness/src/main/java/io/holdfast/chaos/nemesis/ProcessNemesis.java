@@ -4,7 +4,10 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.nemesis.Targets.Kind;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** Sends a signal to some processes, and undoes it later. */
@@ -40,9 +43,22 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
+  public boolean takesShapes() {
+    return true;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     Targets targets = Targets.draw(cluster, choices, kinds);
+    if (Aim.of(choices).filter(Aim::isAll).isPresent()) {
+      return strikeAtOnce(cluster, targets);
+    }
     for (int peer : targets.peers()) {
       blow.strike().to(cluster, peer);
     }
@@ -55,6 +71,45 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
             blow.undo().to(cluster, peer);
           }
         });
+  }
+
+  /** One after the other, the last peer would have time to notice, or to flush its writes. */
+  private Injection strikeAtOnce(ClusterUnderTest cluster, Targets targets) {
+    Optional<Throwable> failure = atOnce(cluster, targets, blow.strike());
+    return new Made(
+        blow.done() + " " + targets.describe(),
+        () -> {
+          if (failure.isPresent()) {
+            throw new IOException(failure.get().getMessage(), failure.get());
+          }
+          return seen(cluster, targets.peers());
+        },
+        () -> {
+          Optional<Throwable> stuck = atOnce(cluster, targets, blow.undo());
+          if (stuck.isPresent()) {
+            throw new IOException(stuck.get().getMessage(), stuck.get());
+          }
+        });
+  }
+
+  /** Waits for every peer, even if interrupted, and returns the first failure. */
+  private static Optional<Throwable> atOnce(ClusterUnderTest cluster, Targets targets, Deed deed) {
+    List<CompletableFuture<Optional<Throwable>>> results = new ArrayList<>();
+    for (int peer : targets.peers()) {
+      results.add(
+          CompletableFuture.supplyAsync(
+              () -> {
+                try {
+                  deed.to(cluster, peer);
+                  return Optional.empty();
+                } catch (IOException | InterruptedException | RuntimeException e) {
+                  return Optional.of(e);
+                }
+              },
+              task -> new Thread(task, "chaos-peer-" + peer).start()));
+    }
+    List<Throwable> failures = results.stream().flatMap(it -> it.join().stream()).toList();
+    return failures.stream().findFirst();
   }
 
   private String seen(ClusterUnderTest cluster, List<Integer> peers) throws NemesisException {

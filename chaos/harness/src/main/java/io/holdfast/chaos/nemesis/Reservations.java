@@ -2,6 +2,7 @@ package io.holdfast.chaos.nemesis;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -83,6 +84,7 @@ public final class Reservations {
     private final SplittableRandom random;
     private final Runnable onTargets;
     private volatile List<Integer> targets = List.of();
+    private volatile Optional<Aim> aim = Optional.empty();
 
     private Reservation(Scope scope, long seed, Runnable onTargets) {
       this.scope = scope;
@@ -93,6 +95,15 @@ public final class Reservations {
     /** The reserved peers. */
     public List<Integer> targets() {
       return targets;
+    }
+
+    /** Overrules the fault's choice of peers. Call it before the injection. */
+    public void aimAt(Aim chosen) {
+      aim = Optional.of(chosen);
+    }
+
+    Optional<Aim> aim() {
+      return aim;
     }
 
     /** Whether other faults may be active. */

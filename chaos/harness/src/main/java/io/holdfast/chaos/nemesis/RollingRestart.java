@@ -18,21 +18,29 @@ record RollingRestart(String name, String description) implements Nemesis {
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     List<Integer> order = Targets.shuffled(cluster.peers(), choices);
     List<Integer> late = new ArrayList<>();
+    List<Integer> restarted = new ArrayList<>();
     for (int peer : order) {
       // A container's first process ignores SIGTERM until it has installed a handler.
       boolean unused = Readiness.await(cluster, peer, READY_MILLIS_MAX);
+      restarted.add(peer);
       cluster.stop(peer);
       boolean wasDown = cluster.condition(peer) == Condition.DOWN;
       cluster.start(peer);
       if (!wasDown || !Readiness.await(cluster, peer, READY_MILLIS_MAX)) {
         late.add(peer);
+        break; // The next stop could take the majority away.
       }
     }
-    String numbers = order.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    String numbers = restarted.stream().map(String::valueOf).collect(Collectors.joining(", "));
     Made made =
         new Made(
             "restarted peers " + numbers + " in turn",

@@ -36,14 +36,23 @@ public record Targets(Kind kind, List<Integer> peers, int leader) {
   }
 
   /**
-   * Draws one of the kinds, then the peers. Peers that another fault has reserved are passed over;
-   * if too few remain, this waits for them.
+   * Draws one of the kinds, then the peers, unless the schedule has aimed the fault. Peers that
+   * another fault has reserved are passed over; if too few remain, this waits for them.
    */
   public static Targets draw(ClusterUnderTest cluster, RandomGenerator choices, List<Kind> kinds)
       throws InterruptedException {
     Kind kind = kinds.get(choices.nextInt(kinds.size()));
     List<Integer> shuffled = shuffled(cluster.peers(), choices);
-    Optional<Integer> leader = cluster.leader();
+    Optional<Aim> aim = Aim.of(choices);
+    // Asking the peers takes too long for a fault that is timed to meet a recovery.
+    Optional<Integer> leader =
+        aim.isPresent() ? aim.map(Aim::leader).filter(it -> it > 0) : cluster.leader();
+    if (aim.isPresent()) {
+      shuffled.removeAll(aim.get().peers());
+      shuffled.addAll(0, aim.get().peers());
+      boolean isMany = kind == Kind.MAJORITY || kind == Kind.ALL;
+      kind = aim.get().isAll() ? Kind.ALL : isMany ? kind : Kind.ONE;
+    }
     int count = cluster.peers().size();
     int wanted =
         switch (kind) {

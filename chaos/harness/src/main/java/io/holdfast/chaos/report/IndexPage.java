@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The page over all runs of a folder, with verdicts and the trend of their figures. */
@@ -47,16 +48,25 @@ public final class IndexPage {
    * @param untested what the latest night did not test
    */
   public static String of(Path root, String link, List<Fact> untested) throws IOException {
-    return page(entries(root), FailedRun.below(root), link, untested);
+    return page(entries(root), FailedRun.below(root), link, untested, Optional.empty());
+  }
+
+  /** The page over the runs below a folder, in which a night has written its own. */
+  public static String of(Path root, Night night) throws IOException {
+    return page(entries(root), FailedRun.below(root), "", night.skipped(), night.unfinishedWhy());
   }
 
   /** The page over these runs, which are oldest first. */
   static String page(List<Entry> entries, String link) {
-    return page(entries, List.of(), link, List.of());
+    return page(entries, List.of(), link, List.of(), Optional.empty());
   }
 
   private static String page(
-      List<Entry> entries, List<FailedRun> failed, String link, List<Fact> untested) {
+      List<Entry> entries,
+      List<FailedRun> failed,
+      String link,
+      List<Fact> untested,
+      Optional<String> error) {
     Map<String, Integer> counts = new TreeMap<>();
     long operations = 0;
     long millis = 0;
@@ -77,7 +87,12 @@ public final class IndexPage {
     body.append(entries.size() - simulated).append(" on real peers, ").append(simulated);
     body.append(" in simulation");
     body.append(failed.isEmpty() ? "" : ", " + failed.size() + " without a verdict");
-    body.append("</p></div></header>\n<main>\n<div class=\"tiles run\">\n");
+    body.append("</p></div></header>\n<main>\n");
+    error.ifPresent(
+        why ->
+            body.append(
+                Html.format("<section class=\"card unknown\"><h2>%s</h2></section>\n", why)));
+    body.append("<div class=\"tiles run\">\n");
     counts.forEach((label, count) -> body.append(Html.tile(Html.count(count), label)));
     body.append(Html.tile(Html.count(operations), "operations checked"));
     body.append(Html.tile(Html.count(faults), "faults"));

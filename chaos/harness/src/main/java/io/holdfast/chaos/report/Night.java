@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,37 @@ import org.jspecify.annotations.Nullable;
  * @param system the name of the system under test
  * @param skipped what was not tested, with the reason: groups, faults and workloads
  * @param running the group that runs now; null when the night is over
+ * @param seed from which those of its runs derive; null if it is not known
  */
 public record Night(
-    String system, List<Attempt> attempts, List<Fact> skipped, @Nullable String running) {
+    String system,
+    List<Attempt> attempts,
+    List<Fact> skipped,
+    @Nullable String running,
+    @Nullable Long seed) {
   private static final int FAILURES_LISTED_MAX = 10;
   private static final String HOLDFAST = "holdfast";
+
+  /** A night without a seed. */
+  public Night(
+      String system, List<Attempt> attempts, List<Fact> skipped, @Nullable String running) {
+    this(system, attempts, skipped, running, null);
+  }
+
+  /** The same with its seed. */
+  public Night withSeed(long nightSeed) {
+    return new Night(system, attempts, skipped, running, nightSeed);
+  }
+
+  /** Why the night has no verdict; empty when it is over. */
+  public Optional<String> unfinishedWhy() {
+    return Optional.ofNullable(running)
+        .map(
+            group ->
+                "Error: the night has no verdict. It is still running the group "
+                    + group
+                    + ", or was interrupted there.");
+  }
 
   /**
    * One run.
@@ -119,12 +146,12 @@ public record Night(
     return attempts.stream().filter(it -> it.conclusion().equals(conclusion)).count();
   }
 
-  /** The worst conclusion of its runs; unknown if there was none. */
+  /** The worst conclusion of its runs; unknown if there was none, or if it is not over. */
   public String conclusion() {
     if (count("invalid") > 0) {
       return "invalid";
     }
-    return count("unknown") > 0 || attempts.isEmpty() ? "unknown" : "valid";
+    return count("unknown") > 0 || attempts.isEmpty() || running != null ? "unknown" : "valid";
   }
 
   /** One test case for each run. The names contain no seeds, so that CI can track them. */
@@ -136,6 +163,7 @@ public record Night(
         xml.add(name, run.millis(), run.conclusion(), run.reason(), run.details());
       }
     }
+    unfinishedWhy().ifPresent(why -> xml.add("night", 0, "unknown", why, why));
     skipped.forEach(it -> xml.skip(it.name(), it.value()));
     return xml.toString();
   }
@@ -147,6 +175,7 @@ public record Night(
         attempts.stream().allMatch(Attempt::isSkipped) ? "nothing tested" : conclusion();
     String state = running == null ? result : "unfinished, at the group " + running;
     StringBuilder text = new StringBuilder("# Nightly chaos: " + state + "\n\n");
+    unfinishedWhy().ifPresent(why -> text.append(why).append("\n\n"));
     text.append(
         "%s: %s valid, %s invalid, %s unknown. Tested: %s, %s.\n\n"
             .formatted(
@@ -156,6 +185,7 @@ public record Night(
                 count("unknown"),
                 system,
                 records.isEmpty() ? "version unknown" : Captions.revision(records.get(0))));
+    text.append(seed == null ? "" : "Seed of the night: " + seed + ".\n\n");
     text.append("| Group | Valid runs | Faults | Operations | Longest without a grant |\n");
     text.append("|---|---:|---:|---:|---:|\n");
     attempts.stream().map(Attempt::group).distinct().forEach(group -> text.append(row(group)));

@@ -27,7 +27,7 @@ public final class ResultsPage {
 
       docs/chaos.md describes the faults and the runs. A run is valid if every workload passed its
       checks, no term had two leaders, every fault was verified, each kind met a contended hold, all peers served requests after the last fault,
-      a new client acquired every lock, and all replicas were identical.
+      no server ended by itself, a new client acquired every lock, and all replicas were identical.
 
       "Longest without a grant" begins between warm-up and healing, and runs to the next grant. "Grant after
       fault" is the longest time from the end of a fault to the next grant. "Invalid as expected" is a run in which
@@ -47,7 +47,8 @@ public final class ResultsPage {
       """;
 
   /** Facts that change with every build and say nothing about the machine. */
-  private static final Set<String> UNTOLD = Set.of("Image", "Planted fault", RunRecord.TIME_ZERO);
+  private static final Set<String> UNTOLD =
+      Set.of("Image", "Planted fault", RunRecord.TIME_ZERO, RunRecord.EXITS);
 
   private ResultsPage() {}
 

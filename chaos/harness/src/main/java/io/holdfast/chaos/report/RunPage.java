@@ -140,7 +140,9 @@ public final class RunPage {
   private void list(String tag, List<String> items) {
     if (!items.isEmpty()) {
       body.append('<').append(tag).append(">\n");
-      items.forEach(item -> body.append("<li>").append(Html.text(item)).append("</li>\n"));
+      items.forEach(
+          item ->
+              body.append("<li>").append(Html.text(item).replace("\n", "<br>")).append("</li>\n"));
       body.append("</").append(tag).append(">\n");
     }
   }
@@ -223,7 +225,10 @@ public final class RunPage {
       body.append(marker.number() <= OPEN_VIOLATIONS_MAX ? " open" : "").append("><summary><b>");
       body.append(marker.number()).append(". ").append(Html.text(marker.title()));
       body.append("</b> at ").append(Html.time(marker.atMillis())).append("</summary><p>");
-      body.append(Html.text(marker.finding().text())).append("</p>\n");
+      // Further lines quote a log.
+      String[] text = marker.finding().text().split("\n", 2);
+      body.append(Html.text(text[0])).append("</p>\n");
+      body.append(text.length == 1 ? "" : Html.format("<pre>%s</pre>\n", text[1]));
       if (!marker.operations().isEmpty()) {
         body.append(
             Html.table(
@@ -323,6 +328,7 @@ public final class RunPage {
               : "<p>The version that ran this simulation recorded only its planned faults, which"
                   + " are listed below.</p>\n");
     } else {
+      ShapeCounts.line(record).ifPresent(line -> body.append(Html.format("<p>%s</p>\n", line)));
       body.append("<details").append(record.faults().size() > OPEN_FAULTS_MAX ? "" : " open");
       body.append("><summary>").append(Captions.count(record.faults().size(), "fault"));
       body.append("</summary>");
@@ -352,7 +358,7 @@ public final class RunPage {
     return List.of(
         Html.time(fault.startMillis()),
         Html.time(fault.stopMillis()),
-        Html.text(fault.nemesis()),
+        Html.text(fault.nemesis() + (fault.shape() == null ? "" : ", " + fault.shape())),
         Html.text(fault.description()),
         Html.text(fault.error() == null ? verified : "failed: " + fault.error()),
         (fault.counts() ? "yes" : "<b>no</b>")

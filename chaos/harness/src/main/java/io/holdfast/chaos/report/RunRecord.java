@@ -52,6 +52,11 @@ public record RunRecord(
   /** Name of the fact that says why a run stopped early. */
   public static final String STOPPED = "Stopped early";
 
+  /**
+   * Name of the fact that counts the servers that ended by themselves; earlier versions have none.
+   */
+  public static final String EXITS = "Server exits";
+
   /** Name of the fact that states the rule by which faults count; earlier versions have none. */
   public static final String COUNTING = "Counting rule";
 

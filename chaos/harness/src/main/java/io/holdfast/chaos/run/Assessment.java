@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Turns the course of a run into its record. */
 public final class Assessment {
@@ -32,7 +33,17 @@ public final class Assessment {
   private final RunFolder folder;
   private final List<Problem> problems;
 
+  private final List<Finding> own;
+
   public Assessment(RunSettings settings, RunFolder folder, List<Problem> problems) {
+    this(settings, folder, problems, List.of());
+  }
+
+  /**
+   * @param own what the harness itself found; the problems may follow from that
+   */
+  Assessment(RunSettings settings, RunFolder folder, List<Problem> problems, List<Finding> own) {
+    this.own = own;
     this.settings = settings;
     this.folder = folder;
     this.problems = problems;
@@ -47,7 +58,8 @@ public final class Assessment {
             .findFirst()
             .orElse(0);
     List<Fault> faults = faults(course, figures);
-    List<Finding> findings = problems.stream().map(Assessment::finding).toList();
+    List<Finding> findings =
+        Stream.concat(own.stream(), problems.stream().map(Assessment::finding)).toList();
     RunRecord draft =
         new RunRecord(
             settings.folder().getFileName().toString(),
@@ -131,6 +143,9 @@ public final class Assessment {
     }
     Optional<Failovers> failovers = Failovers.of(folder, draft);
     failovers.flatMap(Failovers::verdict).ifPresent(judged::add);
+    StoredEvidence stored = new StoredEvidence(folder, course, history);
+    stored.keepViolations(judged);
+    stored.lack().ifPresent(lacks::add);
     for (Fault fault : draft.faults()) {
       if (fault.error() != null) {
         lacks.add("the fault " + fault.nemesis() + " failed: " + fault.error());
@@ -194,7 +209,8 @@ public final class Assessment {
               isOtherActive(course, made) ? -1 : figures.untilGrantMillis(made.stopMillis()),
               null,
               made.exposure(),
-              null));
+              null,
+              made.shape()));
     }
     return faults;
   }

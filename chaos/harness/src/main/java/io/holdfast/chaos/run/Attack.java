@@ -7,6 +7,7 @@ import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.system.SystemUnderTest;
@@ -36,7 +37,7 @@ public final class Attack {
   private List<String> faults = List.of("kill", "pause", "partition");
   private Duration timeLimit = Duration.ofSeconds(60);
   private Duration every = RunSettings.EVERY;
-  private Schedule schedule = Schedule.DEFAULT;
+  private Schedule.Drawn schedule = new Schedule.Drawn(1);
   private Load load = Load.DEFAULT;
   private long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
   private Progress progress = Progress.to(System.err::println);
@@ -98,7 +99,17 @@ public final class Attack {
 
   /** The most faults that are active at once. Default: 1. */
   public Attack overlap(int overlap) {
-    this.schedule = new Schedule.Drawn(overlap);
+    this.schedule = new Schedule.Drawn(overlap, schedule.shapes());
+    return this;
+  }
+
+  /**
+   * The shapes of the faults, as in {@code --shapes}. Default: every shape that fits into the run.
+   *
+   * @throws IllegalArgumentException if one is unknown
+   */
+  public Attack shapes(String... shapes) {
+    this.schedule = new Schedule.Drawn(schedule.overlap(), Shape.named(List.of(shapes)));
     return this;
   }
 

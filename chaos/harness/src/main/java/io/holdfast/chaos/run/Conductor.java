@@ -12,6 +12,7 @@ import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Scope;
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
@@ -49,7 +50,8 @@ public final class Conductor {
   /** From the first grant to the first slot of the faults. */
   private static final long LEAD_MILLIS_MAX = 5_000;
 
-  private static final long HEAL_MILLIS_MAX = 120_000;
+  private static final long RECOVERY_MILLIS_MIN = 120_000;
+  private static final long RECOVERY_POLL_MILLIS = 50;
   private static final long SETTLE_MILLIS = 3_000;
   private static final long DRAIN_MILLIS_MAX = 60_000;
   private static final long FINISH_MILLIS_MAX = 180_000;
@@ -60,12 +62,18 @@ public final class Conductor {
   private final Progress progress;
   private final RunFolder folder;
   private final Problems problems = new Problems();
-  private final CompletableFuture<Breach> breach = new CompletableFuture<>();
+  private final CompletableFuture<Stop> stop = new CompletableFuture<>();
 
-  /** How a driver broke the protocol. Later problems may follow from that, so they do not count. */
-  private record Breach(String how, List<Problem> earlier) {}
+  /** What the harness itself found, apart from the workloads' problems. */
+  private final List<RunRecord.Finding> findings = new ArrayList<>();
 
-  /** Ends the phases of a run after a {@link Breach}. */
+  /**
+   * Why a run ends early: a driver broke the protocol, or the cluster did not recover. Later
+   * problems may follow from that, so they do not count.
+   */
+  private record Stop(String how, List<Problem> earlier, Optional<RunRecord.Finding> violation) {}
+
+  /** Ends the phases of a run after a {@link Stop}. */
   private static final class Stopped extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -91,6 +99,12 @@ public final class Conductor {
    */
   public static RunRecord judgeAgain(RunFolder folder) throws IOException {
     return Assessment.again(folder);
+  }
+
+  /** Why a run stopped early, unless that was for a violation of the service. */
+  public static Optional<String> brokeDownWhy(RunRecord run) {
+    return run.fact(RunRecord.STOPPED)
+        .filter(why -> run.findings().stream().noneMatch(it -> it.check().equals(Recovery.CHECK)));
   }
 
   /** Results of the run's phases, for the record. */
@@ -135,7 +149,9 @@ public final class Conductor {
             .formatted(settings.seed(), verb, Captions.count(settings.peers(), "peer")));
     if (settings.driver() instanceof ClientProcesses clients) {
       var unused =
-          clients.breach().thenAccept(how -> breach.complete(new Breach(how, problems.all())));
+          clients
+              .breach()
+              .thenAccept(how -> stop.complete(new Stop(how, problems.all(), Optional.empty())));
     }
     Course course;
     try (ClusterUnderTest cluster =
@@ -145,8 +161,8 @@ public final class Conductor {
       Files.deleteIfExists(work);
     }
     progress.say("checking the history");
-    List<Problem> counted = breach.isDone() ? breach.join().earlier() : problems.all();
-    return new Assessment(settings, folder, counted).assess(startedAt, course);
+    List<Problem> counted = stop.isDone() ? stop.join().earlier() : problems.all();
+    return new Assessment(settings, folder, counted, findings).assess(startedAt, course);
   }
 
   private Course attack(ClusterUnderTest cluster) throws IOException, InterruptedException {
@@ -170,25 +186,35 @@ public final class Conductor {
                 cluster.clientAddresses(), settings.driver(), settings.seed(), this::broken)) {
       facts.add(Provenance.timeZero(environment.nowNanos()));
       Recorder recorder = new Recorder(history, environment::nowNanos);
-      Clock clock = new Clock(environment, recorder, progress, breach);
+      Clock clock = new Clock(environment, recorder, progress, stop);
       FaultHolds holds =
           new FaultHolds(
               new WorkloadContext(
                   environment, recorder, settings.load(), HoldKind.EXCLUSIVE.prefix(), problems),
               HoldKind.of(settings.workloads().stream().map(Workload::name).toList()),
               environment::newDriverAt);
+      ServerExits exits = new ServerExits(settings.system()::mayExit, clock::nowMillis, progress);
+      Recovery recovery =
+          new Recovery(
+              cluster,
+              new GrantProbe(environment, recorder, settings.load()),
+              exits,
+              clock::nowMillis,
+              this::recoveryMillis,
+              progress);
+      exits.follow(cluster, recovery::demand);
       FaultDriver driver =
-          new FaultDriver(cluster, recorder, holds, environment::nowNanos, progress);
+          new FaultDriver(cluster, recorder, holds, recovery, environment::nowNanos, progress);
       try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos)) {
         List<Workload.Running> running = startWorkloads(environment, recorder);
         long limit = settings.timeLimit().toMillis();
         long healed = Long.MAX_VALUE;
         String digest = "not compared";
-        try {
+        try (RecoveryWatch unusedWatch = new RecoveryWatch(recovery, this::stop)) {
           warmUp(recorder, clock);
           // Some peers talk to each other only when they have clients.
           List<Nemesis> usable = usable(cluster, unsupported);
-          FaultPlan plan = plan(usable, Math.min(LEAD_MILLIS_MAX, limit / 6), limit);
+          FaultPlan plan = plan(usable, Math.min(LEAD_MILLIS_MAX, limit / 6));
           long began = clock.nowMillis();
           if (!hasLocks(recorder)) {
             holds.omit();
@@ -205,13 +231,14 @@ public final class Conductor {
                   : Optional.empty();
           healthy.ifPresent(it -> environment.after(0, it::start));
           makeFaults(plan, usable, driver, clock);
-          driver.awaitHolds(breach::isDone);
-          clock.stopIfBreached();
+          driver.awaitHolds(stop::isDone);
+          clock.endIfStopped();
           // However slow the last fault and its recovery, the workloads get their time after it.
           long from = plan.faults().isEmpty() ? began : clock.nowMillis();
           clock.waitUntil(from + limit - plan.endMillis());
           recorder.mark("harness", "phase", "heal");
-          healed = heal(cluster, clock, facts);
+          healed = heal(cluster, clock);
+          awaitRecovery(recovery, clock);
           clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
           if (healthy.isPresent()) {
             environment.inside(() -> healthy.get().finish(driver.peerFaults())).write(folder);
@@ -219,13 +246,19 @@ public final class Conductor {
           }
           boolean unused = clock.await(holds::finish, FINISH_MILLIS_MAX);
           finish(environment, recorder, running, clock);
+          cluster.lookForExits();
+          while (!recovery.isReady()) {
+            clock.waitUntil(clock.nowMillis() + RECOVERY_POLL_MILLIS);
+          }
+        } catch (Stopped stopped) {
+          // Recorded below.
+        }
+        if (!stop.isDone()) {
           digest = new Digests(cluster, problems, clock::nowMillis).compare();
           progress.say(digest);
-          clock.stopIfBreached();
-        } catch (Stopped stopped) {
-          facts.add(new Fact(RunRecord.STOPPED, breach.join().how()));
-          progress.say(FaultDriver.at(clock.nowMillis()) + "stopped: a driver broke the protocol");
         }
+        cluster.lookForExits();
+        noteEnd(exits, recovery, facts, clock);
         long end = clock.nowMillis();
         saveMetrics(cluster);
         facts.addAll(cluster.facts());
@@ -287,13 +320,11 @@ public final class Conductor {
     return usable;
   }
 
-  private FaultPlan plan(List<Nemesis> usable, long lead, long limit) throws IOException {
+  private FaultPlan plan(List<Nemesis> usable, long lead) throws IOException {
     List<String> names = usable.stream().map(Nemesis::name).toList();
     FaultPlan plan;
     if (schedule instanceof Schedule.Drawn drawn) {
-      plan =
-          FaultPlan.draw(
-              names, lead, limit, settings.every().toMillis(), settings.seed(), drawn.overlap());
+      plan = drawn.plan(usable, settings, lead);
     } else {
       plan = ((Schedule.Replayed) schedule).plan();
       List<String> missing = plan.nemeses().stream().filter(name -> !names.contains(name)).toList();
@@ -302,6 +333,9 @@ public final class Conductor {
       }
     }
     RunFolder.writeJson(folder.schedule(), plan);
+    if (plan.faults().stream().anyMatch(it -> it.shape() == Shape.ALL_PEERS)) {
+      progress.say("some faults will hit all peers at once; --shapes selects other shapes");
+    }
     return plan;
   }
 
@@ -336,45 +370,50 @@ public final class Conductor {
     return running;
   }
 
-  /** Repairs everything the faults left: every peer runs, is connected and serves again. */
-  private long heal(ClusterUnderTest cluster, Clock clock, List<Fact> facts)
+  /** Repairs what the faults left, and returns the time. {@link Recovery} starts the peers. */
+  private long heal(ClusterUnderTest cluster, Clock clock)
       throws IOException, InterruptedException {
     healLinks(cluster, clock);
     for (int peer : cluster.peers()) {
-      switch (cluster.condition(peer)) {
-        case PAUSED -> cluster.resume(peer);
-        case DOWN -> {
-          String what = "peer " + peer + " was down after the last fault ended; see its log";
-          progress.say(FaultDriver.at(clock.nowMillis()) + what);
-          facts.add(new Fact("restarted", what));
-          cluster.start(peer);
-        }
-        case RUNNING -> {
-          // It runs, as it should.
-        }
+      if (cluster.condition(peer) == Condition.PAUSED) {
+        cluster.resume(peer);
       }
     }
-    long healed = clock.nowMillis();
-    long deadline = healed + HEAL_MILLIS_MAX;
-    for (int peer : cluster.peers()) {
-      while (!cluster.isReady(peer)) {
-        if (clock.nowMillis() > deadline) {
-          String what =
-              "peer %s is not ready 120 s after the faults ended; its process is %s"
-                  .formatted(peer, cluster.condition(peer));
-          problems.add(
-              new Problem("harness", clock.nowMillis() * 1_000_000, what, Integer.toString(peer)));
-          return healed;
-        }
-        clock.waitUntil(clock.nowMillis() + 100);
-      }
+    return clock.nowMillis();
+  }
+
+  /** Ends with the recovery, or with its deadline. */
+  private void awaitRecovery(Recovery recovery, Clock clock) throws InterruptedException {
+    long began = clock.nowMillis();
+    recovery.demand();
+    while (!recovery.isRecovered()) {
+      clock.waitUntil(clock.nowMillis() + RECOVERY_POLL_MILLIS);
     }
     progress.say(
         FaultDriver.at(clock.nowMillis())
             + "all faults ended; all peers were ready after "
-            + (clock.nowMillis() - healed)
+            + (clock.nowMillis() - began)
             + " ms");
-    return healed;
+  }
+
+  /** A service may let the old leases end before it grants new ones. */
+  private long recoveryMillis() {
+    return Math.max(RECOVERY_MILLIS_MIN, 2 * settings.load().sessionTtl().toMillis() + 15_000);
+  }
+
+  private void stop(Recovery.Failure failure) {
+    stop.complete(new Stop(failure.how(), problems.all(), failure.violation()));
+  }
+
+  private void noteEnd(ServerExits exits, Recovery recovery, List<Fact> facts, Clock clock) {
+    findings.addAll(exits.violations());
+    facts.add(exits.fact());
+    recovery.restarts().ifPresent(facts::add);
+    if (stop.isDone()) {
+      stop.join().violation().ifPresent(findings::add);
+      facts.add(new Fact(RunRecord.STOPPED, stop.join().how()));
+      progress.say(FaultDriver.at(clock.nowMillis()) + "stopped: " + stop.join().how());
+    }
   }
 
   /** If a peer stays cut off, the run is at fault. It is judged all the same. */
@@ -432,12 +471,12 @@ public final class Conductor {
     problem(0, "a workload threw an exception: " + thrown);
   }
 
-  /** Waits, and reports the progress of the run meanwhile. A breach ends every wait. */
+  /** Waits, and reports the progress of the run meanwhile. A stop ends every wait. */
   private record Clock(
       RealEnvironment environment,
       Recorder recorder,
       Progress progress,
-      CompletableFuture<Breach> breach) {
+      CompletableFuture<Stop> stop) {
     private static final long TICK_MILLIS = 500;
 
     long nowMillis() {
@@ -447,13 +486,13 @@ public final class Conductor {
     boolean await(Supplier<CompletableFuture<Void>> task, long millis) throws InterruptedException {
       boolean ended =
           environment.await(
-              () -> CompletableFuture.anyOf(task.get(), breach).thenRun(() -> {}), millis);
-      stopIfBreached();
+              () -> CompletableFuture.anyOf(task.get(), stop).thenRun(() -> {}), millis);
+      endIfStopped();
       return ended;
     }
 
-    void stopIfBreached() {
-      if (breach.isDone()) {
+    void endIfStopped() {
+      if (stop.isDone()) {
         throw new Stopped();
       }
     }
@@ -462,7 +501,7 @@ public final class Conductor {
       long left = millis - nowMillis();
       while (left > 0) {
         TimeUnit.MILLISECONDS.sleep(Math.min(left, TICK_MILLIS));
-        stopIfBreached();
+        endIfStopped();
         Recorder.Counts counts = recorder.counts();
         progress.tick(
             "%s%s operations, %s ok, %s refused, %s unknown"

@@ -47,8 +47,10 @@ final class Counting {
   private final boolean byHolds;
   private final long[] grantsMillis;
 
-  /** A run of an earlier version names no rule. It keeps what that version counted. */
+  /** A run of an earlier version names no rule. It is counted by {@link #earlier}. */
   private final boolean stored;
+
+  private final EarlierCounting earlier;
 
   Counting(History history, RunRecord run) {
     this.history = history;
@@ -57,6 +59,7 @@ final class Counting {
     this.stored = run.fact(RunRecord.COUNTING).isEmpty();
     this.byHolds = !stored && !run.simulated() && run.fact(NO_HOLDS).isEmpty();
     this.grantsMillis = Figures.trafficMillis(history);
+    this.earlier = new EarlierCounting(run, grantsMillis);
   }
 
   /** The rule of a run with these facts. */
@@ -80,7 +83,7 @@ final class Counting {
 
   /** The faults, each with whether it counts and why. */
   List<Fault> faults() {
-    return stored ? run.faults() : run.faults().stream().map(this::judge).toList();
+    return stored ? earlier.faults() : run.faults().stream().map(this::judge).toList();
   }
 
   private Fault judge(Fault fault) {
@@ -125,7 +128,7 @@ final class Counting {
   /** The fault types that the run asked for and did not test, with the reason. */
   List<Fact> untestedFaults(List<Fault> faults) {
     if (stored) {
-      return run.notTested().stream().filter(it -> it.name().startsWith("fault ")).toList();
+      return earlier.untested(faults);
     }
     List<Fact> untested = new ArrayList<>(RunRecord.unsupported(run.settings()));
     for (String name : run.settings().faults()) {
@@ -149,7 +152,7 @@ final class Counting {
       return List.of("this host can make none of the faults");
     }
     if (stored) {
-      return run.reasons().stream().filter(it -> it.startsWith("too few faults")).toList();
+      return earlier.lacks(faults);
     }
     if (run.settings().faults().isEmpty()) {
       return !byHolds || holds.isAnyContended()
@@ -172,11 +175,13 @@ final class Counting {
 
   /** Why a workload does not count; empty if it does. */
   Optional<String> idleWhy(Workload workload) {
-    if (stored) {
-      return run.notTested().stream()
-          .filter(it -> it.name().equals("workload " + workload.name()))
-          .map(Fact::value)
-          .findFirst();
+    Optional<String> recorded =
+        run.notTested().stream()
+            .filter(it -> stored && it.name().equals("workload " + workload.name()))
+            .map(Fact::value)
+            .findFirst();
+    if (recorded.isPresent()) {
+      return recorded;
     }
     long healNanos = run.outcome().healMillis() * 1_000_000;
     boolean worked =

@@ -4,12 +4,14 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.hold.Holds;
+import io.holdfast.chaos.nemesis.Aim;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
 import io.holdfast.chaos.nemesis.OnePeer;
 import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.run.FaultPlan.Planned;
 import io.holdfast.chaos.run.HealthyLog.PeerFault;
@@ -44,6 +46,10 @@ public final class FaultDriver implements AutoCloseable {
   /** For how long a fault waits for its hold, or for the peers to recover. */
   private static final long RECOVERY_MILLIS_MAX = 60_000;
 
+  /** For how long a short fault is extended until its effect is seen. */
+  private static final long UNSEEN_MILLIS_MAX = 2_000;
+
+  private static final long UNSEEN_POLL_MILLIS = 10;
   private static final long POLL_MILLIS = 250;
 
   private final ClusterUnderTest cluster;
@@ -52,6 +58,7 @@ public final class FaultDriver implements AutoCloseable {
   private final Progress progress;
   private final ActiveFaults active;
   private final HoldGate gate;
+  private final Recovery recovery;
   private final List<Made> made = new CopyOnWriteArrayList<>();
   private final List<PeerFault> peerFaults = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -65,15 +72,17 @@ public final class FaultDriver implements AutoCloseable {
       ClusterUnderTest cluster,
       Recorder recorder,
       Holds holds,
+      Recovery recovery,
       LongSupplier nowNanos,
       Progress progress) {
-    this(cluster, recorder, holds, nowNanos, progress, RECOVERY_MILLIS_MAX);
+    this(cluster, recorder, holds, recovery, nowNanos, progress, RECOVERY_MILLIS_MAX);
   }
 
   FaultDriver(
       ClusterUnderTest cluster,
       Recorder recorder,
       Holds holds,
+      Recovery recovery,
       LongSupplier nowNanos,
       Progress progress,
       long recoveryMillisMax) {
@@ -83,8 +92,8 @@ public final class FaultDriver implements AutoCloseable {
     this.nowNanos = nowNanos;
     this.progress = progress;
     this.active = new ActiveFaults(cluster.peers(), recorder);
-    this.gate =
-        new HoldGate(holds, this::nowMillis, recorder::lastTrafficMillis, recoveryMillisMax);
+    this.gate = new HoldGate(holds, this::nowMillis, recovery, recoveryMillisMax);
+    this.recovery = recovery;
   }
 
   /** A fault that was made, or tried. */
@@ -95,7 +104,20 @@ public final class FaultDriver implements AutoCloseable {
       String description,
       @Nullable String verified,
       @Nullable String error,
-      @Nullable Exposure exposure) {}
+      @Nullable Exposure exposure,
+      @Nullable String shape) {
+    /** A fault without a shape. */
+    public Made(
+        Planned planned,
+        long startMillis,
+        long stopMillis,
+        String description,
+        @Nullable String verified,
+        @Nullable String error,
+        @Nullable Exposure exposure) {
+      this(planned, startMillis, stopMillis, description, verified, error, exposure, null);
+    }
+  }
 
   /** The healed faults, in the order of their start. */
   List<Made> made() {
@@ -189,7 +211,8 @@ public final class FaultDriver implements AutoCloseable {
 
   private void runLane(List<Planned> lane, Shared shared) {
     try {
-      for (Planned planned : lane) {
+      for (List<Planned> series : FaultPlan.series(lane)) {
+        Planned planned = series.get(0);
         while (!halted && scheduleMillis() < planned.atMillis()) {
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - scheduleMillis());
         }
@@ -203,14 +226,39 @@ public final class FaultDriver implements AutoCloseable {
         boolean missed = scheduleMillis() > planned.atMillis() + planned.lastsMillis();
         if (missed && !first && shared.mayDrop()) {
           // Catching up would leave the peers no time to recover.
-          dropped.incrementAndGet();
+          dropped.addAndGet(series.size());
         } else {
-          new Episode(Objects.requireNonNull(shared.nemeses().get(planned.nemesis())), planned)
-              .run(shared);
+          runSeries(series, shared);
         }
       }
     } catch (InterruptedException stoppedEarly) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A fault and those that follow it. To their hold they are one fault. */
+  private void runSeries(List<Planned> series, Shared shared) throws InterruptedException {
+    if (series.get(0).shape() != null && !shared.overlapping()) {
+      gate.awaitRecovery(() -> halted);
+    }
+    Episode last = null;
+    try {
+      for (Planned planned : series) {
+        if (last != null) {
+          if (halted || last.failed) {
+            return;
+          }
+          TimeUnit.MILLISECONDS.sleep(planned.atMillis() - last.planned.endMillis());
+        }
+        last =
+            new Episode(
+                Objects.requireNonNull(shared.nemeses().get(planned.nemesis())), planned, last);
+        last.run(shared);
+      }
+    } finally {
+      if (last != null) {
+        last.span.ifPresent(it -> it.end().run());
+      }
     }
   }
 
@@ -223,7 +271,21 @@ public final class FaultDriver implements AutoCloseable {
     private Set<Integer> ready = Set.of();
     private Optional<Holds.Span> span = Optional.empty();
 
-    Episode(Nemesis nemesis, Planned planned) {
+    private final @Nullable Episode first;
+    private Optional<Aim> aim = Optional.empty();
+    private boolean failed;
+
+    /** Why it does not count, although nothing went wrong. */
+    private @Nullable String voidWhy;
+
+    /**
+     * @param first the fault that it follows
+     */
+    Episode(Nemesis nemesis, Planned planned, @Nullable Episode first) {
+      this.first = first;
+      if (first != null) {
+        this.span = first.span;
+      }
       this.nemesis = nemesis;
       this.planned = planned;
       this.entry = active.announce(nemesis, scheduleMillis() + planned.lastsMillis());
@@ -237,14 +299,18 @@ public final class FaultDriver implements AutoCloseable {
             boolean unused = Readiness.await(cluster, peer, recoveryMillisMax);
           }
         }
-        gate.awaitHold(nemesis, () -> halted);
+        if (first == null) {
+          gate.awaitHold(nemesis, () -> halted);
+        }
         if (halted) {
           active.remove(entry);
           return;
         }
-        if (!nemesis.scope().reservesTargets()) {
-          begin();
+        if (nemesis.takesShapes()) {
+          aim = Aims.of(cluster, planned, first == null ? Optional.empty() : first.aim);
+          aim.ifPresent(reservation::aimAt);
         }
+        recovery.faultBegan();
         injectAndHeal(reservation);
       }
     }
@@ -252,9 +318,14 @@ public final class FaultDriver implements AutoCloseable {
     /** The fault starts when it has its targets, not while it waits for them. */
     private void begin() {
       if (startMillis < 0) {
-        span = gate.join(nemesis, () -> halted);
+        if (first == null) {
+          span = gate.join(nemesis, () -> halted);
+        }
         long changes = active.changes();
-        ready = cluster.peers().stream().filter(cluster::isReady).collect(Collectors.toSet());
+        // The second fault of a pair must not wait for probes, and expects no peer to be ready.
+        if (first == null) {
+          ready = cluster.peers().stream().filter(cluster::isReady).collect(Collectors.toSet());
+        }
         startMillis = nowMillis();
         active.start(entry, changes);
       }
@@ -265,46 +336,115 @@ public final class FaultDriver implements AutoCloseable {
       String description = nemesis.name();
       String verified = null;
       String error = null;
+      ServerExits.Window window = recovery.exits().open(nemesis, reservation::targets);
       try {
+        if (!nemesis.scope().reservesTargets()) {
+          begin();
+        }
         injection = nemesis.inject(cluster, reservation);
         begin();
         description = injection.description();
         active.injected(entry, injection, reservation.targets(), ready);
         onlyPeer(injection, reservation.targets()).ifPresent(this::notePeerFault);
         recorder.mark("harness", "fault", description);
-        progress.say(at(startMillis) + nemesis.name() + ": " + description);
-        sleepUntil(nowMillis() + Math.max(VERIFY_MILLIS_MIN, planned.lastsMillis() / 2));
-        verified = verify(injection);
-        sleepUntil(startMillis + planned.lastsMillis());
+        progress.say(at(startMillis) + label() + ": " + description);
+        verified = isShort() ? lastBriefly(injection) : last(injection);
       } catch (NemesisException | IOException e) {
-        error = String.valueOf(e.getMessage());
+        error = unlessServerEnded(String.valueOf(e.getMessage()));
       } catch (RuntimeException e) {
         error = e.toString();
       } finally {
         // Heal it even if the run is stopped early.
         begin();
         active.healing(entry);
-        error = heal(injection, error);
-        if (error != null) {
-          error += haltUnlessRecovered(reservation.targets());
-        }
-        long stopMillis = nowMillis();
-        span.ifPresent(it -> it.end().run());
+        error = finish(injection, error, reservation.targets(), window);
+        failed = error != null;
         active.remove(entry);
+        String shape = Aims.shapeOf(planned, aim, first != null);
         made.add(
             new Made(
                 planned,
                 startMillis,
-                stopMillis,
+                nowMillis(),
                 description,
                 verified,
                 error,
-                exposure(injection)));
+                exposure(injection),
+                nemesis.takesShapes() ? shape : Shape.SPACED.title()));
       }
+      String outcome = voidWhy == null ? "verified: " + verified : voidWhy;
       progress.say(
           at(nowMillis())
               + nemesis.name()
-              + (error == null ? " ended; verified: " + verified : " FAILED: " + error));
+              + (error == null ? " ended; " + outcome : " FAILED: " + error));
+    }
+
+    private String label() {
+      Shape shape = planned.shape();
+      return nemesis.name()
+          + (shape == null || shape == Shape.SPACED ? "" : " (" + shape.title() + ")");
+    }
+
+    private boolean isShort() {
+      Shape shape = planned.shape();
+      return shape != null && shape.mayBeShort() && nemesis.takesShapes();
+    }
+
+    private String last(Nemesis.Injection injection)
+        throws NemesisException, IOException, InterruptedException {
+      sleepUntil(nowMillis() + Math.max(VERIFY_MILLIS_MIN, planned.lastsMillis() / 2));
+      String verified = verify(injection);
+      sleepUntil(startMillis + planned.lastsMillis());
+      return verified;
+    }
+
+    /** A cut of milliseconds may lose no message. That is no failure, but it does not count. */
+    private @Nullable String lastBriefly(Nemesis.Injection injection)
+        throws IOException, InterruptedException {
+      if (planned.shape() == Shape.NEW_LEADER && first == null && aim.isPresent()) {
+        Aims.awaitSuccessor(cluster, aim.get());
+      }
+      TimeUnit.MILLISECONDS.sleep(planned.lastsMillis());
+      long deadline = nowMillis() + UNSEEN_MILLIS_MAX;
+      while (true) {
+        try {
+          return injection.verify();
+        } catch (NemesisException e) {
+          if (nowMillis() > deadline) {
+            voidWhy = "it was short, and its effect was not seen: " + e.getMessage();
+            return null;
+          }
+          TimeUnit.MILLISECONDS.sleep(UNSEEN_POLL_MILLIS);
+        }
+      }
+    }
+
+    /** A fault cannot hit a server that has exited. The exit is judged, and not the fault. */
+    private @Nullable String unlessServerEnded(String error) throws InterruptedException {
+      cluster.lookForExits();
+      if (nemesis.mayEndServers()
+          || !recovery.exits().isAnySince(startMillis < 0 ? nowMillis() : startMillis)) {
+        return error;
+      }
+      voidWhy = "a server had ended by itself: " + error;
+      return null;
+    }
+
+    /** Heals the fault, and returns its error. */
+    private @Nullable String finish(
+        Nemesis.@Nullable Injection injection,
+        @Nullable String before,
+        List<Integer> targets,
+        ServerExits.Window window)
+        throws InterruptedException {
+      String error;
+      try {
+        error = heal(injection, before);
+      } finally {
+        window.close();
+        recovery.faultEnded(nemesis.scope());
+      }
+      return error == null ? null : error + haltUnlessRecovered(targets);
     }
 
     /** A change of members is no failure of a peer. */
@@ -326,7 +466,7 @@ public final class FaultDriver implements AutoCloseable {
       return new Exposure(
           span.map(Holds.Span::hold).orElse(null),
           span.map(Holds.Span::shortLeaseWhy).orElse(null),
-          injection == null ? null : injection.harmlessWhy().orElse(null));
+          injection == null ? voidWhy : injection.harmlessWhy().orElse(voidWhy));
     }
 
     /** Waits for the peers of a failed fault, and returns what to add to its error. */

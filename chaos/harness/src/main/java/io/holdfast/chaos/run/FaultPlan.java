@@ -1,7 +1,9 @@
 package io.holdfast.chaos.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.chaos.nemesis.Shape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The schedule of the faults. The same seed and settings give the same plan.
@@ -37,11 +40,40 @@ public record FaultPlan(List<Planned> faults) {
    * @param lastsMillis until it is healed
    * @param seed of its random choices
    * @param lane from 0; lanes run concurrently
+   * @param shape null in a plan of spaced faults only, which do not wait for every peer to be ready
+   * @param follows whether it is the second of a pair. It then waits for nothing but the planned
+   *     gap after the fault before it in its lane
    */
-  public record Planned(String nemesis, long atMillis, long lastsMillis, long seed, int lane) {}
+  public record Planned(
+      String nemesis,
+      long atMillis,
+      long lastsMillis,
+      long seed,
+      int lane,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Shape shape,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean follows) {
+    /** A fault in a plan of spaced faults only. */
+    public Planned(String nemesis, long atMillis, long lastsMillis, long seed, int lane) {
+      this(nemesis, atMillis, lastsMillis, seed, lane, null, false);
+    }
+
+    long endMillis() {
+      return atMillis + lastsMillis;
+    }
+
+    /** The same at another time. */
+    Planned at(long millis) {
+      return new Planned(nemesis, millis, lastsMillis, seed, lane, shape, follows);
+    }
+
+    /** The same without the fault that it follows. */
+    Planned alone() {
+      return new Planned(nemesis, atMillis, lastsMillis, seed, lane, shape, false);
+    }
+  }
 
   /**
-   * Draws a plan: one fault in each slot, every kind once before any kind twice.
+   * Draws a plan of spaced faults: one in each slot, every kind once before any kind twice.
    *
    * @param nemeses names; none gives an empty plan
    * @param fromMillis start of the first slot
@@ -80,8 +112,7 @@ public record FaultPlan(List<Planned> faults) {
         }
         String nemesis = bag.remove(random.nextInt(bag.size()));
         long at = fromMillis + slot * slotMillis + part(random, slotMillis, 0.05, latest);
-        long lasts =
-            Math.min((long) (LASTS_MAX * everyMillis), part(random, slotMillis, 0.35, 0.6));
+        long lasts = spacedMillis(random, slotMillis, everyMillis);
         planned.add(new Planned(nemesis, at, lasts, random.nextLong(), lane));
       }
     }
@@ -124,15 +155,28 @@ public record FaultPlan(List<Planned> faults) {
 
   /** When its last fault ends. */
   public long endMillis() {
-    return faults.stream()
-        .mapToLong(fault -> fault.atMillis() + fault.lastsMillis())
+    return faults.stream().mapToLong(Planned::endMillis).max().orElse(0);
+  }
+
+  /** How long its longest fault or pair lasts. */
+  long longestMillis() {
+    return lanes().stream()
+        .flatMap(lane -> series(lane).stream())
+        .mapToLong(it -> it.get(it.size() - 1).endMillis() - it.get(0).atMillis())
         .max()
         .orElse(0);
   }
 
-  /** How long its longest fault lasts. */
-  long longestMillis() {
-    return faults.stream().mapToLong(Planned::lastsMillis).max().orElse(0);
+  /** The faults of a lane, each in one list with those that follow it. */
+  static List<List<Planned>> series(List<Planned> lane) {
+    List<List<Planned>> series = new ArrayList<>();
+    for (Planned fault : lane) {
+      if (!fault.follows() || series.isEmpty()) {
+        series.add(new ArrayList<>());
+      }
+      series.get(series.size() - 1).add(fault);
+    }
+    return series;
   }
 
   /** The faults of each lane. */
@@ -141,6 +185,11 @@ public record FaultPlan(List<Planned> faults) {
         faults.stream()
             .collect(Collectors.groupingBy(Planned::lane, TreeMap::new, Collectors.toList()))
             .values());
+  }
+
+  /** How long a spaced fault lasts in a slot of this length. */
+  static long spacedMillis(SplittableRandom random, long slotMillis, long everyMillis) {
+    return Math.min((long) (LASTS_MAX * everyMillis), part(random, slotMillis, 0.35, 0.6));
   }
 
   private static long part(SplittableRandom random, long of, double least, double most) {

@@ -11,8 +11,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Delays faults until a contended hold is in place, so that they {@linkplain Counting count}. The
- * schedule's clock stops meanwhile, which keeps the intervals between later faults. Thread-safe.
+ * Delays faults until a contended hold is in place, so that they {@linkplain Counting count}. While
+ * the service grants nothing, it is the {@linkplain Recovery deadline for recovery} that ends the
+ * wait. The schedule's clock stops meanwhile, which keeps the intervals between later faults.
+ * Thread-safe.
  */
 final class HoldGate {
   private static final long POLL_MILLIS = 20;
@@ -24,14 +26,13 @@ final class HoldGate {
 
   private final Holds holds;
   private final LongSupplier nowMillis;
-  private final LongSupplier lastGrantMillis;
+  private final Recovery recovery;
   private final long waitMillisMax;
   private final AtomicLong postponedMillis = new AtomicLong();
   private final AtomicInteger timeouts = new AtomicInteger();
-  private volatile long timedOutMillis;
 
-  HoldGate(Holds holds, LongSupplier nowMillis, LongSupplier lastGrantMillis, long waitMillisMax) {
-    this.lastGrantMillis = lastGrantMillis;
+  HoldGate(Holds holds, LongSupplier nowMillis, Recovery recovery, long waitMillisMax) {
+    this.recovery = recovery;
     this.holds = holds;
     this.nowMillis = nowMillis;
     this.waitMillisMax = waitMillisMax;
@@ -46,9 +47,17 @@ final class HoldGate {
     return nowMillis.getAsLong() - postponedMillis.get();
   }
 
+  /** Waits until every peer is ready and the service grants locks. No fault may be active. */
+  void awaitRecovery(BooleanSupplier stopped) throws InterruptedException {
+    long due = scheduleMillis();
+    while (!stopped.getAsBoolean() && !recovery.isRecovered()) {
+      pause(due);
+    }
+  }
+
   /** Waits until the fault would meet a hold. */
   void awaitHold(Nemesis nemesis, BooleanSupplier stopped) throws InterruptedException {
-    await(() -> stopped.getAsBoolean() || holds.prepare(nemesis.endsHoldsWhy()));
+    await(() -> stopped.getAsBoolean() || holds.prepare(nemesis.endsHoldsWhy()), true);
   }
 
   /** Waits for a hold and begins the fault's span of it; empty if there is none in time. */
@@ -59,7 +68,8 @@ final class HoldGate {
           () -> {
             holds.join(nemesis.endsHoldsWhy(), false).ifPresent(joined::set);
             return joined.get() != null || stopped.getAsBoolean();
-          });
+          },
+          false);
     } catch (InterruptedException stoppedEarly) {
       Thread.currentThread().interrupt();
     }
@@ -68,35 +78,44 @@ final class HoldGate {
 
   /** Waits until the service has answered the rival after the last fault. */
   void awaitSettled(BooleanSupplier stopped) throws InterruptedException {
-    await(() -> stopped.getAsBoolean() || holds.isSettled());
+    await(() -> stopped.getAsBoolean() || holds.isSettled(), true);
   }
 
-  private void await(BooleanSupplier over) throws InterruptedException {
+  /**
+   * @param outlastsOutages false for a fault that has begun, because it suspends the deadline
+   */
+  private void await(BooleanSupplier over, boolean outlastsOutages) throws InterruptedException {
     long due = scheduleMillis();
     long began = nowMillis.getAsLong();
+    long polled = began;
+    long waited = 0;
     while (!over.getAsBoolean()) {
-      long waited = nowMillis.getAsLong() - began;
-      if (waited >= waitMillisMax) {
-        timedOutMillis = nowMillis.getAsLong();
+      long now = nowMillis.getAsLong();
+      // Other lanes may keep suspending the deadline, so even this wait has a limit.
+      boolean excused =
+          outlastsOutages && recovery.isOutage() && now - began < 2 * recovery.limitMillis();
+      waited += excused ? 0 : now - polled;
+      polled = now;
+      if (waited >= waitMillisMax || (waited >= STALLED_MILLIS_MAX && isStalled())) {
         timeouts.incrementAndGet();
         return;
       }
-      if (waited >= STALLED_MILLIS_MAX && isStalled()) {
-        return;
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      postponedMillis.accumulateAndGet(nowMillis.getAsLong() - due, Math::max);
+      pause(due);
     }
     timeouts.set(0);
   }
 
   /**
-   * Whether the last wait timed out and no lock has been granted since, or several in a row timed
-   * out. A service that is only slow gets the full time again, because faults that did not wait
-   * would keep it from ever granting a hold.
+   * Whether several waits in a row timed out, or one did and the service has never granted a lock.
+   * A service that is only slow gets the full time again, because faults that did not wait would
+   * keep it from ever granting a hold.
    */
   private boolean isStalled() {
-    return timeouts.get() >= TIMEOUTS_MAX
-        || (timeouts.get() > 0 && lastGrantMillis.getAsLong() < timedOutMillis);
+    return timeouts.get() >= (recovery.hasGrants() ? TIMEOUTS_MAX : 1);
+  }
+
+  private void pause(long dueMillis) throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    postponedMillis.accumulateAndGet(nowMillis.getAsLong() - dueMillis, Math::max);
   }
 }

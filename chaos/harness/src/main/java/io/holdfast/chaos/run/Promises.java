@@ -54,7 +54,10 @@ final class Promises {
     for (Finding finding : run.findings()) {
       breaches.add(
           new Breach(
-              Set.of(Promise.brokenIn(finding.check())), finding, finding.text(), "report.html"));
+              Set.of(Promise.brokenIn(finding.check())),
+              finding,
+              finding.text().lines().findFirst().orElse(""),
+              "report.html"));
     }
     breaches.sort(Comparator.comparingLong(it -> it.finding().atMillis()));
   }

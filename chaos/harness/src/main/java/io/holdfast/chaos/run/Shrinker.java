@@ -51,7 +51,7 @@ public final class Shrinker {
       while (from < smallest.faults().size()) {
         List<Planned> rest = new ArrayList<>(smallest.faults());
         rest.subList(from, Math.min(from + chunk, rest.size())).clear();
-        FaultPlan candidate = withoutIdleTime(rest);
+        FaultPlan candidate = withoutIdleTime(withoutOrphans(smallest, rest));
         boolean fails;
         try {
           fails = !passed.contains(candidate) && failsOnce(candidate, tries, trial);
@@ -98,6 +98,20 @@ public final class Shrinker {
     return false;
   }
 
+  /** The second fault of a pair must not attach itself to another when the first is removed. */
+  private static List<Planned> withoutOrphans(FaultPlan whole, List<Planned> rest) {
+    List<Planned> kept = new ArrayList<>(rest);
+    for (List<Planned> lane : whole.lanes()) {
+      for (int at = 1; at < lane.size(); at++) {
+        int index = kept.indexOf(lane.get(at));
+        if (index >= 0 && !rest.contains(lane.get(at - 1))) {
+          kept.set(index, lane.get(at).alone());
+        }
+      }
+    }
+    return kept;
+  }
+
   private static FaultPlan withoutIdleTime(List<Planned> faults) {
     List<Planned> moved = new ArrayList<>();
     long busyUntil = 0;
@@ -105,13 +119,7 @@ public final class Shrinker {
     for (Planned fault : faults) {
       removed += Math.max(0, fault.atMillis() - busyUntil - IDLE_MILLIS_MAX);
       busyUntil = Math.max(busyUntil, fault.atMillis() + fault.lastsMillis());
-      moved.add(
-          new Planned(
-              fault.nemesis(),
-              fault.atMillis() - removed,
-              fault.lastsMillis(),
-              fault.seed(),
-              fault.lane()));
+      moved.add(fault.at(fault.atMillis() - removed));
     }
     return new FaultPlan(moved);
   }

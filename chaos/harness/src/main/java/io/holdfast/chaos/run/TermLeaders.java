@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  * known from the peers' answers and from their logs, which miss no leader, however short its time.
  */
 final class TermLeaders {
+  static final String WORKLOAD = "cluster";
+
   private static final String RULE = "one leader a term";
   private static final Pattern PEER_FOLDER = Pattern.compile("peer-(\\d+)");
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -54,7 +56,7 @@ final class TermLeaders {
     List<Finding> wrong = known.findings();
     return Optional.of(
         new Judged(
-            "cluster",
+            WORKLOAD,
             RULE,
             true,
             (wrong.isEmpty() ? Conclusion.VALID : Conclusion.INVALID).word(),

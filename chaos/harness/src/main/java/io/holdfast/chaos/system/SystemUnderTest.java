@@ -127,6 +127,21 @@ public interface SystemUnderTest {
   }
 
   /**
+   * Whether its server may end by itself, as one does that exits when it has lost its quorum. The
+   * harness then restarts it unless a supervisor does. Otherwise such an exit is a violation.
+   *
+   * @param faults the names of those that were active at the time, or had just ended
+   */
+  default boolean mayExit(List<String> faults) {
+    return false;
+  }
+
+  /** Whether a night may give its peers this key of {@code --peer-set}, which a group suggests. */
+  default boolean takesNightlySetting(String key) {
+    return false;
+  }
+
+  /**
    * Whether its clients exist only in processes of {@link #driverCommand}. Then {@link #driver}
    * only names the capabilities.
    */

@@ -114,4 +114,15 @@ class HostFieldsTest {
                 rule.matches(
                     "iptables -w -A HOLDFAST-CHAOS-ID -s [ab].invalid -p (tcp|udp) --[sd]port 7001 -j DROP"));
   }
+
+  @Test
+  void ownFaultMayEndServersUnlessItSaysOtherwise() throws IOException {
+    String fault = "{\"on\": \"host\", \"begin\": \"a\", \"verify\": \"b\", \"end\": \"c\"";
+    String faults = "\"faults\": {\"any\": %1$s}, \"delay\": %1$s, \"endsServers\": false}}";
+
+    assertThat(testbed(faults.formatted(fault)).nemeses())
+        .filteredOn(Nemesis::mayEndServers)
+        .map(Nemesis::name)
+        .containsExactly("any");
+  }
 }

@@ -48,6 +48,16 @@ class SystemFileTest {
   }
 
   @Test
+  void serverMayExitNeverAlwaysOrUnderTheNamedFaults() throws IOException {
+    SystemFile underPause = with("\"mayExit\": [\"pause\"]");
+
+    assertThat(with("").mayExit(List.of("pause"))).isFalse();
+    assertThat(with("\"mayExit\": true").mayExit(List.of())).isTrue();
+    assertThat(underPause.mayExit(List.of("kill", "pause"))).isTrue();
+    assertThat(underPause.mayExit(List.of("kill"))).isFalse();
+  }
+
+  @Test
   void serviceWithAFixedLeaderGetsNoFaultThatAwaitsAnElection() throws IOException {
     assertThat(new ContainerTestbed(with("")).nemeses())
         .anyMatch(it -> it.name().equals("mid-election"));
@@ -78,6 +88,8 @@ class SystemFileTest {
           "image": {"packages": ["a b"]}      | 'image.packages[0]' is "a b"
           "peers": 10                         | 'peers' is 10; expected a whole number from 1 to 9
           "elections": "no"                   | 'elections' is "no"; expected true or false
+          "mayExit": "pause"                  | 'mayExit' is "pause"; expected true, or an array
+          "mayExit": [1]                      | 'mayExit[0]' is 1; expected the name of a fault
           "port": "7000"                      | 'port' is "7000"
           "command": "toy"                    | 'command' is "toy"; expected an array
           "command": ["toy", 1]               | 'command[1]' is 1; expected a string

@@ -3,12 +3,14 @@ package io.holdfast.chaos.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Exit;
 import io.holdfast.chaos.cluster.Links.Link;
 import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.nemesis.Nemesis;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -254,6 +257,86 @@ class HostClusterTest {
           .withMessageContaining("ended early");
     }
     assertThat(first.resolve("log")).hasContent("started");
+  }
+
+  private List<Exit> follow(ClusterUnderTest cluster) throws Exception {
+    List<Exit> exits = new CopyOnWriteArrayList<>();
+    cluster.startAll(PATIENCE);
+    assertThat(cluster.followExits(exits::add)).isEmpty();
+    return exits;
+  }
+
+  private void crash() throws Exception {
+    String until = "until ! grep -qs ') [^Z] ' /proc/$(cat pid)/stat; do sleep 0.01; done";
+    shell().run("a crash", "echo ABORT >>log; kill -s KILL $(cat pid); " + until);
+  }
+
+  @Test
+  void serverThatIsReplacedBetweenTwoLooksHasExitedEvenInARunWithoutFaults() throws Exception {
+    try (ClusterUnderTest cluster = cluster()) {
+      List<Exit> exits = follow(cluster);
+
+      crash();
+      shell().run("a supervisor", Scripts.command("sleep 300 & echo $! >pid"));
+      cluster.lookForExits();
+      cluster.lookForExits();
+
+      assertThat(exits).map(Exit::peer, Exit::log).containsExactly(tuple(1, "started\nABORT"));
+    }
+  }
+
+  @Test
+  void faultsAreNoExitsButHideNone() throws Exception {
+    try (ClusterUnderTest cluster = cluster("kill", "pause", "rolling-restart")) {
+      List<Exit> exits = follow(cluster);
+      cluster.kill(1);
+      cluster.start(1);
+      cluster.pause(1);
+      cluster.resume(1);
+      cluster.stop(1);
+      cluster.start(1);
+      assertThat(cluster.isReady(1)).isTrue();
+      cluster.lookForExits();
+      assertThat(exits).isEmpty();
+
+      crash();
+      shell().run("a supervisor", Scripts.command("sleep 300 & echo $! >pid"));
+      cluster.kill(1);
+
+      assertThat(exits).hasSize(1);
+    }
+  }
+
+  @Test
+  void serverThatFailsToStartHasExitedIfTheCommandIsKnownToWork() throws Exception {
+    startServers();
+    descriptor.put("start", "test ! -e broken || exit 3; " + descriptor.get("start").asText());
+    try (ClusterUnderTest cluster = cluster("kill")) {
+      List<Exit> exits = follow(cluster);
+      cluster.kill(1);
+      Files.createFile(first.resolve("broken"));
+      assertThatIOException().isThrownBy(() -> cluster.start(1));
+      assertThat(exits).isEmpty();
+      cluster.kill(2);
+      cluster.start(2);
+
+      assertThatIOException().isThrownBy(() -> cluster.start(1));
+
+      assertThat(exits).singleElement().extracting(Exit::how).asString().contains("exited with 3");
+      Files.delete(first.resolve("broken"));
+    }
+  }
+
+  @Test
+  void wrongFindDoesNotStopARunThatNeedsNone() throws Exception {
+    startServers();
+    descriptor.put("find", "true");
+    try (ClusterUnderTest cluster = cluster()) {
+      cluster.startAll(PATIENCE);
+
+      assertThat(cluster.followExits(exit -> {})).get().asString().contains("no running process");
+      assertThat(cluster.condition(1)).isEqualTo(Condition.RUNNING);
+    }
   }
 
   @Test

@@ -26,6 +26,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stored runs of 30 s with one workload, whose history and faults each test writes. */
 class CountingTest {
@@ -184,6 +186,98 @@ class CountingTest {
 
     storedReasons = List.of("too few faults met traffic for a verdict: 0 of 1");
     assertThat(judged(fault("kill", 5, 9).withTraffic(false)).reasons()).isEqualTo(storedReasons);
+  }
+
+  @Test
+  void runWithoutCountsIsJudgedByTheTrafficThatItsFaultsMet() throws IOException {
+    facts = List.of();
+    grants(20_000, 33_000);
+
+    RunRecord run = judged(fault("kill", 5, 9), fault("pause", 8, 12), fault("partition", 25, 28));
+
+    assertThat(run.conclusion()).isEqualTo("unknown");
+    assertThat(run.reasons()).singleElement().asString().contains("1 of 3");
+    assertThat(run.notTested()).map(Fact::name).containsExactly("fault kill", "fault pause");
+    assertThat(Conductor.judgeAgain(new RunFolder(root))).isEqualTo(run);
+  }
+
+  @Test
+  void runWithoutCountsNeedsASuccessOfEachWorkload() throws IOException {
+    facts = List.of();
+    grants(31_000, 33_000);
+
+    assertThat(judged().conclusion()).isEqualTo("unknown");
+  }
+
+  @Test
+  void lostEvidenceImprovesNoVerdict() throws IOException {
+    hold("0", 1, 3);
+    grants(2_000, 3_000);
+    String clean = text.toString();
+    token--;
+    grants(3_000, 3_100);
+    RunFolder folder = new RunFolder(root);
+    RunRecord run = judged();
+    RunRecord.Outcome counted =
+        new RunRecord.Outcome(
+            0, 30_000, 60_000, history().size(), 0, 0, 0, 0, 0, 0, List.of(), "", 1L);
+    RunFolder.writeJson(folder.record(), run.with(counted, run.faults(), run.notTested()));
+
+    Files.writeString(folder.history(), clean);
+
+    RunRecord again = Conductor.judgeAgain(folder);
+    assertThat(again.conclusion()).isEqualTo("invalid");
+    assertThat(again.reasons())
+        .contains(run.reasons().get(0))
+        .anyMatch(it -> it.startsWith("the history has only"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cluster", "healthy-clients"})
+  void violationStandsIfItsCheckCannotBeRepeated(String check) throws IOException {
+    hold("0", 1, 3);
+    grants(2_000, 3_000);
+    RunFolder folder = new RunFolder(root);
+    RunRecord.Judged lost =
+        new RunRecord.Judged(check, "rule", true, "invalid", 1, "gone", null, List.of("wrong"));
+    RunFolder.writeJson(folder.record(), judged().concluded("invalid", List.of(), List.of(lost)));
+
+    assertThat(Conductor.judgeAgain(folder).reasons())
+        .containsExactly(check + " is invalid (rule): wrong");
+  }
+
+  @Test
+  void faultsOfMillisecondsCountOrAreLeftOutAndTheReportNamesTheShapes() throws IOException {
+    grants(0, 1_000);
+    hold("1", 4, 120);
+    answer("1", 10);
+    Exposure held = new Exposure("1", null, null);
+
+    RunRecord run =
+        judged(
+            new Fault(
+                "kill", 1, 5_000, 5_001, "", "seen", null, 0, 0, null, held, null, "first-of-pair"),
+            new Fault(
+                "kill", 2, 5_002, 5_002, "", "seen", null, 0, 0, null, held, null, "same-peer"),
+            new Fault(
+                "partition",
+                3,
+                6_000,
+                6_001,
+                "",
+                null,
+                null,
+                0,
+                0,
+                null,
+                new Exposure("1", null, "not seen"),
+                null,
+                "brief"));
+
+    assertThat(run.conclusion()).isEqualTo("valid");
+    assertThat(root.resolve("report.html"))
+        .content()
+        .contains("shapes met: 1 same-peer; not met: spaced, brief, long, new-leader, all-peers");
   }
 
   @Test

@@ -77,8 +77,11 @@ class FailoversTest {
 
   @Test
   void runOfAnEarlierVersionKeepsItsVerdict() throws IOException {
-    judged();
+    RunRecord lost = judged();
+    RunFolder folder = new RunFolder(root);
     Files.delete(root.resolve(HealthyLog.FILE));
+    assertThat(Conductor.judgeAgain(folder).reasons()).as("not this one").isEqualTo(lost.reasons());
+    RunFolder.writeJson(folder.record(), lost.concluded("valid", List.of(), List.of()));
 
     RunRecord run = Conductor.judgeAgain(new RunFolder(root));
 

@@ -4,6 +4,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.Links;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Peers that exist only as their conditions. */
-final class FakeCluster implements ClusterUnderTest {
+class FakeCluster implements ClusterUnderTest {
   private final Map<Integer, Condition> conditions = new ConcurrentSkipListMap<>();
 
   FakeCluster(int size) {
@@ -51,7 +52,7 @@ final class FakeCluster implements ClusterUnderTest {
   }
 
   @Override
-  public void pause(int peer) {
+  public void pause(int peer) throws IOException {
     conditions.put(peer, Condition.PAUSED);
   }
 

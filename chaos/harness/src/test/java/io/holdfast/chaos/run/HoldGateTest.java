@@ -3,28 +3,44 @@ package io.holdfast.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.hold.Holds;
+import io.holdfast.chaos.nemesis.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Holds that never settle, on a clock that advances by 20 s whenever they are asked. */
 class HoldGateTest {
   private long nowMillis;
 
+  private final FakeGrants grants = new FakeGrants(() -> nowMillis);
+  private final Recovery recovery = grants.recovery(new FakeCluster(3));
+
   @Test
-  void serviceThatGrantsNothingIsWaitedForOnlyOnce() throws InterruptedException {
-    assertThat(waitsSeconds(() -> -1)).containsExactly(60L, 20L, 20L, 20L);
+  void serviceThatNeverGrantedIsWaitedForOnlyOnce() throws InterruptedException {
+    assertThat(waitsSeconds()).containsExactly(60L, 20L, 20L, 20L);
   }
 
   @Test
   void slowServiceGetsTheFullWaitAgainButNotForEver() throws InterruptedException {
-    assertThat(waitsSeconds(() -> nowMillis)).containsExactly(60L, 60L, 60L, 20L);
+    grants.lastMillis = 0;
+    assertThat(waitsSeconds()).containsExactly(60L, 60L, 60L, 20L);
   }
 
-  private List<Long> waitsSeconds(LongSupplier lastGrantMillis) throws InterruptedException {
-    HoldGate gate = new HoldGate(new Unsettled(), () -> nowMillis, lastGrantMillis, 60_000);
+  @Test
+  void outageIsLeftToTheDeadlineForRecovery() throws InterruptedException {
+    grants.lastMillis = 0;
+    nowMillis = 1;
+    recovery.faultBegan();
+    recovery.faultEnded(Scope.MACHINE);
+
+    new HoldGate(new Unsettled(), () -> nowMillis, recovery, 60_000).awaitSettled(() -> false);
+
+    assertThat(nowMillis).isGreaterThan(recovery.limitMillis());
+  }
+
+  private List<Long> waitsSeconds() throws InterruptedException {
+    HoldGate gate = new HoldGate(new Unsettled(), () -> nowMillis, recovery, 60_000);
     List<Long> waits = new ArrayList<>();
     while (waits.size() < 4) {
       long began = nowMillis;

@@ -35,6 +35,10 @@ class OverlapTest {
     return System.nanoTime() - origin;
   }
 
+  private Recovery recovery() {
+    return new FakeGrants(() -> now() / 1_000_000).recovery(new FakeCluster(3));
+  }
+
   private static Nemesis named(String name) {
     return CommonNemeses.all().stream()
         .filter(it -> it.name().equals(name))
@@ -53,7 +57,8 @@ class OverlapTest {
     }
     FakeCluster cluster = new FakeCluster(3);
     try (FaultDriver driver =
-        new FaultDriver(cluster, recorder, new NoHolds(), this::now, Progress.to(line -> {}))) {
+        new FaultDriver(
+            cluster, recorder, new NoHolds(), recovery(), this::now, Progress.to(line -> {}))) {
       driver.start(new FaultPlan(faults), CommonNemeses.all(), false);
       while (!driver.isDone()) {
         Thread.sleep(10);
@@ -118,7 +123,12 @@ class OverlapTest {
             List.of(new Planned("deaf", 0, 100, 7, 0), new Planned("deaf", 3_600_000, 100, 7, 0)));
     FaultDriver driver =
         new FaultDriver(
-            new FakeCluster(3), recorder, new NoHolds(), this::now, Progress.to(line -> {}));
+            new FakeCluster(3),
+            recorder,
+            new NoHolds(),
+            recovery(),
+            this::now,
+            Progress.to(line -> {}));
     driver.start(plan, List.of(deaf), false);
     injecting.await();
 
@@ -163,7 +173,13 @@ class OverlapTest {
             List.of(new Planned("broken", 0, 10, 7, 0), new Planned("pause", 20, 10, 7, 0)));
     try (FaultDriver driver =
         new FaultDriver(
-            new FakeCluster(3), recorder, new NoHolds(), this::now, Progress.to(line -> {}), 50)) {
+            new FakeCluster(3),
+            recorder,
+            new NoHolds(),
+            recovery(),
+            this::now,
+            Progress.to(line -> {}),
+            50)) {
       driver.start(plan, List.of(broken, named("pause")), false);
       while (!driver.isDone()) {
         Thread.sleep(10);

@@ -93,6 +93,12 @@ public final class Holdfast implements SystemUnderTest {
     return true;
   }
 
+  /** The groups of a night suggest only keys of Holdfast. */
+  @Override
+  public boolean takesNightlySetting(String key) {
+    return true;
+  }
+
   @Override
   public boolean withstandsClockFaults() {
     return true;

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Exit;
 import io.holdfast.cli.cluster.ChildProcess;
 import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.cli.cluster.RunningJava;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** One life of a peer process: from its start to its end. Used by one thread at a time. */
@@ -37,23 +39,36 @@ final class LocalPeer extends ChildProcess {
   /** The cut that the peer has confirmed last. */
   private String confirmedCut = NO_CUT;
 
-  private LocalPeer(PeerPlan plan, ProcessBuilder command) throws IOException {
+  private final int place;
+  private final Consumer<Exit> exits;
+
+  /** Whether the harness ends the process, or its end has been reported. */
+  private boolean accounted;
+
+  private LocalPeer(int place, PeerPlan plan, ProcessBuilder command, Consumer<Exit> exits)
+      throws IOException {
     super("peer " + plan.id(), command, plan.logFile(), Logged.ERRORS);
     this.plan = plan;
+    this.place = place;
+    this.exits = exits;
     Thread reader = new Thread(this::readAnswers, "answers-of-peer-" + plan.id());
     reader.setDaemon(true);
     reader.start();
   }
 
+  /**
+   * @param exits is notified if the process ends without {@link #expectEnd}
+   */
   static LocalPeer start(
+      int place,
       PeerPlan plan,
-      List<String> jvmOptions,
       Optional<Path> planted,
-      Map<String, String> environment)
+      Map<String, String> environment,
+      Consumer<Exit> exits)
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(RunningJava.program());
-    command.addAll(jvmOptions);
+    command.addAll(ProcessCluster.JVM_OPTIONS);
     String real = System.getProperty("java.class.path");
     command.addAll(
         planted
@@ -63,7 +78,7 @@ final class LocalPeer extends ChildProcess {
     command.add(plan.configurationFile().toString());
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment);
-    return new LocalPeer(plan, builder);
+    return new LocalPeer(place, plan, builder, exits);
   }
 
   private void readAnswers() {
@@ -76,11 +91,47 @@ final class LocalPeer extends ChildProcess {
     } catch (IOException gone) {
       // The process has ended. This wakes the threads that wait for an answer.
     }
+    reportEnd();
+  }
+
+  /** The harness is about to end the process. */
+  synchronized void expectEnd() {
+    if (!isAlive()) {
+      reportEnd();
+    }
+    accounted = true;
+  }
+
+  /** For a process that has ended, or has closed its output. */
+  private void reportEnd() {
+    int code;
+    try {
+      code = awaitEnd();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    synchronized (this) {
+      if (!accounted) {
+        accounted = true;
+        long nowNanos = System.nanoTime();
+        exits.accept(new Exit(place, nowNanos, nowNanos, "it exited with code " + code, log()));
+      }
+    }
+  }
+
+  private String log() {
+    try {
+      return String.join("\n", logLines(plan.logFile()));
+    } catch (IOException e) {
+      return "the log was not collected: " + e.getMessage();
+    }
   }
 
   /** The state that the kernel reports, not the last command. */
   Condition condition() {
     if (!isAlive()) {
+      reportEnd();
       return Condition.DOWN;
     }
     try {

@@ -32,11 +32,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Peers as processes of this machine, in a folder that is removed at the end. */
 public final class ProcessCluster implements HoldfastCluster {
   /** The second half is for even latency, as bin/holdfast has it. */
-  private static final List<String> JVM_OPTIONS =
+  static final List<String> JVM_OPTIONS =
       RunningJava.withCollector(
           List.of(
               "-XX:-UsePerfData",
@@ -68,6 +69,7 @@ public final class ProcessCluster implements HoldfastCluster {
   private final Map<Integer, Object> locks = new ConcurrentHashMap<>();
 
   private final Set<Integer> paused = ConcurrentHashMap.newKeySet();
+  private volatile Consumer<Exit> exits = exit -> {};
   private boolean closed;
 
   private ProcessCluster(ClusterPlan plan, Optional<Path> planted) {
@@ -245,7 +247,12 @@ public final class ProcessCluster implements HoldfastCluster {
       configure(place);
       lives.put(
           peer,
-          LocalPeer.start(place, JVM_OPTIONS, program, environments.getOrDefault(peer, Map.of())));
+          LocalPeer.start(
+              peer,
+              place,
+              program,
+              environments.getOrDefault(peer, Map.of()),
+              exit -> exits.accept(exit)));
     }
     links.restore(peer);
   }
@@ -255,6 +262,7 @@ public final class ProcessCluster implements HoldfastCluster {
     LocalPeer life = lives.get(peer);
     if (life != null) {
       synchronized (lock(peer)) {
+        life.expectEnd();
         life.kill();
       }
     }
@@ -322,6 +330,7 @@ public final class ProcessCluster implements HoldfastCluster {
     LocalPeer life = lives.get(peer);
     synchronized (lock(peer)) {
       if (life != null) {
+        life.expectEnd();
         life.stop(ChildProcess.STOP_TIMEOUT);
       }
     }
@@ -331,6 +340,12 @@ public final class ProcessCluster implements HoldfastCluster {
   public Condition condition(int peer) {
     LocalPeer life = lives.get(peer);
     return life == null ? Condition.DOWN : life.condition();
+  }
+
+  @Override
+  public Optional<String> followExits(Consumer<Exit> listener) {
+    exits = listener;
+    return Optional.empty();
   }
 
   @Override
@@ -423,6 +438,7 @@ public final class ProcessCluster implements HoldfastCluster {
     List<LocalPeer> alive = lives.values().stream().filter(LocalPeer::isAlive).toList();
     try {
       for (LocalPeer life : alive) {
+        life.expectEnd();
         // A paused process handles SIGTERM only after SIGCONT.
         life.signal("CONT");
       }

@@ -45,6 +45,12 @@ record UpgradeNemesis(Path former) implements Nemesis {
         : Optional.of("peers are upgraded as processes; use --on processes --upgrade-from");
   }
 
+  /** The old version may refuse the upgraded data. */
+  @Override
+  public boolean mayEndServers() {
+    return true;
+  }
+
   @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {

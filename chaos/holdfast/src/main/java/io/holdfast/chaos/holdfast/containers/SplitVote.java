@@ -60,12 +60,13 @@ final class SplitVote {
 
   static Nemesis nemesis() {
     return new ContainerNemesis(
-        NAME,
-        Scope.CLUSTER,
-        "Kills the deciding voter while its vote for one candidate is in flight, then "
-            + "lets a second candidate request it: it must not vote twice in a term.",
-        SplitVote::whyNot,
-        SplitVote::attack);
+            NAME,
+            Scope.CLUSTER,
+            "Kills the deciding voter while its vote for one candidate is in flight, then "
+                + "lets a second candidate request it: it must not vote twice in a term.",
+            SplitVote::whyNot,
+            SplitVote::attack)
+        .sparingServers();
   }
 
   private static Optional<String> whyNot(ContainerCluster cluster) {

@@ -68,12 +68,13 @@ final class StaleNames {
 
   static Nemesis nemesis() {
     return new ContainerNemesis(
-        NAME,
-        Scope.CLUSTER,
-        "Restarts the followers at new, reused or swapped addresses while their names stay stale,"
-            + " then kills the leader: the others must serve.",
-        StaleNames::whyNot,
-        StaleNames::attack);
+            NAME,
+            Scope.CLUSTER,
+            "Restarts the followers at new, reused or swapped addresses while their names stay stale,"
+                + " then kills the leader: the others must serve.",
+            StaleNames::whyNot,
+            StaleNames::attack)
+        .sparingServers();
   }
 
   private static Optional<String> whyNot(ContainerCluster cluster) {

@@ -96,6 +96,12 @@ record DamageNemesis(String name, String description, Others others) implements 
         : Optional.of("the peers do not heal; use --peer-set data.heal=true");
   }
 
+  /** A peer that finds damage while it runs exits, so that its restart heals it. */
+  @Override
+  public boolean mayEndServers() {
+    return true;
+  }
+
   @Override
   public Injection inject(ClusterUnderTest given, RandomGenerator choices)
       throws InterruptedException {

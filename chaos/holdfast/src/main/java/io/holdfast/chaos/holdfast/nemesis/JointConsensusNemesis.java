@@ -41,6 +41,11 @@ record JointConsensusNemesis() implements Nemesis {
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest given, RandomGenerator choices)
       throws IOException, InterruptedException {
     HoldfastCluster cluster = HoldfastCluster.of(given);

@@ -72,6 +72,11 @@ record MembershipNemesis(String name, String description, String done, Change ch
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest given, RandomGenerator choices)
       throws InterruptedException {
     HoldfastCluster cluster = HoldfastCluster.of(given);

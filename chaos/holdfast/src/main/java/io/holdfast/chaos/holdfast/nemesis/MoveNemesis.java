@@ -27,6 +27,11 @@ record MoveNemesis() implements Nemesis {
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest given, RandomGenerator choices)
       throws InterruptedException {
     HoldfastCluster cluster = HoldfastCluster.of(given);

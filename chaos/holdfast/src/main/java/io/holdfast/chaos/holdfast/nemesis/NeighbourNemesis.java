@@ -12,6 +12,11 @@ import java.util.random.RandomGenerator;
 /** A client on another machine that takes as much as it can get, while the others work. */
 record NeighbourNemesis(String name, String description) implements Nemesis {
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices) throws IOException {
     ClientProgram neighbour =
         HoldfastCluster.of(cluster).startClient(Neighbour.class, choices.nextLong());

@@ -59,6 +59,11 @@ record SnapshotNemesis() implements Nemesis {
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest given, RandomGenerator choices)
       throws IOException, InterruptedException {
     HoldfastCluster cluster = HoldfastCluster.of(given);

@@ -88,6 +88,11 @@ record StoreNemesis(String name, String description, Scope scope, Loss loss) imp
   }
 
   @Override
+  public boolean mayEndServers() {
+    return false;
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     return loss.make(HoldfastCluster.of(cluster), choices);

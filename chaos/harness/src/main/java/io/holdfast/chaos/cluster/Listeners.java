@@ -1,0 +1,73 @@
+package io.holdfast.chaos.cluster;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the process that serves a port, through /proc. Under a supervisor, that is the server.
+ * Processes are named {@code pid:start-time}, which a later process with that id does not share.
+ */
+public final class Listeners {
+  private static final String IDENTITY = "\\d{1,9}:\\d{1,18}";
+
+  private Listeners() {}
+
+  /**
+   * A script that prints the user and the inode of each socket that listens on one of the ports.
+   */
+  public static String sockets(Collection<Integer> ports) {
+    String hex = ports.stream().distinct().map("%04X"::formatted).collect(Collectors.joining("|"));
+    return """
+        cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -E ':(%s) [0-9A-F:]+ 0A ' |
+          while read -r _ _ _ _ _ _ _ hf_user _ hf_inode _; do echo "$hf_user $hf_inode"; done"""
+        .formatted(hex);
+  }
+
+  /**
+   * A script that prints the processes that have such a socket.
+   *
+   * @param candidates shell words, each a process or its directory in /proc
+   */
+  public static String owners(Collection<Integer> ports, String candidates) {
+    return """
+        hf_sockets=$(%s |
+          while read -r _ hf_inode; do echo "socket:[$hf_inode]"; done)
+        [ -z "$hf_sockets" ] || for hf_process in %s; do
+          hf_pid=${hf_process#/proc/}; hf_pid=${hf_pid%%:*}
+          ls -l "/proc/$hf_pid/fd" 2>/dev/null | grep -qF "$hf_sockets" || continue
+          hf_stat=$(cat "/proc/$hf_pid/stat" 2>/dev/null) || continue
+          set -- ${hf_stat##*) }
+          echo "$hf_pid:${20}"
+        done"""
+        .formatted(sockets(ports), candidates);
+  }
+
+  /** The oldest process in the output of {@link #owners}. Younger ones are its workers. */
+  public static Optional<String> oldest(String output) {
+    return output
+        .lines()
+        .filter(line -> line.matches(IDENTITY))
+        .min(Comparator.comparingLong(Listeners::startTime).thenComparingInt(Listeners::pid));
+  }
+
+  /** The id of a process. */
+  public static int pid(String identity) {
+    return Integer.parseInt(identity.substring(0, identity.indexOf(':')));
+  }
+
+  private static long startTime(String identity) {
+    return Long.parseLong(identity.substring(identity.indexOf(':') + 1));
+  }
+
+  /** A script that prints {@code gone} or {@code runs}, with the shell's own commands only. */
+  public static String state(String identity) {
+    return """
+        hf_stat=
+        { read -r hf_stat </proc/%s/stat; } 2>/dev/null || :
+        set -- ${hf_stat##*) }
+        if [ "${20}" != %s ] || [ "$1${18}" = Z1 ]; then echo gone; else echo runs; fi"""
+        .formatted(Integer.toString(pid(identity)), Long.toString(startTime(identity)));
+  }
+}

@@ -1,0 +1,48 @@
+package io.holdfast.chaos.report;
+
+import io.holdfast.chaos.nemesis.Shape;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Says which shapes the faults of a run had. */
+public final class ShapeCounts {
+  /** The recorded shape of a pair's first fault. Only the second completes the pair. */
+  public static final String FIRST_OF_PAIR = "first-of-pair";
+
+  /** The recorded shape of a fault that was to hit the new leader, when none was known. */
+  public static final String OTHER_PEER = "other-peer";
+
+  private ShapeCounts() {}
+
+  /** The shapes of the faults that count, and the others; empty if the run recorded none. */
+  public static Optional<String> line(RunRecord record) {
+    if (record.faults().stream().allMatch(it -> it.shape() == null)) {
+      return Optional.empty();
+    }
+    List<String> met = new ArrayList<>();
+    List<String> missed = new ArrayList<>();
+    for (Shape shape : Shape.values()) {
+      long count = count(record, shape.title());
+      if (count > 0) {
+        met.add(count + " " + shape.title());
+      } else {
+        missed.add(shape.title());
+      }
+    }
+    long unaimed = count(record, OTHER_PEER);
+    if (unaimed > 0) {
+      met.add(unaimed + " " + OTHER_PEER + " (no new leader was known)");
+    }
+    return Optional.of(
+        "shapes met: "
+            + (met.isEmpty() ? "none" : String.join(", ", met))
+            + (missed.isEmpty() ? "" : "; not met: " + String.join(", ", missed)));
+  }
+
+  private static long count(RunRecord record, String shape) {
+    return record.faults().stream()
+        .filter(it -> shape.equals(it.shape()) && it.error() == null && it.counts())
+        .count();
+  }
+}

@@ -1,0 +1,157 @@
+package io.holdfast.chaos.run;
+
+import io.holdfast.chaos.cluster.ClusterUnderTest;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.report.Captions;
+import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.report.RunRecord.Finding;
+import io.holdfast.pages.Html;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The server processes that ended although the harness did not end them. Each is a violation,
+ * unless a fault that may end servers hit that peer, or the system ends by design. Thread-safe.
+ */
+final class ServerExits {
+  /** The check that its findings name. */
+  static final String CHECK = "server-exit";
+
+  /** A server may take this long after the end of a fault to exit because of it. */
+  private static final long AFTERMATH_MILLIS = 10_000;
+
+  /** A crash loop would bury the other findings. */
+  private static final int LISTED_PER_PEER_MAX = 3;
+
+  /** The time of one fault. */
+  final class Window {
+    private final Nemesis nemesis;
+    private final Supplier<List<Integer>> targets;
+    private final long fromMillis = nowMillis.getAsLong();
+    private volatile long untilMillis = Long.MAX_VALUE;
+
+    private Window(Nemesis nemesis, Supplier<List<Integer>> targets) {
+      this.nemesis = nemesis;
+      this.targets = targets;
+    }
+
+    void close() {
+      untilMillis = nowMillis.getAsLong() + AFTERMATH_MILLIS;
+    }
+
+    private boolean mayEnd(int peer) {
+      return nemesis.mayEndServers() && (targets.get().isEmpty() || targets.get().contains(peer));
+    }
+  }
+
+  private final Predicate<List<String>> isByDesign;
+  private final LongSupplier nowMillis;
+  private final Progress progress;
+  private final List<Window> windows = new ArrayList<>();
+  private final List<Finding> violations = new ArrayList<>();
+
+  /** By peer and excuse. */
+  private final Map<String, Integer> counts = new TreeMap<>();
+
+  private long lastMillis = Long.MIN_VALUE;
+  private volatile Optional<String> unfollowedWhy = Optional.empty();
+
+  /**
+   * @param isByDesign as {@code SystemUnderTest.mayExit}
+   */
+  ServerExits(Predicate<List<String>> isByDesign, LongSupplier nowMillis, Progress progress) {
+    this.isByDesign = isByDesign;
+    this.nowMillis = nowMillis;
+    this.progress = progress;
+  }
+
+  /**
+   * @param then runs after each exit
+   */
+  void follow(ClusterUnderTest cluster, Runnable then) throws InterruptedException {
+    unfollowedWhy =
+        cluster.followExits(
+            exit -> {
+              long gone = onRunClock(exit.goneNanos());
+              long unseen = (exit.goneNanos() - exit.aliveNanos()) / 1_000_000;
+              add(exit.peer(), Math.max(0, gone - unseen), gone, exit.how(), exit.log());
+              then.run();
+            });
+  }
+
+  private long onRunClock(long nanos) {
+    return Math.max(0, nowMillis.getAsLong() - (System.nanoTime() - nanos) / 1_000_000);
+  }
+
+  /** A peer that had recovered is down, and no fault has been active since. */
+  void sawDown(int peer, long aliveMillis) {
+    if (unfollowedWhy.isPresent()) {
+      add(peer, aliveMillis, nowMillis.getAsLong(), "its process is down", "");
+    }
+  }
+
+  /**
+   * @param targets the fault's peers as far as they are known; none if it may hit any
+   */
+  synchronized Window open(Nemesis nemesis, Supplier<List<Integer>> targets) {
+    Window window = new Window(nemesis, targets);
+    windows.add(window);
+    return window;
+  }
+
+  synchronized void add(int peer, long aliveMillis, long goneMillis, String how, String log) {
+    lastMillis = goneMillis;
+    List<Window> met =
+        windows.stream()
+            .filter(it -> it.fromMillis <= goneMillis && aliveMillis <= it.untilMillis)
+            .toList();
+    Optional<String> excuse =
+        met.stream()
+            .filter(it -> it.mayEnd(peer))
+            .findFirst()
+            .map(it -> "under " + it.nemesis.name() + ", which may end a server");
+    if (excuse.isEmpty() && isByDesign.test(met.stream().map(it -> it.nemesis.name()).toList())) {
+      excuse = Optional.of("by design");
+    }
+    int count = counts.merge("peer " + peer + " " + excuse.orElse("by itself"), 1, Integer::sum);
+    String what = "peer " + peer + " ended " + excuse.orElse("by itself");
+    progress.say(FaultDriver.at(goneMillis) + what + ": " + how);
+    if (excuse.isEmpty() && count <= LISTED_PER_PEER_MAX) {
+      String from = Html.time(aliveMillis);
+      String when = from.equals(Html.time(goneMillis)) ? "" : " after it was last seen at " + from;
+      String quoted = log.isEmpty() ? "" : ". The end of its log:\n" + log;
+      violations.add(
+          new Finding(
+              CHECK,
+              aliveMillis,
+              goneMillis,
+              Integer.toString(peer),
+              what + when + ": " + how + quoted));
+    }
+  }
+
+  /** Whether a server has ended since this time, or so shortly before that it may still be down. */
+  synchronized boolean isAnySince(long millis) {
+    return lastMillis >= millis - AFTERMATH_MILLIS;
+  }
+
+  synchronized List<Finding> violations() {
+    return List.copyOf(violations);
+  }
+
+  synchronized Fact fact() {
+    List<String> parts = new ArrayList<>();
+    counts.forEach((what, count) -> parts.add(what + " (" + Captions.count(count, "time") + ")"));
+    unfollowedWhy.ifPresent(why -> parts.add("may go unnoticed: " + why));
+    return new Fact(
+        RunRecord.EXITS,
+        parts.isEmpty() ? "none that the harness did not cause" : String.join("; ", parts));
+  }
+}

@@ -1,0 +1,89 @@
+package io.holdfast.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.containers.ContainerTestbed;
+import io.holdfast.chaos.nemesis.CommonNemeses;
+import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.report.RunRecord.Finding;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServerExitsTest {
+  private long nowMillis;
+  private final ServerExits exits =
+      new ServerExits(
+          faults -> faults.contains("partition"), () -> nowMillis, Progress.to(line -> {}));
+
+  private static List<Nemesis> builtIn() {
+    return Stream.of(CommonNemeses.all(), CommonNemeses.aimed(), ContainerTestbed.containerFaults())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** From 100 s to 105 s, at peer 1. */
+  private void fault(String name) {
+    nowMillis = 100_000;
+    Nemesis nemesis =
+        builtIn().stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
+    ServerExits.Window window = exits.open(nemesis, () -> List.of(1));
+    nowMillis = 105_000;
+    window.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "disk-full, 1, 102, 102, 'under disk-full, which may end a server'",
+    "disk-full, 1, 114, 119, 'under disk-full, which may end a server'",
+    "disk-full, 1, 98, 101, 'under disk-full, which may end a server'",
+    "disk-full, 1, 116, 116, by itself",
+    "disk-full, 1, 95, 99, by itself",
+    "disk-full, 2, 102, 102, by itself",
+    "pause, 1, 105, 105, by itself",
+    "powercut, 1, 106, 106, by itself",
+    "partition, 2, 106, 106, by design",
+    "partition, 2, 116, 116, by itself"
+  })
+  void exitIsAViolationUnlessAFaultOrTheDesignExplainsIt(
+      String fault, int peer, long aliveSeconds, long goneSeconds, String cause) {
+    fault(fault);
+
+    exits.add(peer, aliveSeconds * 1_000, goneSeconds * 1_000, "it exited", "");
+
+    assertThat(exits.fact().value()).isEqualTo("peer " + peer + " " + cause + " (1 time)");
+    assertThat(exits.violations()).hasSize(cause.equals("by itself") ? 1 : 0);
+  }
+
+  @Test
+  void violationNamesPeerTimeAndLogAndACrashLoopIsOnlyCounted() {
+    for (int second = 1; second <= 50; second++) {
+      exits.add(2, second * 1_000L - 500, second * 1_000L, "it exited with code 134", "ABORT");
+    }
+
+    assertThat(exits.violations())
+        .hasSize(3)
+        .startsWith(
+            new Finding(
+                "server-exit",
+                500,
+                1_000,
+                "2",
+                "peer 2 ended by itself after it was last seen at 0.5 s: it exited with code 134. The end of its log:\nABORT"));
+    assertThat(exits.fact().value()).isEqualTo("peer 2 by itself (50 times)");
+  }
+
+  @Test
+  void onlyFaultsThatMakeWritesFailOrBlockMayEndAServer() {
+    assertThat(builtIn().stream().filter(Nemesis::mayEndServers).map(Nemesis::name))
+        .containsExactly(
+            "disk-full",
+            "disk-full-briefly",
+            "disk-no-inodes",
+            "disk-readonly",
+            "disk-error",
+            "disk-hang");
+  }
+}

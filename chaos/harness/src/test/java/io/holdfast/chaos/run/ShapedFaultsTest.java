@@ -1,0 +1,232 @@
+package io.holdfast.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.cluster.Links;
+import io.holdfast.chaos.cluster.PeerStatus;
+import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.hold.Holds;
+import io.holdfast.chaos.nemesis.Aim;
+import io.holdfast.chaos.nemesis.CommonNemeses;
+import io.holdfast.chaos.nemesis.Readiness;
+import io.holdfast.chaos.nemesis.Shape;
+import io.holdfast.chaos.run.FaultPlan.Planned;
+import java.io.IOException;
+import java.io.Writer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Faults of a millisecond, on peers that elect the next one as soon as their leader is hit. */
+@Timeout(60)
+class ShapedFaultsTest {
+  private final long origin = System.nanoTime();
+  private final List<String> events = new CopyOnWriteArrayList<>();
+  private final Peers cluster = new Peers();
+  private final Recovery recovery = new FakeGrants(() -> now() / 1_000_000).recovery(cluster);
+
+  private long now() {
+    return System.nanoTime() - origin;
+  }
+
+  private List<FaultDriver.Made> run(Planned... faults) throws IOException, InterruptedException {
+    Recorder recorder = new Recorder(Writer.nullWriter(), this::now);
+    try (RecoveryWatch unused = new RecoveryWatch(recovery, failure -> {});
+        FaultDriver driver =
+            new FaultDriver(
+                cluster, recorder, new Spans(), recovery, this::now, Progress.to(line -> {}))) {
+      driver.start(new FaultPlan(List.of(faults)), CommonNemeses.all(), false);
+      assertThat(
+              Readiness.catchMoment(
+                  Duration.ofMinutes(1), () -> Optional.of(driver).filter(FaultDriver::isDone)))
+          .isPresent();
+      return driver.made();
+    }
+  }
+
+  private static Planned fault(String nemesis, long atMillis, Shape shape, boolean follows) {
+    return new Planned(nemesis, atMillis, 1, 7 + atMillis, 0, shape, follows);
+  }
+
+  @Test
+  void secondFaultHitsTheSamePeerBeforeItIsReadyAndSharesTheHold() throws Exception {
+    cluster.probesUntilReady = Integer.MAX_VALUE;
+
+    List<FaultDriver.Made> made =
+        run(fault("kill", 0, Shape.SAME_PEER, false), fault("pause", 2, Shape.SAME_PEER, true));
+
+    String peer = events.get(1).substring("kill ".length());
+    assertThat(events)
+        .containsExactly(
+            "join", "kill " + peer, "start " + peer, "pause " + peer, "start " + peer, "end");
+    assertThat(made).map(FaultDriver.Made::shape).containsExactly("first-of-pair", "same-peer");
+    assertThat(made).allMatch(it -> it.error() == null && "1".equals(it.exposure().hold()));
+  }
+
+  @Test
+  void secondFaultHitsTheSuccessorOfTheLeader() throws Exception {
+    List<FaultDriver.Made> made =
+        run(
+            fault("kill", 0, Shape.NEW_LEADER, false),
+            fault("partition", 2, Shape.NEW_LEADER, true));
+
+    assertThat(made)
+        .map(FaultDriver.Made::description)
+        .containsExactly("killed peer 2 (the leader)", "cut peer 3 (the leader) off");
+    assertThat(made.get(1).shape()).isEqualTo("new-leader");
+  }
+
+  @Test
+  void pairThatKnowsNoNewLeaderIsNotReportedAsHavingMetOne() {
+    cluster.leader = 0;
+    Planned second = fault("kill", 2, Shape.NEW_LEADER, true);
+
+    Optional<Aim> aim = Aims.of(cluster, second, Optional.of(new Aim(List.of(2), 0)));
+
+    assertThat(aim.orElseThrow().peers()).hasSize(1).doesNotContain(2);
+    assertThat(Aims.shapeOf(second, aim, true)).isEqualTo("other-peer");
+  }
+
+  @Test
+  void allPeersAreKilledAtOnceAndTheNextFaultWaitsUntilTheyAreReady() throws Exception {
+    cluster.together = new Phaser(3);
+    cluster.probesUntilReady = 3;
+
+    List<FaultDriver.Made> made =
+        run(
+            fault("kill", 0, Shape.ALL_PEERS, false),
+            fault("partition", 2, Shape.ALL_PEERS, false));
+
+    assertThat(made)
+        .map(FaultDriver.Made::description)
+        .containsExactly("killed peers 1, 2, 3 (all)", "cut every peer off");
+    assertThat(events).contains("cut 6 links, ready: true");
+  }
+
+  @Test
+  @Tag("slow")
+  void briefCutThatLosesNothingDoesNotCountAndOnlyALongerOneFails() throws Exception {
+    cluster.lost = 0;
+
+    List<FaultDriver.Made> made =
+        run(fault("partition", 0, Shape.BRIEF, false), fault("partition", 2, Shape.SPACED, false));
+
+    assertThat(made.get(0).error()).isNull();
+    assertThat(made.get(0).exposure().harmlessWhy()).contains("its effect was not seen");
+    assertThat(made.get(1).error()).contains("no message was lost");
+  }
+
+  @Test
+  void faultDoesNotFailBecauseItsServerHasExited() throws Exception {
+    cluster.refuses = true;
+    assertThat(run(fault("pause", 0, Shape.BRIEF, false)).get(0).error()).isEqualTo("no process");
+    recovery.exits().add(1, 0, now() / 1_000_000, "it exited", "");
+
+    FaultDriver.Made made = run(fault("pause", 0, Shape.BRIEF, false)).get(0);
+
+    assertThat(made.error()).isNull();
+    assertThat(made.exposure().harmlessWhy()).contains("a server had ended by itself");
+  }
+
+  private final class Peers extends FakeCluster implements Links {
+    private final Map<Integer, Integer> probesLeft = new ConcurrentHashMap<>();
+    private volatile int leader = 2;
+    private volatile int probesUntilReady;
+    private volatile long lost = 1;
+    private volatile boolean refuses;
+
+    /** Each kill waits until so many have begun. */
+    private volatile Phaser together = new Phaser(1);
+
+    Peers() {
+      super(3);
+    }
+
+    @Override
+    public void kill(int peer) {
+      together.arriveAndAwaitAdvance();
+      events.add("kill " + peer);
+      super.kill(peer);
+      leader = leader == peer ? peer % 3 + 1 : leader;
+    }
+
+    @Override
+    public void pause(int peer) throws IOException {
+      if (refuses) {
+        throw new IOException("no process");
+      }
+      events.add("pause " + peer);
+      super.pause(peer);
+    }
+
+    @Override
+    public void start(int peer) {
+      events.add("start " + peer);
+      probesLeft.put(peer, probesUntilReady);
+      super.start(peer);
+    }
+
+    @Override
+    public boolean isReady(int peer) {
+      return probesLeft.merge(peer, -1, Integer::sum) < 0 && super.isReady(peer);
+    }
+
+    @Override
+    public Optional<PeerStatus> status(int peer) {
+      return Optional.of(
+          new PeerStatus(peer, peer == leader ? "leader" : "follower", 0, null, 0, 0, null));
+    }
+
+    @Override
+    public void cut(Set<Link> oneWay) {
+      events.add(
+          "cut " + oneWay.size() + " links, ready: " + peers().stream().allMatch(this::isReady));
+    }
+
+    @Override
+    public long lost(int peer) {
+      return lost;
+    }
+
+    @Override
+    public Optional<String> unsupportedWhy() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void heal() {}
+
+    @Override
+    public Links links() {
+      return this;
+    }
+  }
+
+  private final class Spans implements Holds {
+    private int joined;
+
+    @Override
+    public boolean prepare(Optional<String> endsHoldsWhy) {
+      return true;
+    }
+
+    @Override
+    public Optional<Span> join(Optional<String> endsHoldsWhy, boolean late) {
+      events.add("join");
+      return Optional.of(new Span(Integer.toString(++joined), null, () -> events.add("end")));
+    }
+
+    @Override
+    public boolean isSettled() {
+      return true;
+    }
+  }
+}
