@@ -948,6 +948,7 @@
                     <include>io/holdfast/chaos/driver/Capability.java</include>
                     <include>io/holdfast/chaos/driver/ClientOptions.java</include>
                     <include>io/holdfast/chaos/driver/Dialect.java</include>
+                    <include>io/holdfast/chaos/driver/Expiry.java</include>
                     <include>io/holdfast/chaos/driver/LockDriver.java</include>
                     <include>io/holdfast/chaos/driver/LockRequest.java</include>
                     <include>io/holdfast/chaos/driver/OutcomeException.java</include>
@@ -979,6 +980,7 @@
                     <include>io/holdfast/chaos/workload/ExclusiveWorkload.java</include>
                     <include>io/holdfast/chaos/workload/FinalAcquires.java</include>
                     <include>io/holdfast/chaos/workload/Judgement.java</include>
+                    <include>io/holdfast/chaos/workload/Leases.java</include>
                     <include>io/holdfast/chaos/workload/Loops.java</include>
                     <include>io/holdfast/chaos/workload/Observed.java</include>
                     <include>io/holdfast/chaos/workload/Problems.java</include>

@@ -11,9 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The faults that hit one client process. */
+/**
+ * The faults that hit one client process: that of the contended holds' holders, if there is one.
+ */
 public enum ClientFault {
   KILL("client-kill", "Kills one client process with SIGKILL and restarts it."),
   PAUSE(
@@ -56,11 +59,12 @@ public enum ClientFault {
     return description;
   }
 
-  Nemesis on(List<ClientHost> hosts, ClientProcesses.Access access, boolean leases) {
-    return new Aimed(this, hosts, access.dialect() != null, leases);
+  Nemesis on(Supplier<List<ClientHost>> targets, ClientProcesses.Access access, boolean leases) {
+    return new Aimed(this, targets, access.dialect() != null, leases);
   }
 
-  private record Aimed(ClientFault fault, List<ClientHost> hosts, boolean relayed, boolean leases)
+  private record Aimed(
+      ClientFault fault, Supplier<List<ClientHost>> targets, boolean relayed, boolean leases)
       implements Nemesis {
     @Override
     public String name() {
@@ -93,7 +97,7 @@ public enum ClientFault {
     @Override
     public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
         throws IOException, InterruptedException {
-      List<ClientHost> used = hosts.stream().filter(it -> !it.clients().isEmpty()).toList();
+      List<ClientHost> used = targets.get();
       if (used.isEmpty()) {
         throw new IOException("no workload of this run has clients in client processes");
       }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the clients of workloads in driver processes, which take new clients in turn. The faults of
- * {@link #withFaults} kill, pause and partition one process at a time.
+ * {@link #withFaults} kill, pause and partition one process at a time. They aim at the holders of
+ * contended holds, which therefore share a process, apart from their rivals.
  */
 public final class ClientProcesses implements LockDriver.Factory, AutoCloseable {
   /** How many processes a run has by default. */
@@ -63,6 +64,8 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   private final AtomicInteger opened = new AtomicInteger();
   private final CompletableFuture<String> broken = new CompletableFuture<>();
   private final GrantFields grants = new GrantFields(capabilities);
+  private final AtomicInteger moves = new AtomicInteger();
+  private volatile @Nullable ClientHost holders;
 
   private ClientProcesses(Access access, Path logs) {
     this.access = access;
@@ -161,22 +164,61 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
 
   @Override
   public LockDriver open(List<String> endpoints, ClientOptions options, Executor loop) {
-    return open(endpoints, peer -> true, options, loop);
+    return open(hosts, endpoints, peer -> true, options, loop);
   }
 
   /**
-   * Opens a client that is given all endpoints and reaches only one; empty if the clients connect
+   * Chooses the process of the next holders. Those with clients of workloads take turns, so that
+   * faults hit all of these, and a partition has traffic to block.
+   */
+  public void moveHolders() {
+    List<ClientHost> used = used();
+    List<ClientHost> candidates = used.isEmpty() ? hosts : used;
+    holders = candidates.get(moves.getAndIncrement() % candidates.size());
+  }
+
+  /** Opens a client in the process that the next client fault hits. */
+  public LockDriver openHolder(List<String> endpoints, ClientOptions options, Executor loop) {
+    ClientHost aimed = holders;
+    return open(aimed == null ? hosts : List.of(aimed), endpoints, peer -> true, options, loop);
+  }
+
+  /** Opens a client in another process than the holders', if there is one. */
+  public LockDriver openRival(List<String> endpoints, ClientOptions options, Executor loop) {
+    return open(spared(), endpoints, peer -> true, options, loop);
+  }
+
+  private List<ClientHost> spared() {
+    return hosts.size() == 1 ? hosts : hosts.stream().filter(it -> it != holders).toList();
+  }
+
+  private List<ClientHost> used() {
+    return hosts.stream().filter(it -> !it.clients().isEmpty()).toList();
+  }
+
+  /** The processes of which a client fault hits one. */
+  List<ClientHost> targets() {
+    ClientHost aimed = holders;
+    return aimed == null || aimed.clients().isEmpty() ? used() : List.of(aimed);
+  }
+
+  /**
+   * Opens a rival that is given all endpoints and reaches only one; empty if the clients connect
    * without relays.
    */
   public Optional<LockDriver> openAt(
       String endpoint, List<String> endpoints, ClientOptions options, Executor loop) {
     return access.dialect() == null
         ? Optional.empty()
-        : Optional.of(open(endpoints, endpoint::equals, options, loop));
+        : Optional.of(open(spared(), endpoints, endpoint::equals, options, loop));
   }
 
   private LockDriver open(
-      List<String> endpoints, Predicate<String> reachable, ClientOptions options, Executor loop) {
+      List<ClientHost> among,
+      List<String> endpoints,
+      Predicate<String> reachable,
+      ClientOptions options,
+      Executor loop) {
     int number = opened.getAndIncrement();
     ProcessLocks.Setup setup =
         new ProcessLocks.Setup(
@@ -185,7 +227,7 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
             access,
             capabilities.contains(Capability.LEASES),
             grants);
-    return ProcessLocks.open(hosts.get(number % hosts.size()), endpoints, reachable, setup, loop);
+    return ProcessLocks.open(among.get(number % among.size()), endpoints, reachable, setup, loop);
   }
 
   /** Completes with the first breach of the protocol, after which a run proves nothing. */
@@ -197,7 +239,7 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
   public Testbed withFaults(Testbed testbed) {
     List<Nemesis> nemeses = new ArrayList<>(testbed.nemeses());
     boolean leases = capabilities.contains(Capability.LEASES);
-    ClientFault.all().forEach(fault -> nemeses.add(fault.on(hosts, access, leases)));
+    ClientFault.all().forEach(fault -> nemeses.add(fault.on(this::targets, access, leases)));
     return new Extended(testbed, List.copyOf(nemeses));
   }
 

@@ -1,6 +1,8 @@
 package io.holdfast.chaos.descriptor;
 
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.driver.Expiry;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,9 +14,9 @@ import java.util.Set;
  *
  * @param clocks whether the promises hold while a wall clock jumps
  */
-record PromiseFields(Set<Capability> capabilities, boolean clocks) {
+record PromiseFields(Set<Capability> capabilities, boolean clocks, Expiry expiry) {
   /** Of a descriptor that names an installed system. */
-  static final PromiseFields NONE = new PromiseFields(Set.of(), false);
+  static final PromiseFields NONE = new PromiseFields(Set.of(), false, Expiry.PROMPT);
 
   /** The promise that selects faults, and no workload. */
   private static final String CLOCKS = "clocks";
@@ -26,11 +28,28 @@ record PromiseFields(Set<Capability> capabilities, boolean clocks) {
   private static final Map<String, String> NEEDS =
       Map.of("reads", "tokens", "shared", "tokens", "fairness", "reads");
 
+  private static final int TTLS_MAX = 10;
+  private static final int DELAY_SECONDS_MAX = 3_600;
+
   static PromiseFields read(Field root) {
     Field promises = root.get("promises");
+    Set<Capability> capabilities = capabilities(promises);
     return new PromiseFields(
-        capabilities(promises),
-        promises.elements().stream().anyMatch(it -> it.text().equals(CLOCKS)));
+        capabilities,
+        promises.elements().stream().anyMatch(it -> it.text().equals(CLOCKS)),
+        expiry(root.get("freesAfter"), capabilities));
+  }
+
+  private static Expiry expiry(Field field, Set<Capability> capabilities) {
+    field.allow("ttls", "seconds");
+    if (field.isGiven() && !capabilities.contains(Capability.LEASES)) {
+      throw field.wrong("needs the promise 'leases'");
+    }
+    Field ttls = field.get("ttls");
+    Field seconds = field.get("seconds");
+    return new Expiry(
+        ttls.isGiven() ? ttls.number(1, TTLS_MAX) : 1,
+        Duration.ofSeconds(seconds.isGiven() ? seconds.number(0, DELAY_SECONDS_MAX) : 0));
   }
 
   private static Set<Capability> capabilities(Field promises) {

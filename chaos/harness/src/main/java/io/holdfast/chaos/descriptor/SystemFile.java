@@ -14,6 +14,7 @@ import io.holdfast.chaos.cluster.StateDigest;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.Dialect;
+import io.holdfast.chaos.driver.Expiry;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Testbed;
@@ -55,6 +56,7 @@ public final class SystemFile implements SystemUnderTest {
           "elections",
           "mayExit",
           "driver",
+          "freesAfter",
           "promises");
 
   private static final JsonMapper JSON =
@@ -110,7 +112,8 @@ public final class SystemFile implements SystemUnderTest {
     this.root = root;
     root.allow(Stream.concat(FIELDS.stream(), HostFields.NAMES.stream()).toArray(String[]::new));
     root.refuseBeside("hosts", "image", "files", "peers", "command", "environment");
-    root.refuseBeside("system", "name", "image", "leader", "elections", "driver", "promises");
+    root.refuseBeside(
+        "system", "name", "image", "leader", "elections", "driver", "promises", "freesAfter");
     installed = installed(root.get("system"));
     boolean hasImage =
         root.get("image").isGiven()
@@ -320,6 +323,11 @@ public final class SystemFile implements SystemUnderTest {
   @Override
   public boolean withstandsClockFaults() {
     return promises.clocks();
+  }
+
+  @Override
+  public Expiry expiry() {
+    return installed.map(SystemUnderTest::expiry).orElse(promises.expiry());
   }
 
   @Override

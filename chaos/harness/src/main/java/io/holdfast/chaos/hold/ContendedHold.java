@@ -7,6 +7,8 @@ import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.hold.Contender.Answer;
 import io.holdfast.chaos.workload.Caller.Held;
+import io.holdfast.chaos.workload.Claim;
+import io.holdfast.chaos.workload.Claim.Loss;
 import io.holdfast.chaos.workload.Loops;
 import io.holdfast.chaos.workload.WorkloadContext;
 import java.time.Duration;
@@ -40,7 +42,9 @@ final class ContendedHold {
   private static final Duration WAIT = Duration.ofSeconds(2);
   private static final long ROUND_NANOS = 250_000_000;
   private static final long FREE_HOLD_NANOS = 500_000_000;
-  private static final long CERTIFY_NANOS = 1_000_000_000;
+  private static final long CERTIFY_NANOS_MIN = 100_000_000;
+  private static final long CERTIFY_NANOS_MAX = 1_000_000_000;
+  private static final int CERTIFICATES_PER_LEASE = 8;
 
   /** Every request without an answer makes the history harder to check. */
   private static final long BACKOFF_NANOS_MAX = 4_000_000_000L;
@@ -59,13 +63,6 @@ final class ContendedHold {
     CLOSED
   }
 
-  /**
-   * A rival got a lock within the time that its holder's driver claimed.
-   *
-   * @param ageNanos from the holder's request to the rival's grant
-   */
-  record Loss(String lock, long ageNanos) {}
-
   private final WorkloadContext context;
   private final Loops loops;
   private final HoldKind kind;
@@ -81,15 +78,14 @@ final class ContendedHold {
   private State state = State.OPENING;
   private @Nullable Held held;
   private int attempts;
-  private int holderFailures;
   private int activeFaults;
   private int endedFaults;
   private long lastEndNanos;
-  private long askedNanos;
-  private long claimedNanos;
+  private Claim claim = new Claim(0);
   private @Nullable Loss loss;
   private boolean answered;
   private boolean taken;
+  private boolean usesFreeLock = true;
 
   /**
    * Begins to open.
@@ -128,9 +124,8 @@ final class ContendedHold {
     }
     long now = context.environment().nowNanos();
     long remainingNanos = held.hold().remainingNanos();
-    if (remainingNanos > 0) {
-      claimedNanos = now + Math.min(remainingNanos, Long.MAX_VALUE - now);
-    } else if (now >= claimedNanos && kind != HoldKind.EXCLUSIVE) {
+    claim.note(now, remainingNanos);
+    if (!claim.covers(now) && kind != HoldKind.EXCLUSIVE) {
       guard(letGo());
     }
   }
@@ -157,14 +152,21 @@ final class ContendedHold {
     return closed;
   }
 
-  /** How often the holder got no lock although the main rival just had. */
-  int holderFailures() {
-    return holderFailures;
+  /** Leaves {@link #FREE} to another hold, so that the rival asks for {@link #HELD} more often. */
+  void omitFreeLock() {
+    usesFreeLock = false;
   }
 
-  /** Whether a rival got the lock while the holder had not released it. */
-  boolean wasTaken() {
-    return taken;
+  /** The longest time that the holder's driver has claimed; 0 without the promise of leases. */
+  long leaseNanos() {
+    return claim.leaseNanos();
+  }
+
+  /** Whether it is in place, with at least a third of its lease left. */
+  boolean isFresh() {
+    return state == State.STANDING
+        && held != null
+        && held.hold().remainingNanos() > leaseNanos() / 3;
   }
 
   /** Empty without the promise of leases. */
@@ -220,18 +222,17 @@ final class ContendedHold {
   }
 
   private CompletableFuture<Boolean> hold() {
-    askedNanos = context.environment().nowNanos();
+    long askedNanos = context.environment().nowNanos();
     return holder
         .hold(locks() + HELD, WAIT)
         .thenCompose(
             granted -> {
               if (granted.isEmpty()) {
-                holderFailures++;
                 return completedFuture(false);
               }
               held = granted.get();
               taken = false;
-              claimedNanos = 0;
+              claim = new Claim(askedNanos);
               noteExpiry();
               return contend(main)
                   .thenApply(it -> it != Answer.NONE && granted.get().hold().remainingNanos() > 0);
@@ -310,8 +311,8 @@ final class ContendedHold {
         .contend(locks() + HELD)
         .thenApply(
             answer -> {
-              if (answer == Answer.GRANTED && loss == null && rival.answerNanos() < claimedNanos) {
-                loss = new Loss(locks() + HELD, rival.answerNanos() - askedNanos);
+              if (answer == Answer.GRANTED && loss == null) {
+                loss = claim.lossAt(locks() + HELD, rival.answerNanos()).orElse(null);
               }
               taken |= answer == Answer.GRANTED && !isEnding();
               return answer;
@@ -330,7 +331,7 @@ final class ContendedHold {
         .read(locks() + HELD)
         .thenCompose(
             done ->
-                activeFaults > 0 && !isEnding()
+                usesFreeLock && activeFaults > 0 && !isEnding()
                     ? rival.acquire(locks() + FREE, Contender.BRIEF_WAIT)
                     : completedFuture(Optional.<Held>empty()))
         .thenCompose(
@@ -343,7 +344,8 @@ final class ContendedHold {
   private void certifyLater() {
     if (state == State.STANDING) {
       certify();
-      context.environment().after(CERTIFY_NANOS, this::certifyLater);
+      long nanos = Math.max(CERTIFY_NANOS_MIN, leaseNanos() / CERTIFICATES_PER_LEASE);
+      context.environment().after(Math.min(nanos, CERTIFY_NANOS_MAX), this::certifyLater);
     }
   }
 
@@ -356,7 +358,7 @@ final class ContendedHold {
   private CompletableFuture<Void> letGo() {
     Held last = held;
     held = null;
-    claimedNanos = Math.min(claimedNanos, context.environment().nowNanos());
+    claim.end(context.environment().nowNanos());
     return last == null ? completedFuture(null) : holder.release(last);
   }
 

@@ -3,12 +3,9 @@ package io.holdfast.chaos.hold;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
-import io.holdfast.chaos.history.Recorder;
-import io.holdfast.chaos.hold.ContendedHold.Loss;
 import io.holdfast.chaos.hold.ContendedHold.State;
+import io.holdfast.chaos.workload.ChosenTtl;
 import io.holdfast.chaos.workload.WorkloadContext;
-import io.holdfast.pages.Html;
-import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +15,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +22,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contended holds of a run, one at a time. The first has the workloads' TTL and meets no fault.
  * Each later one has a TTL longer than any outage, and spans a fault and all that overlap it. Holds
- * of the other {@linkplain HoldKind kinds} accompany each exclusive one.
+ * of the other {@linkplain HoldKind kinds}, and one with the {@linkplain OrdinaryHold ordinary
+ * TTL}, accompany each of them.
  *
- * <p>A driver that was only ever asked for one TTL may claim a time that its service does not keep,
- * as with a TTL that belongs to a whole bucket. So the long TTL is first tried without a fault, and
- * outside the history. If the service refuses or ignores it, the holds get a shorter one. That
- * trial is too short for most caps. If a rival later gets a lock with the long TTL, another trial
- * after the faults shows whether the service ends such a lease as early without a fault.
+ * <p>The long TTL is {@linkplain ChosenTtl chosen} before the first fault. If the service refuses
+ * or ignores it, the holds get a shorter one.
  *
  * <p>Its methods are for any thread but the workloads' loop, which owns its state.
  */
@@ -51,15 +45,12 @@ public final class FaultHolds implements Holds {
   /** On a slow machine a short lease may always end before the rival's answer. */
   private static final long OPENING_NANOS_MAX = 30_000_000_000L;
 
-  private static final Duration EXPIRY_SLACK = Duration.ofSeconds(1);
-  private static final int TTL_REFUSALS = 3;
-  private static final long POLL_NANOS = 50_000_000;
-
   /** How long a fault waits for the accompanying holds, on which its counting does not depend. */
   private static final long COMPANION_NANOS_MAX = 3_000_000_000L;
 
   private final WorkloadContext context;
-  private final BiFunction<ClientOptions, Integer, Optional<LockDriver>> atPeer;
+  private final HoldClients clients;
+  private final ChosenTtl chosen;
   private final Duration ordinaryTtl;
   private final List<HoldKind> otherKinds;
   private final List<ContendedHold> open = new ArrayList<>();
@@ -67,29 +58,21 @@ public final class FaultHolds implements Holds {
   private final Set<Integer> reachedPeers = new TreeSet<>();
   private @Nullable ContendedHold current;
   private List<ContendedHold> companions = List.of();
+  private Optional<OrdinaryHold> ordinary = Optional.empty();
   private long openedNanos;
-  private Duration ttl;
-  private @Nullable String shortTtlWhy;
   private @Nullable String currentShortWhy;
   private boolean tried;
   private volatile boolean omitted;
   private boolean finishing;
   private int number;
 
-  /**
-   * No hold is open yet.
-   *
-   * @param atPeer opens a client that reaches only the peer with this number, if that is possible
-   */
-  public FaultHolds(
-      WorkloadContext context,
-      List<HoldKind> kinds,
-      BiFunction<ClientOptions, Integer, Optional<LockDriver>> atPeer) {
+  /** No hold is open yet. */
+  public FaultHolds(WorkloadContext context, List<HoldKind> kinds, HoldClients clients) {
     this.context = context;
-    this.atPeer = atPeer;
+    this.clients = clients;
     this.otherKinds = kinds.stream().filter(it -> it != HoldKind.EXCLUSIVE).toList();
     this.ordinaryTtl = context.load().sessionTtl();
-    this.ttl = ordinaryTtl;
+    this.chosen = new ChosenTtl(context);
   }
 
   /**
@@ -120,31 +103,37 @@ public final class FaultHolds implements Holds {
   }
 
   private void holdWithoutFault(List<Duration> candidates) {
-    ContendedHold first = newHold(context, HoldKind.EXCLUSIVE, FIRST, ordinaryTtl, rivalPeers());
+    clients.moveHolders();
+    ContendedHold first = newHold(HoldKind.EXCLUSIVE, FIRST, ordinaryTtl, rivalPeers());
     List<ContendedHold> others = newCompanions(FIRST, ordinaryTtl);
-    // Without leases the driver says nothing of its TTL, so this stays well within it.
-    long nanos =
-        Math.min(
-            ordinaryTtl.toNanos() / 10 * (context.has(Capability.LEASES) ? 8 : 5),
-            FIRST_HOLD_MAX.toNanos());
     for (ContendedHold hold : Stream.concat(Stream.of(first), others.stream()).toList()) {
       var unused =
           hold.standing()
               .thenRun(
                   () -> {
                     hold.faultBegan();
-                    context.environment().after(nanos, hold::close);
+                    context.environment().after(firstHoldNanos(hold), hold::close);
                   });
       context.environment().after(OPENING_NANOS_MAX, () -> closeIfOpening(hold));
     }
     var unused =
         CompletableFuture.anyOf(first.standing(), first.closed())
-            .thenCompose(begun -> CompletableFuture.allOf(first.closed(), tryTtl(candidates)))
+            .thenCompose(
+                begun ->
+                    CompletableFuture.allOf(
+                        first.closed(), chosen.choose(candidates, () -> finishing)))
             .thenRun(
                 () -> {
                   others.forEach(FaultHolds::closeIfOpening);
                   tried = true;
                 });
+  }
+
+  /** Without leases the driver says nothing of its TTL, so this stays well within it. */
+  private long firstHoldNanos(ContendedHold hold) {
+    long leaseNanos = Math.max(ordinaryTtl.toNanos(), hold.leaseNanos());
+    return Math.min(
+        leaseNanos / 10 * (context.has(Capability.LEASES) ? 8 : 5), FIRST_HOLD_MAX.toNanos());
   }
 
   /**
@@ -164,89 +153,18 @@ public final class FaultHolds implements Holds {
     }
   }
 
-  private CompletableFuture<Void> tryTtl(List<Duration> candidates) {
-    if (candidates.isEmpty() || finishing) {
-      return CompletableFuture.completedFuture(null);
-    }
-    Duration candidate = candidates.get(0);
-    String asked = "a TTL of " + Html.seconds(candidate.toMillis());
-    List<Duration> rest = candidates.subList(1, candidates.size());
-    ContendedHold trial;
-    try {
-      trial = newTrial(candidate, ordinaryTtl.plus(EXPIRY_SLACK).toNanos());
-    } catch (RuntimeException refused) {
-      shortTtlWhy = "the driver opens no client with " + asked + ": " + refused.getMessage();
-      return tryTtl(rest);
-    }
-    return trial
-        .closed()
-        .thenCompose(
-            closed -> {
-              if (!trial.standing().isDone()) {
-                shortTtlWhy = "the service grants no lock with " + asked;
-                return tryTtl(rest);
-              }
-              if (trial.wasTaken()) {
-                shortTtlWhy = "the service does not keep " + asked;
-              } else {
-                ttl = candidate;
-              }
-              return CompletableFuture.completedFuture(null);
-            });
-  }
-
-  /** A hold without a fault, which closes when the rival has an answer after this time. */
-  private ContendedHold newTrial(Duration holderTtl, long nanos) {
-    // Without leases a hold must last whatever the TTL, so that trial is part of the history.
-    WorkloadContext in = context.has(Capability.LEASES) ? unrecorded() : context;
-    ContendedHold trial = newHold(in, HoldKind.EXCLUSIVE, nextName(), holderTtl, List.of());
-    closeIfRefused(trial);
-    var unused =
-        trial
-            .standing()
-            .thenRun(
-                () -> {
-                  trial.faultBegan();
-                  context.environment().after(nanos, trial::faultEnded);
-                });
-    return trial;
-  }
-
-  private void closeIfRefused(ContendedHold trial) {
-    if (trial.state() != State.OPENING) {
-      return;
-    }
-    if (trial.holderFailures() >= TTL_REFUSALS) {
-      trial.close();
-    } else {
-      context.environment().after(POLL_NANOS, () -> closeIfRefused(trial));
-    }
-  }
-
-  private WorkloadContext unrecorded() {
-    Recorder nowhere = new Recorder(Writer.nullWriter(), context.environment()::nowNanos);
-    return new WorkloadContext(
-        context.environment(), nowhere, context.load(), context.prefix(), context.problems());
-  }
-
-  private String nextName() {
-    return Integer.toString(++number);
-  }
-
   private List<ContendedHold> newCompanions(String name, Duration holderTtl) {
-    return otherKinds.stream()
-        .map(kind -> newHold(context, kind, name, holderTtl, List.of()))
-        .toList();
+    return otherKinds.stream().map(kind -> newHold(kind, name, holderTtl, List.of())).toList();
   }
 
   private ContendedHold newHold(
-      WorkloadContext in, HoldKind kind, String name, Duration holderTtl, Iterable<Integer> peers) {
-    LockDriver holder = in.environment().newDriver(in.options("holder-" + name, holderTtl));
-    ClientOptions options = in.options("rival-" + name, ordinaryTtl);
-    LockDriver rival = in.environment().newDriver(options);
+      HoldKind kind, String name, Duration holderTtl, Iterable<Integer> peers) {
+    LockDriver holder = clients.newHolder(context.options("holder-" + name, holderTtl));
+    ClientOptions options = context.options("rival-" + name, ordinaryTtl);
+    LockDriver rival = clients.newRival(options);
     Map<Integer, LockDriver> ofPeers = new TreeMap<>();
-    peers.forEach(peer -> atPeer.apply(options, peer).ifPresent(it -> ofPeers.put(peer, it)));
-    ContendedHold hold = new ContendedHold(in, kind, name, holder, rival, ofPeers);
+    peers.forEach(peer -> clients.newRivalAt(options, peer).ifPresent(it -> ofPeers.put(peer, it)));
+    ContendedHold hold = new ContendedHold(context, kind, name, holder, rival, ofPeers);
     open.add(hold);
     var unused =
         hold.closed()
@@ -267,25 +185,7 @@ public final class FaultHolds implements Holds {
     ContendedHold hold = current;
     if (hold == null || hold.state() == State.CLOSED) {
       if (tried && open.isEmpty()) {
-        Duration holderTtl = endsHoldsWhy.isPresent() ? ordinaryTtl : ttl;
-        String name = nextName();
-        current = newHold(context, HoldKind.EXCLUSIVE, name, holderTtl, rivalPeers());
-        companions = newCompanions(name, holderTtl);
-        if (!holderTtl.equals(ordinaryTtl)) {
-          longHolds.add(current);
-          longHolds.addAll(companions);
-        }
-        currentShortWhy = endsHoldsWhy.orElse(shortTtlWhy);
-        openedNanos = context.environment().nowNanos();
-        List<ContendedHold> own = companions;
-        var unused =
-            current
-                .closed()
-                .thenRun(
-                    () ->
-                        context
-                            .environment()
-                            .after(COMPANION_NANOS_MAX, () -> own.forEach(ContendedHold::close)));
+        openNext(endsHoldsWhy);
       }
       return false;
     }
@@ -295,7 +195,43 @@ public final class FaultHolds implements Holds {
     boolean accompanied =
         companions.stream().noneMatch(it -> it.state() == State.OPENING)
             || context.environment().nowNanos() - openedNanos > COMPANION_NANOS_MAX;
-    return hold.state() == State.STANDING && !hold.isCalm() && accompanied;
+    return hold.state() == State.STANDING
+        && !hold.isCalm()
+        && accompanied
+        && ordinary.map(OrdinaryHold::prepare).orElse(true);
+  }
+
+  private void openNext(Optional<String> endsHoldsWhy) {
+    Duration holderTtl = endsHoldsWhy.isPresent() ? ordinaryTtl : chosen.ttl();
+    String name = Integer.toString(++number);
+    clients.moveHolders();
+    current = newHold(HoldKind.EXCLUSIVE, name, holderTtl, rivalPeers());
+    companions = newCompanions(name, holderTtl);
+    if (!holderTtl.equals(ordinaryTtl)) {
+      longHolds.add(current);
+      longHolds.addAll(companions);
+    }
+    if (context.has(Capability.LEASES)) {
+      ordinary =
+          Optional.of(
+              new OrdinaryHold(
+                  name,
+                  it -> newHold(HoldKind.EXCLUSIVE, it, ordinaryTtl, List.of()),
+                  context.environment()::nowNanos));
+    }
+    currentShortWhy = endsHoldsWhy.or(chosen::shortWhy).orElse(null);
+    openedNanos = context.environment().nowNanos();
+    List<ContendedHold> own = companions;
+    Optional<OrdinaryHold> ownOrdinary = ordinary;
+    Runnable closeOthers =
+        () -> {
+          own.forEach(ContendedHold::close);
+          ownOrdinary.ifPresent(OrdinaryHold::close);
+        };
+    var unused =
+        current
+            .closed()
+            .thenRun(() -> context.environment().after(COMPANION_NANOS_MAX, closeOthers));
   }
 
   @Override
@@ -311,7 +247,11 @@ public final class FaultHolds implements Holds {
             return Optional.empty();
           }
           List<ContendedHold> met =
-              Stream.concat(Stream.of(hold), companions.stream())
+              Stream.of(
+                      Stream.of(hold),
+                      companions.stream(),
+                      ordinary.map(OrdinaryHold::meet).stream())
+                  .flatMap(it -> it)
                   .filter(it -> it.state() == State.STANDING)
                   .toList();
           met.forEach(ContendedHold::faultBegan);
@@ -343,31 +283,9 @@ public final class FaultHolds implements Holds {
     last.forEach(ContendedHold::close);
     return CompletableFuture.allOf(
             last.stream().map(ContendedHold::closed).toArray(CompletableFuture[]::new))
-        .thenCompose(closed -> lookForCap());
-  }
-
-  /**
-   * Marks the lost holds as capped if one without a fault is lost as early as the youngest of them.
-   * A cap lies above the ordinary TTL, which the first trial outlasted, and below the long one.
-   */
-  private CompletableFuture<Void> lookForCap() {
-    List<Loss> losses = longHolds.stream().flatMap(it -> it.loss().stream()).toList();
-    long ageNanos = losses.stream().mapToLong(Loss::ageNanos).min().orElse(0);
-    if (ageNanos <= ordinaryTtl.toNanos() || ageNanos >= ttl.toNanos()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    // A service may sweep its expired leases only now and then.
-    ContendedHold trial = newTrial(ttl, ageNanos + Math.max(ageNanos / 4, EXPIRY_SLACK.toNanos()));
-    context.environment().after(OPENING_NANOS_MAX, () -> closeIfOpening(trial));
-    return trial
-        .closed()
-        .thenRun(
-            () -> {
-              if (trial.loss().filter(it -> it.ageNanos() > ordinaryTtl.toNanos()).isPresent()) {
-                losses.forEach(
-                    it -> context.recorder().mark("harness", HoldEvidence.CAPPED_MARK, it.lock()));
-              }
-            });
+        .thenCompose(
+            closed ->
+                chosen.confirm(longHolds.stream().flatMap(it -> it.loss().stream()).toList()));
   }
 
   /** Not interruptible, because a fault that is being stopped still has to end its span. */

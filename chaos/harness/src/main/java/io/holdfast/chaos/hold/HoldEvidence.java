@@ -1,9 +1,9 @@
 package io.holdfast.chaos.hold;
 
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.workload.ChosenTtl;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.LockValue;
-import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import java.util.ArrayList;
@@ -13,15 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What a history shows of its contended holds. */
 public final class HoldEvidence {
   private static final long NANOS_PER_MILLI = 1_000_000;
-
-  /** The mark that names a lock whose lease ended no earlier than one without a fault did. */
-  static final String CAPPED_MARK = "ttl-capped";
 
   /** The definite errors that do not depend on whether the lock is held. */
   private static final Set<String> NOT_SERVED =
@@ -51,6 +47,20 @@ public final class HoldEvidence {
     KEPT
   }
 
+  /** What a fault did to a lease with the ordinary TTL. */
+  public enum Threat {
+    /** A rival got the lock while its holder relied on it. */
+    TAKEN,
+    /** The service did not answer the rival after the fault. */
+    NOT_ANSWERED,
+    /** The lease would have outlasted the fault without a renewal, and had none. */
+    NONE,
+    /** The lease ended during the fault. */
+    EXPIRED,
+    /** The lease was renewed during the fault. */
+    RENEWED
+  }
+
   private final History history;
   private final HoldKind kind;
   private final Map<String, List<Operation>> byLock = new TreeMap<>();
@@ -60,11 +70,7 @@ public final class HoldEvidence {
   public HoldEvidence(History history, HoldKind kind) {
     this.kind = kind;
     this.history = history;
-    this.capped =
-        history.marks().stream()
-            .filter(it -> it.function().equals(CAPPED_MARK))
-            .map(Mark::detail)
-            .collect(Collectors.toSet());
+    this.capped = ChosenTtl.cappedLocks(history);
     for (int id = 0; id < history.size(); id++) {
       String key = history.keys().get(history.keyId(id));
       if (key.startsWith(kind.prefix())) {
@@ -147,6 +153,48 @@ public final class HoldEvidence {
             // Without leases in the model, an expiry is recorded as a release with no outcome.
             .anyMatch(it -> kind == HoldKind.EXCLUSIVE || it.outcome() == Outcome.OK);
     return released ? Fate.NOT_ANSWERED : Fate.LAPSED;
+  }
+
+  /** The contended lock with the ordinary TTL that a holder relied on when a fault began. */
+  public Optional<String> ordinaryLock(String hold, long startMillis) {
+    long startNanos = (startMillis + 1) * NANOS_PER_MILLI;
+    String prefix = kind.prefix(OrdinaryHold.nameBeside(hold));
+    return byLock.keySet().stream()
+        .filter(lock -> lock.startsWith(prefix) && lock.endsWith(ContendedHold.HELD))
+        .filter(lock -> isContendedBy(lock, startNanos))
+        .filter(lock -> certainUntilNanos(lock, grant(lock).orElseThrow()) > startNanos)
+        .findFirst();
+  }
+
+  /** What a fault did to the lease of its {@link #ordinaryLock}. */
+  public Threat threat(String lock, long startMillis, long stopMillis) {
+    Operation grant = grant(lock).orElseThrow();
+    long stopNanos = stopMillis * NANOS_PER_MILLI;
+    if (wasTaken(lock)) {
+      return Threat.TAKEN;
+    }
+    if (answers(lock, grant).stream()
+        .noneMatch(it -> isGranted(it) || it.invokedNanos() >= stopNanos)) {
+      return Threat.NOT_ANSWERED;
+    }
+    if (certainUntilNanos(lock, grant) <= stopNanos) {
+      return Threat.EXPIRED;
+    }
+    List<Operation> claims =
+        on(lock).stream()
+            .filter(it -> isHolders(it, grant, "keepAlive") && it.outcome() == Outcome.OK)
+            .filter(it -> it.invokedNanos() >= startMillis * NANOS_PER_MILLI)
+            .filter(it -> it.returnedNanos() <= stopNanos)
+            .toList();
+    return claims.stream().anyMatch(it -> isRenewal(claims.get(0), it))
+        ? Threat.RENEWED
+        : Threat.NONE;
+  }
+
+  /** The end of a claim also moves a little with the time that the driver takes to report it. */
+  private static boolean isRenewal(Operation earlier, Operation later) {
+    return claimNanos(later) - claimNanos(earlier)
+        > (claimNanos(later) - later.invokedNanos()) / 10;
   }
 
   /** Whether this is a holder's lock, which a rival got while the holder relied on it. */

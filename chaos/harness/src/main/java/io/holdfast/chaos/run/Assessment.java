@@ -1,6 +1,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunFolder;
@@ -18,6 +19,7 @@ import io.holdfast.checker.input.HistoryReader;
 import io.holdfast.checker.report.ReportContext;
 import io.holdfast.checker.verdict.Conclusion;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -58,8 +60,10 @@ public final class Assessment {
             .findFirst()
             .orElse(0);
     List<Fault> faults = faults(course, figures);
+    StuckLocks stuck =
+        new StuckLocks(history, faults, settings.load().sessionTtl(), settings.system().expiry());
     List<Finding> findings =
-        Stream.concat(own.stream(), problems.stream().map(Assessment::finding)).toList();
+        Stream.concat(own.stream(), problems.stream().map(it -> finding(it, stuck))).toList();
     RunRecord draft =
         new RunRecord(
             settings.folder().getFileName().toString(),
@@ -76,6 +80,15 @@ public final class Assessment {
             List.of(),
             course.failures());
     return conclude(folder, draft, history, Subject.save(settings));
+  }
+
+  /** A lock that could not be acquired has been stuck since the end of its last lease. */
+  private Finding finding(Problem problem, StuckLocks stuck) {
+    boolean leases = settings.driver().capabilities().contains(Capability.LEASES);
+    return Optional.ofNullable(problem.lock())
+        .filter(lock -> leases)
+        .flatMap(lock -> stuck.dated(lock, problem.sentence()))
+        .orElseGet(() -> finding(problem));
   }
 
   private static Finding finding(Problem problem) {
@@ -138,6 +151,7 @@ public final class Assessment {
     if (subject.system().isPresent()) {
       TermLeaders.judge(folder, subject.system().get()).ifPresent(judged::add);
     }
+    stuckLocks(history, draft, subject).ifPresent(judged::add);
     for (HoldKind kind : counting.holdKinds()) {
       judged.add(judge.judge(kind));
     }
@@ -163,6 +177,19 @@ public final class Assessment {
     RunFolder.writeJson(folder.record(), record);
     RunPage.write(folder, record, history, promises);
     return record;
+  }
+
+  /** A simulation checks the end of leases by its own invariants. */
+  private static Optional<Judged> stuckLocks(History history, RunRecord run, Subject subject) {
+    if (run.simulated() || !subject.capabilities().contains(Capability.LEASES)) {
+      return Optional.empty();
+    }
+    List<Workload> workloads =
+        run.settings().workloads().stream()
+            .flatMap(it -> subject.workloads().named(it).stream())
+            .toList();
+    Duration ttl = Duration.ofMillis(run.settings().sessionTtlMillis());
+    return new StuckLocks(history, run.faults(), ttl, subject.expiry()).verdict(run, workloads);
   }
 
   private static List<ReportContext.Fact> facts(RunRecord record) {

@@ -18,10 +18,12 @@ import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
+import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
+import io.holdfast.pages.Html;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -31,9 +33,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -62,6 +66,7 @@ public final class Conductor {
   private final Progress progress;
   private final RunFolder folder;
   private final Problems problems = new Problems();
+  private final List<Leases> leases = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Stop> stop = new CompletableFuture<>();
 
   /** What the harness itself found, apart from the workloads' problems. */
@@ -192,7 +197,7 @@ public final class Conductor {
               new WorkloadContext(
                   environment, recorder, settings.load(), HoldKind.EXCLUSIVE.prefix(), problems),
               HoldKind.of(settings.workloads().stream().map(Workload::name).toList()),
-              environment::newDriverAt);
+              environment);
       ServerExits exits = new ServerExits(settings.system()::mayExit, clock::nowMillis, progress);
       Recovery recovery =
           new Recovery(
@@ -359,12 +364,27 @@ public final class Conductor {
     }
   }
 
+  private Leases newLeases() {
+    return new Leases(settings.load().sessionTtl(), settings.system().expiry());
+  }
+
+  /** By when the service must free a dead client's lock, judging by the leases granted so far. */
+  private Duration leaseDeadline() {
+    return leases.stream()
+        .map(Leases::deadline)
+        .max(Comparator.naturalOrder())
+        .orElseGet(() -> newLeases().deadline());
+  }
+
   private List<Workload.Running> startWorkloads(RealEnvironment environment, Recorder recorder)
       throws InterruptedException {
     List<Workload.Running> running = new ArrayList<>();
     for (Workload workload : settings.workloads()) {
+      Leases own = newLeases();
+      leases.add(own);
       WorkloadContext context =
-          new WorkloadContext(environment, recorder, settings.load(), workload.prefix(), problems);
+          new WorkloadContext(
+              environment, recorder, settings.load(), workload.prefix(), problems, own);
       running.add(environment.inside(() -> workload.start(context)));
     }
     return running;
@@ -398,7 +418,7 @@ public final class Conductor {
 
   /** A service may let the old leases end before it grants new ones. */
   private long recoveryMillis() {
-    return Math.max(RECOVERY_MILLIS_MIN, 2 * settings.load().sessionTtl().toMillis() + 15_000);
+    return Math.max(RECOVERY_MILLIS_MIN, leaseDeadline().toMillis());
   }
 
   private void stop(Recovery.Failure failure) {
@@ -433,16 +453,11 @@ public final class Conductor {
     recorder.mark("harness", "phase", "drain");
     long began = environment.nowNanos();
     for (Workload.Running each : running) {
-      if (!clock.await(each::drain, DRAIN_MILLIS_MAX)) {
-        problem(
-            environment.nowNanos(), "clients did not finish within 60 s after the faults ended");
-      }
+      awaitWorkload(each::drain, DRAIN_MILLIS_MAX, "clients did not finish", clock);
     }
     recorder.mark("harness", "phase", "final reads");
     for (Workload.Running each : running) {
-      if (!clock.await(each::finish, FINISH_MILLIS_MAX)) {
-        problem(environment.nowNanos(), "final reads did not end within 3 minutes");
-      }
+      awaitWorkload(each::finish, FINISH_MILLIS_MAX, "final reads did not end", clock);
     }
     progress.say(
         FaultDriver.at(TimeUnit.NANOSECONDS.toMillis(environment.nowNanos()))
@@ -450,6 +465,24 @@ public final class Conductor {
             + TimeUnit.NANOSECONDS.toMillis(environment.nowNanos() - began)
             + " ms");
     recorder.flush();
+  }
+
+  /** A round may wait for an earlier client's lease, and then pause or wait for its own. */
+  private void awaitWorkload(
+      Supplier<CompletableFuture<Void>> phase, long baseMillis, String failure, Clock clock)
+      throws InterruptedException {
+    long began = clock.nowMillis();
+    CompletableFuture<Void> end = clock.environment().inside(phase);
+    // The first grant may come only now, and extend the time.
+    for (long waited = 0;
+        waited < baseMillis + 3 * leaseDeadline().toMillis();
+        waited = clock.nowMillis() - began) {
+      if (clock.await(() -> end, Clock.TICK_MILLIS)) {
+        return;
+      }
+    }
+    String waited = Html.seconds(clock.nowMillis() - began);
+    problem(clock.nowMillis() * 1_000_000, failure + " in " + waited + " after the faults ended");
   }
 
   private void saveMetrics(ClusterUnderTest cluster) throws IOException {

@@ -1,12 +1,12 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Capability;
-import io.holdfast.chaos.hold.HoldEvidence;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.report.RunRecord.Judged;
+import io.holdfast.chaos.workload.ChosenTtl;
 import io.holdfast.chaos.workload.Judgement;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.checker.CheckOptions;
@@ -50,6 +50,7 @@ final class Judge {
   private final History whole;
   private final List<ReportContext.Fact> facts;
   private final Set<Capability> capabilities;
+  private final Set<String> capped;
   private final Map<String, Judged> passed = new HashMap<>();
   private final Set<String> doubted = new HashSet<>();
 
@@ -69,6 +70,7 @@ final class Judge {
     this.capabilities = Set.copyOf(capabilities);
     this.folder = folder;
     this.whole = whole;
+    this.capped = ChosenTtl.cappedLocks(whole);
     this.facts = List.copyOf(facts);
   }
 
@@ -89,9 +91,7 @@ final class Judge {
   /** Judges the contended holds of one kind. */
   Judged judge(HoldKind kind) throws IOException {
     Judgement judgement = new Judgement.ByModel("", kind.model());
-    HoldEvidence holds = new HoldEvidence(whole, kind);
-    HistoryPart part =
-        part(kind.prefix(), key -> key.startsWith(kind.prefix()) && !holds.isCapped(key));
+    HistoryPart part = part(kind.prefix(), judgement);
     History history = save(part, judgement, kind.title());
     return judge(kind.title(), true, judgement, history, kind.title());
   }
@@ -130,7 +130,7 @@ final class Judge {
   /** The keys of a judgement, with all marks but those of other workloads' stores. */
   private HistoryPart part(String prefix, Judgement judgement) {
     String start = prefix + judgement.keys();
-    return part(prefix, key -> key.startsWith(start));
+    return part(prefix, key -> key.startsWith(start) && !capped.contains(key));
   }
 
   private HistoryPart part(String prefix, Predicate<String> keys) {

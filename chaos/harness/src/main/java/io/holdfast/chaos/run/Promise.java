@@ -22,7 +22,7 @@ enum Promise {
   /** No driver offers periods, so a run has this promise if {@link #ONCE_PER_PERIOD} judged it. */
   PERIODS("periods", null),
 
-  /** Takes the violations of no promise above, such as differing replicas or a stuck lock. */
+  /** Takes the violations of no promise above, such as differing replicas. */
   OTHER("other checks", null);
 
   /** The workload that tries {@link #FAIRNESS}. */
@@ -90,7 +90,7 @@ enum Promise {
   static Promise brokenIn(String workload) {
     return switch (workload) {
       case FIFO -> FAIRNESS;
-      case "session-expiry", "former-holders" -> LEASES;
+      case "session-expiry", "former-holders", StuckLocks.NAME -> LEASES;
       case ONCE_PER_PERIOD -> PERIODS;
       default -> OTHER;
     };

@@ -4,6 +4,7 @@ import io.holdfast.chaos.clients.ClientProcesses;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
+import io.holdfast.chaos.hold.HoldClients;
 import io.holdfast.chaos.workload.Environment;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** One thread for all workloads, real time, real clients. */
-final class RealEnvironment implements Environment, AutoCloseable {
+final class RealEnvironment implements Environment, HoldClients, AutoCloseable {
   private final long originNanos = System.nanoTime();
   private final ScheduledThreadPoolExecutor loop;
   private final List<String> addresses;
@@ -128,8 +129,30 @@ final class RealEnvironment implements Environment, AutoCloseable {
     return new LoopDriver(drivers.open(addresses, options, this::execute), this::execute);
   }
 
-  /** A client that reaches only the peer with this number; empty unless it has a relay. */
-  Optional<LockDriver> newDriverAt(ClientOptions options, int peer) {
+  @Override
+  public void moveHolders() {
+    if (drivers instanceof ClientProcesses processes) {
+      processes.moveHolders();
+    }
+  }
+
+  @Override
+  public LockDriver newHolder(ClientOptions options) {
+    return drivers instanceof ClientProcesses processes
+        ? new LoopDriver(processes.openHolder(addresses, options, this::execute), this::execute)
+        : newDriver(options);
+  }
+
+  @Override
+  public LockDriver newRival(ClientOptions options) {
+    return drivers instanceof ClientProcesses processes
+        ? new LoopDriver(processes.openRival(addresses, options, this::execute), this::execute)
+        : newDriver(options);
+  }
+
+  /** Empty unless the client has a relay. */
+  @Override
+  public Optional<LockDriver> newRivalAt(ClientOptions options, int peer) {
     return drivers instanceof ClientProcesses processes
         ? processes
             .openAt(addresses.get(peer - 1), addresses, options, this::execute)

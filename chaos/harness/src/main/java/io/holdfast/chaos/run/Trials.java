@@ -62,7 +62,8 @@ final class Trials {
    */
   Trial of(Promise promise, @Nullable Fault fault) {
     return switch (promise) {
-      case EXCLUSION, LEASES -> hold(HoldKind.EXCLUSIVE, fault);
+      case EXCLUSION -> hold(HoldKind.EXCLUSIVE, fault);
+      case LEASES -> lease(fault);
       case SHARED -> hold(HoldKind.SHARED, fault);
       case SEMAPHORES -> hold(HoldKind.PERMITS, fault);
       case TOKENS -> tokens(fault);
@@ -112,6 +113,28 @@ final class Trials {
       case CAPPED -> Trial.none(Counting.CAPPED);
       case TAKEN -> Trial.none("the rival got the lock at another time during this hold");
       case KEPT -> checked(lock.get(), "a rival was refused %s before and after " + named(fault));
+    };
+  }
+
+  /** The first hold has the ordinary TTL itself. No fault threatens the long TTL of the others. */
+  private Trial lease(@Nullable Fault fault) {
+    if (fault == null || run.simulated()) {
+      return hold(HoldKind.EXCLUSIVE, fault);
+    }
+    HoldEvidence evidence = Objects.requireNonNull(holds.get(HoldKind.EXCLUSIVE));
+    Optional<String> lock =
+        Optional.ofNullable(exposure(fault).hold())
+            .flatMap(hold -> evidence.ordinaryLock(hold, fault.startMillis()));
+    if (lock.isEmpty()) {
+      return Trial.none("no holder with the ordinary TTL was in place");
+    }
+    String during = " during " + named(fault) + ", and no rival got the lock early";
+    return switch (evidence.threat(lock.get(), fault.startMillis(), fault.stopMillis())) {
+      case TAKEN -> Trial.none("the rival got the lock at another time during this hold");
+      case NOT_ANSWERED -> Trial.none("the service did not answer the rival in time after it");
+      case NONE -> Trial.none("it ended before the lease was renewed or expired");
+      case EXPIRED -> checked(lock.get(), "the lease of %s expired" + during);
+      case RENEWED -> checked(lock.get(), "the lease of %s was renewed" + during);
     };
   }
 

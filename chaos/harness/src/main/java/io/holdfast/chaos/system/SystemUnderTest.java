@@ -5,6 +5,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.cluster.StateDigest;
 import io.holdfast.chaos.driver.Dialect;
+import io.holdfast.chaos.driver.Expiry;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
@@ -76,6 +77,11 @@ public interface SystemUnderTest {
    */
   default Optional<FailoverPromise> failoverPromise(ClusterUnderTest cluster) {
     return Optional.empty();
+  }
+
+  /** How late it frees the lock of a client that has stopped renewing. Deadlines derive from it. */
+  default Expiry expiry() {
+    return Expiry.PROMPT;
   }
 
   /** False if no peer ever takes over from its leader, so that no fault can aim at an election. */

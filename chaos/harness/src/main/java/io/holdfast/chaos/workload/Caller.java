@@ -195,6 +195,7 @@ public final class Caller {
   private long certainMillis(Hold hold, long sinceNanos) {
     long now = context.environment().nowNanos();
     long remainingNanos = hold.remainingNanos();
+    context.leases().note(remainingNanos);
     return remainingNanos <= 0 ? 0 : (now - sinceNanos + remainingNanos) / NANOS_PER_MILLI;
   }
 

@@ -47,6 +47,11 @@ public record ExclusiveWorkload(String name, String description, Manner manner)
   }
 
   @Override
+  public boolean recordsEveryHold() {
+    return true;
+  }
+
+  @Override
   public List<Judgement> judgements() {
     return List.of(new Judgement.ByModel("", "leased-lock"));
   }
@@ -127,9 +132,10 @@ public record ExclusiveWorkload(String name, String description, Manner manner)
           return CompletableFuture.completedFuture(null);
         }
         drawn -= manner.crashes();
-        long ttlNanos = context.load().sessionTtl().toNanos();
+        Duration asked = context.load().sessionTtl();
+        long ttlNanos = context.leases().granted(asked).toNanos();
         if (drawn < manner.pauses()) {
-          long nanos = ttlNanos + random.nextLong(ttlNanos / 2);
+          long nanos = context.leases().freedAfter(asked).toNanos() + random.nextLong(ttlNanos / 2);
           caller.driver().pause(nanos);
           return pause(nanos + NANOS_PER_MILLI).thenCompose(over -> caller.giveBack(held));
         }
@@ -149,7 +155,7 @@ public record ExclusiveWorkload(String name, String description, Manner manner)
         if (leftNanos <= 0 || isDraining()) {
           return caller.release(held);
         }
-        long stepNanos = context.load().sessionTtl().toNanos() / 5;
+        long stepNanos = context.leases().granted(context.load().sessionTtl()).toNanos() / 5;
         return pause(stepNanos).thenCompose(over -> hold(held, leftNanos - stepNanos));
       }
     }

@@ -2,18 +2,15 @@ package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockRequest;
-import io.holdfast.chaos.workload.Caller.Held;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Clients that take a lock and die, and heirs that wait for it. */
 record ExpiryWorkload() implements Workload {
   private static final Duration TTL_MAX = Duration.ofSeconds(2);
-  private static final Duration BOUND = Duration.ofSeconds(10);
 
   @Override
   public String name() {
@@ -32,6 +29,11 @@ record ExpiryWorkload() implements Workload {
   }
 
   @Override
+  public boolean recordsEveryHold() {
+    return true;
+  }
+
+  @Override
   public List<Judgement> judgements() {
     return List.of(new Judgement.ByModel("", "leased-lock"));
   }
@@ -44,6 +46,7 @@ record ExpiryWorkload() implements Workload {
   private final class Deaths extends Loops implements Running {
     private final Duration ttl;
     private final List<Caller> heirs = new ArrayList<>();
+    private final List<String> locks = new ArrayList<>();
     private int deaths;
 
     Deaths(WorkloadContext context) {
@@ -54,43 +57,37 @@ record ExpiryWorkload() implements Workload {
         String lock = context.prefix() + number;
         Caller heir = new Caller(context, context.newDriver("heir-" + number, ttl));
         heirs.add(heir);
+        locks.add(lock);
         repeat(() -> round(heir, lock), 3);
       }
     }
 
+    /** An heir may wait in vain because of a fault, so only the history shows a stuck lock. */
     private CompletableFuture<Void> round(Caller heir, String lock) {
-      return inherit("victim-" + deaths++, heir, lock, ttl.multipliedBy(3))
+      return die("victim-" + deaths++, lock)
+          .thenCompose(dead -> heir.acquire(LockRequest.exclusive(lock, heir.owner(), timeout())))
           .thenCompose(inherited -> ifPresent(inherited, heir::release));
     }
 
-    /** A client takes the lock and dies; empty if its heir does not get the lock in time. */
-    private CompletableFuture<Optional<Held>> inherit(
-        String name, Caller heir, String lock, Duration patience) {
+    private Duration timeout() {
+      return context.leases().freedAfter(ttl).plus(context.leases().granted(ttl).multipliedBy(2));
+    }
+
+    private CompletableFuture<Void> die(String name, String lock) {
       Caller victim = new Caller(context, context.newDriver(name, ttl));
       return victim
-          .acquire(LockRequest.exclusive(lock, victim.owner(), patience))
-          .thenCompose(
-              held -> {
-                victim.driver().crash();
-                return heir.acquire(LockRequest.exclusive(lock, heir.owner(), patience));
-              });
+          .acquire(LockRequest.exclusive(lock, victim.owner(), timeout()))
+          .thenAccept(held -> victim.driver().crash());
     }
 
-    /** One more client dies, with every fault healed. */
+    /** One more client dies, with every fault healed. Then every lock must be granted. */
     @Override
     public CompletableFuture<Void> finish() {
-      Caller heir = heirs.get(0);
-      Duration patience = ttl.multipliedBy(2).plus(BOUND);
-      return inherit("last-victim", heir, context.prefix() + "last", patience)
-          .thenCompose(inherited -> inherited.isPresent() ? heir.release(inherited.get()) : late())
+      String last = context.prefix() + "last";
+      locks.add(0, last);
+      return die("last-victim", last)
+          .thenCompose(dead -> new FinalAcquires(this).all(heirs.get(0), locks))
           .thenCompose(done -> Caller.closeAll(heirs.stream()));
-    }
-
-    private CompletableFuture<Void> late() {
-      problem(
-          "a crashed client's lock was not granted to a waiter within twice the TTL plus "
-              + "10 s after the faults ended");
-      return CompletableFuture.completedFuture(null);
     }
   }
 }

@@ -3,19 +3,14 @@ package io.holdfast.chaos.workload;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.workload.Caller.Held;
+import io.holdfast.pages.Html;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/**
- * After the healing a new client must get every lock within a bound, once the TTL of possible old
- * holders is over (liveness).
- */
+/** After the healing a new client must get every lock within {@link Leases#deadline} (liveness). */
 public final class FinalAcquires {
-  /** The time on top of twice the TTL; much more than an election and a reconnection need. */
-  private static final Duration BOUND = Duration.ofSeconds(15);
-
   private static final long PAUSE_NANOS = 100_000_000;
 
   private final Loops loops;
@@ -43,26 +38,36 @@ public final class FinalAcquires {
         held -> caller.read(lock).thenCompose(read -> caller.release(held)));
   }
 
-  /** Acquires a lock and passes it to {@code use}, or records a problem. */
+  /**
+   * Acquires a lock and passes it to {@code use}, or records a problem.
+   *
+   * @param ttl that its earlier holders asked for
+   */
   public CompletableFuture<Void> with(
       Caller caller, String lock, Duration ttl, Function<Held, CompletableFuture<Void>> use) {
-    Duration wait = ttl.multipliedBy(2).plus(BOUND);
-    return until(context.environment().nowNanos() + wait.toNanos(), caller, lock, use);
+    long nowNanos = context.environment().nowNanos();
+    return until(nowNanos, nowNanos + context.leases().deadline(ttl).toNanos(), caller, lock, use);
   }
 
   /**
    * Asks again after a refusal, because a client may first try peers that are no longer members.
    */
   private CompletableFuture<Void> until(
-      long endNanos, Caller caller, String lock, Function<Held, CompletableFuture<Void>> use) {
+      long beganNanos,
+      long endNanos,
+      Caller caller,
+      String lock,
+      Function<Held, CompletableFuture<Void>> use) {
     Duration left = Duration.ofNanos(endNanos - context.environment().nowNanos());
     if (left.isNegative() || left.isZero()) {
+      String waited = Html.seconds((context.environment().nowNanos() - beganNanos) / 1_000_000);
       return holder(caller, lock)
           .thenAccept(
               holder ->
                   loops.problem(
-                      "lock %s could not be acquired after the faults ended; %s"
-                          .formatted(lock, holder)));
+                      "lock %s could not be acquired after the faults ended, in %s of waiting; %s"
+                          .formatted(lock, waited, holder),
+                      lock));
     }
     return caller
         .acquire(LockRequest.exclusive(lock, caller.owner(), left))
@@ -71,7 +76,7 @@ public final class FinalAcquires {
                 held.isEmpty()
                     ? loops
                         .pause(PAUSE_NANOS)
-                        .thenCompose(over -> until(endNanos, caller, lock, use))
+                        .thenCompose(over -> until(beganNanos, endNanos, caller, lock, use))
                     : use.apply(held.get()));
   }
 

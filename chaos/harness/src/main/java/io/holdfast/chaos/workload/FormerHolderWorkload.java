@@ -61,6 +61,11 @@ record FormerHolderWorkload() implements Workload {
   }
 
   @Override
+  public boolean recordsEveryHold() {
+    return true;
+  }
+
+  @Override
   public List<Judgement> judgements() {
     return List.of(new Judgement.ByModel("", "leased-lock"));
   }
@@ -72,7 +77,6 @@ record FormerHolderWorkload() implements Workload {
 
   private final class Endings extends Loops implements Running {
     private final Duration ttl;
-    private final long lookNanos;
     private final List<Scene> scenes;
     private final List<Caller> callers = new ArrayList<>();
     private final List<String> locks = new ArrayList<>();
@@ -88,8 +92,6 @@ record FormerHolderWorkload() implements Workload {
       super(context, name());
       Duration asked = context.load().sessionTtl();
       this.ttl = asked.compareTo(TTL_MAX) > 0 ? TTL_MAX : asked;
-      this.lookNanos = ttl.toNanos() / LOOKS_PER_TTL;
-      this.takeoverNanos = ttl.toNanos();
       this.scenes =
           Arrays.stream(Scene.values())
               .filter(scene -> scene != Scene.RENEWAL_AFTER_READS || context.canRead())
@@ -105,6 +107,18 @@ record FormerHolderWorkload() implements Workload {
 
     private boolean hasTokens() {
       return context.has(Capability.TOKENS);
+    }
+
+    private long leaseNanos() {
+      return context.leases().granted(ttl).toNanos();
+    }
+
+    private long freedNanos() {
+      return context.leases().freedAfter(ttl).toNanos();
+    }
+
+    private long lookNanos() {
+      return leaseNanos() / LOOKS_PER_TTL;
     }
 
     private Caller caller(String name) {
@@ -132,11 +146,11 @@ record FormerHolderWorkload() implements Workload {
       String lock = orphans.get(crashes % ORPHANS);
       Caller victim = new Caller(context, context.newDriver("victim-" + crashes++, ttl));
       return reads
-          .thenCompose(read -> acquire(victim, lock, ttl.toNanos() / 2))
+          .thenCompose(read -> acquire(victim, lock, leaseNanos() / 2))
           .thenCompose(
               held -> {
                 victim.driver().crash();
-                return pause(ttl.toNanos() / 2);
+                return pause(freedNanos() / 2);
               });
     }
 
@@ -166,7 +180,7 @@ record FormerHolderWorkload() implements Workload {
 
       CompletableFuture<Void> round() {
         Scene scene = scenes.get(played++ % scenes.size());
-        return acquire(former, lock, ttl.toNanos())
+        return acquire(former, lock, leaseNanos())
             .thenCompose(held -> ifPresent(held, own -> play(scene, own)));
       }
 
@@ -175,7 +189,8 @@ record FormerHolderWorkload() implements Workload {
         isTakenOver = false;
         boolean meetsHolder =
             scene == Scene.RELEASE_WHILE_HELD || scene == Scene.RENEWAL_WHILE_HELD;
-        long pauseNanos = takeoverNanos + (meetsHolder ? 1 : 2) * lookNanos;
+        long pauseNanos =
+            Math.max(takeoverNanos, freedNanos()) + (meetsHolder ? 1 : 2) * lookNanos();
         int looks = scene == Scene.RELEASE_WHILE_HELD ? 0 : LOOKS_PER_TTL / 2;
         held.hold().retain();
         former.driver().pause(pauseNanos);
@@ -183,12 +198,12 @@ record FormerHolderWorkload() implements Workload {
         CompletableFuture<Void> gone =
             pause(pauseNanos)
                 .thenCompose(back -> linger(held, looks))
-                .thenCompose(released -> pause(2 * lookNanos));
+                .thenCompose(released -> pause(2 * lookNanos()));
         if (scene == Scene.RENEWAL_AFTER_READS) {
           return readUntil(gone);
         }
         CompletableFuture<Void> until = meetsHolder ? gone : completedFuture(null);
-        long waitNanos = pauseNanos + 2 * ttl.toNanos();
+        long waitNanos = pauseNanos + 2 * leaseNanos();
         return allOf(gone, succeed(first, waitNanos, until), succeed(second, waitNanos, until));
       }
 
@@ -204,7 +219,7 @@ record FormerHolderWorkload() implements Workload {
         boolean lostJustNow = held.hold().remainingNanos() > 0 && !former.certify(held);
         return looks == 0 || lostJustNow
             ? former.giveBack(held)
-            : pause(lookNanos).thenCompose(over -> linger(held, looks - 1));
+            : pause(lookNanos()).thenCompose(over -> linger(held, looks - 1));
       }
 
       private CompletableFuture<Void> readUntil(CompletableFuture<Void> end) {
@@ -212,7 +227,7 @@ record FormerHolderWorkload() implements Workload {
             ? end
             : first
                 .read(lock)
-                .thenCompose(read -> pause(lookNanos))
+                .thenCompose(read -> pause(lookNanos()))
                 .thenCompose(x -> readUntil(end));
       }
 
@@ -227,7 +242,7 @@ record FormerHolderWorkload() implements Workload {
         if (!isTakenOver) {
           isTakenOver = true;
           long seenNanos = context.environment().nowNanos() - pausedAtNanos;
-          takeoverNanos = Math.max(ttl.toNanos(), Math.min(seenNanos, 3 * ttl.toNanos()));
+          takeoverNanos = Math.min(seenNanos, freedNanos() + 2 * leaseNanos());
         }
         successors.add(held);
         return hold(successor, held, until);
@@ -239,7 +254,7 @@ record FormerHolderWorkload() implements Workload {
           successors.remove(held);
           return successor.giveBack(held);
         }
-        return pause(lookNanos).thenCompose(over -> hold(successor, held, until));
+        return pause(lookNanos()).thenCompose(over -> hold(successor, held, until));
       }
     }
   }

@@ -46,6 +46,11 @@ record GuardedWorkload(String name, String description, boolean counts, boolean 
   }
 
   @Override
+  public boolean recordsEveryHold() {
+    return true;
+  }
+
+  @Override
   public List<Judgement> judgements() {
     return List.of(
         new Judgement.ByModel(DATA, counts ? "counter" : "set"),
@@ -103,7 +108,9 @@ record GuardedWorkload(String name, String description, boolean counts, boolean 
       }
       long thinkNanos = 1 + random.nextLong(THINK_MILLIS_MAX * 1_000_000);
       if (random.nextDouble() < PAUSES) {
-        thinkNanos += ttl.toNanos() + random.nextLong(ttl.toNanos());
+        Leases leases = context.leases();
+        thinkNanos +=
+            leases.freedAfter(ttl).toNanos() + random.nextLong(leases.granted(ttl).toNanos());
         caller.driver().pause(thinkNanos);
       }
       return pause(thinkNanos)

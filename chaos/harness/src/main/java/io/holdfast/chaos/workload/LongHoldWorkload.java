@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.allOf;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.chaos.driver.Capability;
-import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.driver.LockRequest.Mode;
 import io.holdfast.chaos.workload.Caller.Held;
@@ -21,12 +20,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The rival asks for what conflicts with the hold, so the history shows both as exclusive.
  *
- * <p>The holds have the ordinary TTL until a trial shows that the service keeps a long one. A
- * driver may claim a TTL that its service ignores, as when one TTL applies to a whole bucket.
+ * <p>The holds have the ordinary TTL until the long one is {@linkplain ChosenTtl chosen}.
  */
 record LongHoldWorkload() implements Workload {
   private static final Duration LONG_TTL = Duration.ofSeconds(20);
-  private static final Duration EXPIRY_SLACK = Duration.ofSeconds(2);
   private static final int TTLS_MAX = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RIVAL_TIMEOUT = Duration.ofMillis(100);
@@ -76,12 +73,13 @@ record LongHoldWorkload() implements Workload {
   private final class Holds extends Loops implements Running {
     private final Duration ordinaryTtl;
     private final List<Caller> rivals = new ArrayList<>();
-    private Duration ttl;
+    private final List<Claim.Loss> losses = new ArrayList<>();
+    private final ChosenTtl chosen;
 
     Holds(WorkloadContext context) {
       super(context, name());
       this.ordinaryTtl = context.load().sessionTtl();
-      this.ttl = ordinaryTtl;
+      this.chosen = new ChosenTtl(context);
       if (context.has(Capability.SHARED)) {
         begin(Mode.EXCLUSIVE, List.of(Mode.EXCLUSIVE, Mode.SHARED));
         begin(Mode.SHARED, List.of(Mode.EXCLUSIVE));
@@ -99,63 +97,7 @@ record LongHoldWorkload() implements Workload {
 
     @Override
     public CompletableFuture<Void> finish() {
-      return Caller.closeAll(rivals.stream());
-    }
-
-    /** Outside the history: the long TTL is kept if a hold lasts as long as its client claims. */
-    private CompletableFuture<Void> tryLongTtl(String lock) {
-      LockDriver holder;
-      try {
-        holder = context.newDriver("trial-holder", LONG_TTL);
-      } catch (RuntimeException refused) {
-        // A driver may reject the long TTL when it opens a client.
-        return completedFuture(null);
-      }
-      LockDriver rival = context.newDriver("trial-rival", ordinaryTtl);
-      return holder
-          .acquire(LockRequest.exclusive(lock, "holder", TIMEOUT))
-          .thenCompose(
-              held ->
-                  ifPresent(
-                      held,
-                      own -> awaitClaim(own).thenCompose(over -> adoptIfHeld(own, rival, lock))))
-          .exceptionally(fault -> null)
-          .thenCompose(done -> allOf(holder.close(), rival.close()));
-    }
-
-    /** Waits for nearly all of the hold's claim, or for the end of the run. */
-    private CompletableFuture<Void> awaitClaim(LockDriver.Hold hold) {
-      long nanos = Math.min(hold.remainingNanos(), LONG_TTL.toNanos()) - EXPIRY_SLACK.toNanos();
-      return pauseUntil(context.environment().nowNanos() + nanos);
-    }
-
-    private CompletableFuture<Void> pauseUntil(long endNanos) {
-      if (isDraining() || context.environment().nowNanos() >= endNanos) {
-        return completedFuture(null);
-      }
-      return pause(STEP_NANOS).thenCompose(over -> pauseUntil(endNanos));
-    }
-
-    /**
-     * A fault or a slow machine also makes the rival wait in vain. Its refusal therefore counts
-     * only if the same request is granted right after the release.
-     */
-    private CompletableFuture<Void> adoptIfHeld(
-        LockDriver.Hold own, LockDriver rival, String lock) {
-      return isGranted(rival, lock)
-          .thenCompose(
-              before ->
-                  own.release()
-                      .thenCompose(released -> isGranted(rival, lock))
-                      .thenAccept(after -> ttl = !before && after ? LONG_TTL : ordinaryTtl));
-    }
-
-    private CompletableFuture<Boolean> isGranted(LockDriver rival, String lock) {
-      return rival
-          .acquire(LockRequest.exclusive(lock, "rival", RIVAL_TIMEOUT))
-          .thenCompose(
-              taken ->
-                  ifPresent(taken, LockDriver.Hold::release).thenApply(done -> taken.isPresent()));
+      return Caller.closeAll(rivals.stream()).thenCompose(closed -> chosen.confirm(losses));
     }
 
     private final class Contest {
@@ -176,7 +118,8 @@ record LongHoldWorkload() implements Workload {
 
       CompletableFuture<Void> round() {
         String lock = context.prefix() + word + "." + rounds++;
-        long endNanos = context.environment().nowNanos() + TTLS_MAX * ttl.toNanos();
+        Duration ttl = chosen.ttl();
+        long askedNanos = context.environment().nowNanos();
         Caller holder = new Caller(context, context.newDriver(word + "-holder", ttl));
         return holder
             .acquireAsExclusive(request(mode, lock, holder, 2, TIMEOUT))
@@ -184,16 +127,16 @@ record LongHoldWorkload() implements Workload {
                 held ->
                     ifPresent(
                         held,
-                        own ->
-                            allOf(
-                                trial(lock),
-                                visit(lock).thenCompose(gone -> hold(holder, own, endNanos)))))
+                        own -> allOf(trial(), new Tenure(holder, own, ttl, askedNanos).run())))
             .thenCompose(done -> holder.driver().close());
       }
 
-      private CompletableFuture<Void> trial(String lock) {
-        boolean isDue = mode == Mode.EXCLUSIVE && ttl.multipliedBy(2).compareTo(LONG_TTL) < 0;
-        return isDue ? tryLongTtl(lock + ".trial") : completedFuture(null);
+      private CompletableFuture<Void> trial() {
+        boolean isDue =
+            mode == Mode.EXCLUSIVE && chosen.ttl().multipliedBy(2).compareTo(LONG_TTL) < 0;
+        return isDue
+            ? chosen.choose(List.of(LONG_TTL), Holds.this::isDraining)
+            : completedFuture(null);
       }
 
       /** Joins a hold that has space for another, and leaves. The model has no such operation. */
@@ -214,16 +157,52 @@ record LongHoldWorkload() implements Workload {
         context.recorder().mark("harness", "visit", what);
       }
 
-      private CompletableFuture<Void> hold(Caller holder, Held held, long endNanos) {
-        if (!holder.certify(held) || isDraining() || context.environment().nowNanos() > endNanos) {
-          return holder.giveBack(held);
+      /** One hold, from its grant until it is given back. */
+      private final class Tenure {
+        private final Caller holder;
+        private final Held held;
+        private final Duration ttl;
+        private final long askedNanos;
+        private final Claim claim;
+        private boolean lost;
+
+        Tenure(Caller holder, Held held, Duration ttl, long askedNanos) {
+          this.holder = holder;
+          this.held = held;
+          this.ttl = ttl;
+          this.askedNanos = askedNanos;
+          this.claim = new Claim(askedNanos);
         }
-        Mode asked = conflicts.get(attempts++ % conflicts.size());
-        return rival
-            .acquireAsExclusive(request(asked, held.wish().lock(), rival, 2, RIVAL_TIMEOUT))
-            .thenCompose(won -> ifPresent(won, rival::giveBack))
-            .thenCompose(done -> pause(STEP_NANOS))
-            .thenCompose(over -> hold(holder, held, endNanos));
+
+        CompletableFuture<Void> run() {
+          return visit(held.wish().lock()).thenCompose(gone -> hold());
+        }
+
+        private CompletableFuture<Void> hold() {
+          long nowNanos = context.environment().nowNanos();
+          claim.note(nowNanos, held.hold().remainingNanos());
+          boolean isOver =
+              (nowNanos - askedNanos) / TTLS_MAX > Math.max(ttl.toNanos(), claim.leaseNanos());
+          if (!holder.certify(held) || isDraining() || isOver) {
+            return holder.giveBack(held);
+          }
+          Mode asked = conflicts.get(attempts++ % conflicts.size());
+          return rival
+              .acquireAsExclusive(request(asked, held.wish().lock(), rival, 2, RIVAL_TIMEOUT))
+              .thenCompose(won -> ifPresent(won, this::lose))
+              .thenCompose(done -> pause(STEP_NANOS))
+              .thenCompose(over -> hold());
+        }
+
+        private CompletableFuture<Void> lose(Held won) {
+          if (!lost && !ttl.equals(ordinaryTtl)) {
+            claim
+                .lossAt(held.wish().lock(), context.environment().nowNanos())
+                .ifPresent(losses::add);
+          }
+          lost = true;
+          return rival.giveBack(won);
+        }
       }
     }
   }

@@ -84,6 +84,12 @@ public class Loops {
     context.problem(workload, sentence);
   }
 
+  /** Tells of a lock that could not be acquired. */
+  final void problem(String sentence, String lock) {
+    long nowNanos = context.environment().nowNanos();
+    context.problems().add(new Problems.Problem(workload, nowNanos, sentence, null, lock));
+  }
+
   /** Starts no more rounds; completes when all rounds under way are over. */
   public CompletableFuture<Void> drain() {
     draining = true;

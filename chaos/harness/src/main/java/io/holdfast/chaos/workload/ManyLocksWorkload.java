@@ -29,6 +29,11 @@ record ManyLocksWorkload() implements Workload {
   }
 
   @Override
+  public boolean recordsEveryHold() {
+    return true;
+  }
+
+  @Override
   public List<Judgement> judgements() {
     return List.of(new Judgement.ByModel("", "leased-lock"));
   }

@@ -19,8 +19,20 @@ public final class Problems {
    * @param workload the workload that saw it
    * @param sentence what is wrong, for people
    * @param peer the peer that it concerns, or null
+   * @param lock the lock that could not be acquired, or null. Reports date such a problem at the
+   *     end of that lock's last lease
    */
-  public record Problem(String workload, long timeNanos, String sentence, @Nullable String peer) {
+  public record Problem(
+      String workload,
+      long timeNanos,
+      String sentence,
+      @Nullable String peer,
+      @Nullable String lock) {
+    /** A problem of no particular lock. */
+    public Problem(String workload, long timeNanos, String sentence, @Nullable String peer) {
+      this(workload, timeNanos, sentence, peer, null);
+    }
+
     /** A problem of no particular peer. */
     public Problem(String workload, long timeNanos, String sentence) {
       this(workload, timeNanos, sentence, null);

@@ -37,6 +37,11 @@ record RaceWorkload() implements Workload {
   }
 
   @Override
+  public boolean recordsEveryHold() {
+    return true;
+  }
+
+  @Override
   public List<Judgement> judgements() {
     return List.of(new Judgement.ByModel("", "leased-lock"));
   }

@@ -55,6 +55,14 @@ public interface Workload {
     return true;
   }
 
+  /**
+   * Whether its locks are exclusive, and a client that keeps one goes on to record a keep-alive or
+   * a release. A lock that is refused long after its last recorded lease is then a violation.
+   */
+  default boolean recordsEveryHold() {
+    return false;
+  }
+
   /** How its part of a history is judged; each judgement sees the keys it names. */
   List<Judgement> judgements();
 

@@ -3,6 +3,7 @@ package io.holdfast.chaos.workload;
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.chaos.driver.Expiry;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.history.Recorder;
 import java.time.Duration;
@@ -14,9 +15,27 @@ import java.util.function.Supplier;
  *
  * @param prefix every lock name and history key of the workload begins with it
  * @param problems takes errors that are no operations
+ * @param leases from which its pauses and deadlines derive
  */
 public record WorkloadContext(
-    Environment environment, Recorder recorder, Load load, String prefix, Problems problems) {
+    Environment environment,
+    Recorder recorder,
+    Load load,
+    String prefix,
+    Problems problems,
+    Leases leases) {
+  /** The context for a service that frees a lock when its TTL has passed. */
+  public WorkloadContext(
+      Environment environment, Recorder recorder, Load load, String prefix, Problems problems) {
+    this(
+        environment,
+        recorder,
+        load,
+        prefix,
+        problems,
+        new Leases(load.sessionTtl(), Expiry.PROMPT));
+  }
+
   /** Tells of an error that is no operation. */
   public void problem(String workload, String sentence) {
     problems.add(new Problems.Problem(workload, environment.nowNanos(), sentence));

@@ -73,8 +73,8 @@ class ForeignServiceTest {
   void clientsAreKilledOnlyIfTheirLocksExpire() throws IOException {
     ClientProcesses.Access access = new ClientProcesses.Access(Dialect.OPAQUE, Map.of(), "");
     try (ClusterUnderTest cluster = cluster()) {
-      assertThat(ClientFault.KILL.on(List.of(), access, true).unsupportedWhy(cluster)).isEmpty();
-      assertThat(ClientFault.KILL.on(List.of(), access, false).unsupportedWhy(cluster))
+      assertThat(ClientFault.KILL.on(List::of, access, true).unsupportedWhy(cluster)).isEmpty();
+      assertThat(ClientFault.KILL.on(List::of, access, false).unsupportedWhy(cluster))
           .hasValueSatisfying(why -> assertThat(why).contains("'leases'"));
     }
   }

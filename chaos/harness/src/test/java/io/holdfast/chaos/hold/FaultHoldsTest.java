@@ -11,6 +11,7 @@ import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.driver.OutcomeException;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.hold.HoldEvidence.Fate;
+import io.holdfast.chaos.hold.HoldEvidence.Threat;
 import io.holdfast.chaos.workload.Environment;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.WorkloadContext;
@@ -78,7 +79,7 @@ class FaultHoldsTest {
               HoldKind.EXCLUSIVE.prefix(),
               problems),
           List.of(HoldKind.values()),
-          (options, peer) -> Optional.of(service.open(options, peer)));
+          service);
 
   @ParameterizedTest
   @CsvSource({
@@ -143,6 +144,32 @@ class FaultHoldsTest {
           .as("%s", kind)
           .isEqualTo(fate);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CORRECT, 0, 10000, EXPIRED",
+    "CORRECT, 0, 300, NONE",
+    "CORRECT, 7, 10000, EXPIRED",
+    "EXPIRES_EARLY, 0, 1000, TAKEN"
+  })
+  void everyFaultMeetsALeaseWithTheOrdinaryTtlHoweverLateItBegins(
+      Trait trait, long lateSeconds, long faultMillis, Threat threat) throws IOException {
+    service.trait = trait;
+    holds.start(Duration.ofSeconds(10));
+    service.runUntil(() -> holds.prepare(Optional.empty()));
+    service.pass(lateSeconds * SECOND);
+    service.runUntil(() -> holds.prepare(Optional.empty()));
+    Holds.Span span = holds.join(Optional.empty(), false).orElseThrow();
+    long start = service.now / 1_000_000;
+    service.pass(faultMillis * 1_000_000);
+    long stop = service.now / 1_000_000;
+    span.end().run();
+    finish();
+
+    HoldEvidence evidence = new HoldEvidence(history(HoldKind.EXCLUSIVE), HoldKind.EXCLUSIVE);
+    String lock = evidence.ordinaryLock(span.hold(), start).orElseThrow();
+    assertThat(evidence.threat(lock, start, stop)).isEqualTo(threat);
   }
 
   @Test
@@ -215,7 +242,7 @@ class FaultHoldsTest {
     return HistoryReader.read(file, Optional.empty()).history();
   }
 
-  private static final class Service implements Environment {
+  private static final class Service implements Environment, HoldClients {
     private record Task(long atNanos, long number, Runnable work) {}
 
     private record Lease(long token, long untilNanos) {}
@@ -237,15 +264,19 @@ class FaultHoldsTest {
     void suffer() {
       faulty = true;
       faultNanos = now;
-      long until = now + 10 * SECOND;
-      after(10 * SECOND, () -> {});
-      runUntil(() -> now >= until);
+      pass(10 * SECOND);
       faulty = false;
       if (trait == Trait.FORGETS_HOLDS || trait == Trait.FORGETS_HOLDS_BEFORE_ITS_CAP) {
         held.clear();
       } else if (trait == Trait.FORGETS_TOKENS) {
         tokens.clear();
       }
+    }
+
+    void pass(long nanos) {
+      long until = now + nanos;
+      after(nanos, () -> {});
+      runUntil(() -> now >= until);
     }
 
     void runUntil(BooleanSupplier over) {
@@ -282,6 +313,24 @@ class FaultHoldsTest {
     @Override
     public LockDriver newDriver(ClientOptions options) {
       return open(options, 1);
+    }
+
+    @Override
+    public void moveHolders() {}
+
+    @Override
+    public LockDriver newHolder(ClientOptions options) {
+      return newDriver(options);
+    }
+
+    @Override
+    public LockDriver newRival(ClientOptions options) {
+      return newDriver(options);
+    }
+
+    @Override
+    public Optional<LockDriver> newRivalAt(ClientOptions options, int peer) {
+      return Optional.of(open(options, peer));
     }
 
     @Override

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stored runs of 30 s with one workload, whose history and faults each test writes. */
@@ -147,6 +148,47 @@ class CountingTest {
 
     assertThat(cell(run, "leases", "kill")).startsWith("broken");
     assertThat(cell(run, "leases", Cell.NO_FAULT)).doesNotStartWith("broken");
+  }
+
+  @Test
+  void longLeaseShowsExclusionButNotThatLeasesHeld() throws IOException {
+    grants(0, 1_000);
+    hold("1", 4, 120);
+    answer("1", 10);
+
+    RunRecord run = judged(around("kill", "1", 5, 9));
+
+    assertThat(cell(run, "exclusion", "kill")).startsWith("held");
+    assertThat(cell(run, "leases", "kill")).startsWith("not tested: no holder with the ordinary");
+  }
+
+  /** A lease from 4 s to 7 s, which its holder claims again at 5.1 s and at 5.9 s. */
+  @ParameterizedTest
+  @CsvSource({
+    "6, 1100, 'not tested: it ended before the lease was renewed or expired'",
+    "6, 1150, 'not tested: it ended before the lease was renewed or expired'",
+    "6, 2900, 'held: the lease of fault-holds/1-lease.1.1/held was renewed during the kill'",
+    "9, 1100, 'held: the lease of fault-holds/1-lease.1.1/held expired during the kill'"
+  })
+  void leasesHeldOnlyIfAnOrdinaryLeaseWasRenewedOrExpiredDuringTheFault(
+      long stopSeconds, long lastClaimMillis, String cell) throws IOException {
+    String lock = "fault-holds/1-lease.1.1/held";
+    grants(0, 1_000);
+    hold("1", 4, 120);
+    hold("1-lease.1", 4, 3);
+    millis.set(5_100);
+    recorder.invoke(2, "keepAlive", lock, Value.token(token)).ok(Value.lease(token, 1_900));
+    millis.set(5_900);
+    recorder
+        .invoke(2, "keepAlive", lock, Value.token(token))
+        .ok(Value.lease(token, lastClaimMillis));
+    answer("1", stopSeconds);
+    assertThat(cell(judged(around("kill", "1", 5, stopSeconds)), "leases", "kill"))
+        .startsWith("not tested: the service did not answer");
+    answer("1-lease.1", stopSeconds);
+
+    assertThat(cell(judged(around("kill", "1", 5, stopSeconds)), "leases", "kill"))
+        .startsWith(cell);
   }
 
   @Test
