@@ -8,7 +8,7 @@ trap 'rm -rf "$work"' EXIT
 
 report=${1:-}
 if [ -z "$report" ]; then
-  "$images/../../holdfast" chaos run --faults kill,pause,partition --time-limit 40s --seed 7 --out "$work/runs"
+  "$images/../../holdfast" chaos run --faults kill,pause,partition --shapes spaced --time-limit 40s --seed 7 --out "$work/runs"
   report=$(echo "$work"/runs/*/report.html)
 fi
 chromium --headless --no-sandbox --disable-gpu --hide-scrollbars --force-device-scale-factor=1 \

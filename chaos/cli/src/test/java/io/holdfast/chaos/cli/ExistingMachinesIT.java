@@ -120,7 +120,8 @@ class ExistingMachinesIT {
   void etcdIsValidUnderKillsPausesAndPartitions() throws Exception {
     startEtcd();
 
-    RunRecord record = run(RunExit.VALID, "--faults=kill,pause,partition", "--time-limit=35s");
+    RunRecord record =
+        run(RunExit.VALID, "--faults=kill,pause,partition", "--time-limit=35s", "--shapes=spaced");
 
     assertThat(record.faults()).hasSize(3);
     assertThat(RunFolder.below(work.resolve("runs")).get(0).peers().resolve("peer-3/peer.log"))
@@ -199,7 +200,8 @@ class ExistingMachinesIT {
             RunExit.VALID,
             "--faults=kill,pause,partition",
             "--workload=fenced-lock",
-            "--time-limit=35s");
+            "--time-limit=35s",
+            "--shapes=spaced");
 
     assertThat(record.faults()).hasSize(3);
     assertThat(work.resolve("output")).content().contains("the states of all 3 peers are equal");

@@ -37,6 +37,9 @@ final class Recovery {
   /** A supervisor gets this long to restart a server. */
   private static final long RESTART_AFTER_MILLIS = 5_000;
 
+  /** After such a gap between two checks, as on a suspended machine, the service gets this long. */
+  private static final long STALL_MILLIS = 30_000;
+
   private static final long NEVER = -1;
 
   /** The grants of the service. */
@@ -82,6 +85,12 @@ final class Recovery {
   private final Map<Integer, Long> downMillis = new HashMap<>();
   private final Map<Integer, String> startErrors = new HashMap<>();
   private long announcedMillis = NEVER;
+  private long checkedMillis;
+
+  /** The start of the deadline that a stall has extended, and its new end. */
+  private long stalledFromMillis = NEVER;
+
+  private long stalledUntilMillis;
 
   Recovery(
       ClusterUnderTest cluster,
@@ -171,6 +180,12 @@ final class Recovery {
 
   /** Looks at the cluster once. */
   Optional<Failure> check() throws InterruptedException {
+    Optional<Failure> failure = checkCalmCluster();
+    checkedMillis = nowMillis.getAsLong();
+    return failure;
+  }
+
+  private Optional<Failure> checkCalmCluster() throws InterruptedException {
     long began;
     synchronized (this) {
       if (activeFaults > 0) {
@@ -278,7 +293,12 @@ final class Recovery {
       parts.add("peers " + unready + " were not ready for " + Html.seconds(now - readyFrom));
     }
     String what = String.join(", and ", parts) + ", although no fault was active";
-    if (now - from > limitMillis()) {
+    // Only once, because a host that does not respond makes every check slow.
+    if (now - checkedMillis > STALL_MILLIS && stalledFromMillis != from) {
+      stalledFromMillis = from;
+      stalledUntilMillis = now + STALL_MILLIS;
+    }
+    if (now - from > limitMillis() && now > stalledUntilMillis) {
       String peer = unready.size() == 1 ? unready.iterator().next().toString() : null;
       return Optional.of(new Finding(CHECK, from, now, peer, what));
     }

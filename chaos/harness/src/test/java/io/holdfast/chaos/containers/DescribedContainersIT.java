@@ -1,18 +1,26 @@
 package io.holdfast.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
+import io.holdfast.chaos.cluster.ClusterUnderTest.Exit;
 import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.nemesis.Readiness;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +39,9 @@ class DescribedContainersIT {
 
       class Handler(http.server.BaseHTTPRequestHandler):
           def do_GET(self):
+              if self.path == "/exit":
+                  print("ABORT", flush=True)
+                  os._exit(7)
               before = time.monotonic()
               time.sleep(0.02)
               threading.Event().wait(0.02)
@@ -120,6 +131,45 @@ class DescribedContainersIT {
     assertThat(cluster.facts())
         .contains(
             new ClusterUnderTest.Fact("Killed because SIGTERM did not stop them", "peers [1]"));
+  }
+
+  /** Under the loop, only the process that listens shows the exit. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          exec python3 /server.py              | its container exited with code 7
+          while :; do python3 /server.py; done | in its container is gone
+          """)
+  void serverThatExitsIsReportedAndOneThatIsKilledIsNot(String command, String how)
+      throws Exception {
+    start(1, "python3", command);
+    BlockingQueue<Exit> exits = new LinkedBlockingQueue<>();
+    assertThat(cluster.followExits(exits::add)).isEmpty();
+    cluster.pause(1);
+    cluster.lookForExits();
+    cluster.resume(1);
+    cluster.kill(1);
+    cluster.startAll(Duration.ofMinutes(2));
+    cluster.lookForExits();
+    assertThat(exits).isEmpty();
+    URL crash = URI.create("http://" + cluster.clientAddress(1) + "/exit").toURL();
+
+    // The first exit may come before the harness has found the listener.
+    Optional<Exit> exit =
+        Readiness.catchMoment(
+            Duration.ofMinutes(2),
+            () -> {
+              if (cluster.isReady(1)) {
+                assertThatIOException().isThrownBy(crash::openStream);
+              }
+              cluster.lookForExits();
+              return Optional.ofNullable(exits.poll(5, TimeUnit.SECONDS));
+            });
+
+    assertThat(exit.orElseThrow().how()).contains(how);
+    assertThat(exit.orElseThrow().log()).contains("ABORT");
   }
 
   private void start(int peers, String debian, String command) throws Exception {

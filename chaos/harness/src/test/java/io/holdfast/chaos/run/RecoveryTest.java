@@ -129,6 +129,22 @@ class RecoveryTest {
   }
 
   @Test
+  void suspendedMachineIsNoOutageButSlowChecksDoNotDeferTheVerdictForEver() throws Exception {
+    fault(Scope.MACHINE, 5);
+    grants.serves = false;
+    nowMillis += 600_000;
+    assertThat(pass(20)).isEmpty();
+    grants.serves = true;
+    assertThat(pass(20)).isEmpty();
+
+    grants.serves = false;
+    nowMillis += 100_000;
+    assertThat(pass(1)).isEmpty();
+    nowMillis += 100_000;
+    assertThat(pass(1)).isPresent();
+  }
+
+  @Test
   void serviceThatNeverGrantedOwesNoGrant() throws Exception {
     grants.lastMillis = -1;
     grants.serves = false;

@@ -63,7 +63,7 @@ public final class PlantedPage {
 
       Some of these bugs are in code that the simulator replaces; the others verify the checks of chaos
       runs. Each campaign is `./holdfast chaos run --bug NAME` with the options shown, and is valid
-      without the bug.
+      without the bug. Its verdict is that of `--shapes spaced`, unless it replays a schedule.
 
       | Bug | Defect | Consequence | Campaign | Verdict | Source |
       |---|---|---|---|---|---|

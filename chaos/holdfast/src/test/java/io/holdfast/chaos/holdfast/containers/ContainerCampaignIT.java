@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
 import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.RunSettings;
+import io.holdfast.chaos.run.Schedule;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -53,11 +56,14 @@ class ContainerCampaignIT {
             folder,
             "./holdfast chaos run --on containers --workload all --faults "
                 + String.join(",", FAULTS)
-                + " --time-limit 120s --rate 20 --clients 3 --seed "
+                + " --time-limit 120s --shapes spaced --rate 20 --clients 3 --seed "
                 + SEED,
             List.of());
 
-    RunRecord record = new Conductor(testbed, settings, Progress.to(System.out::println)).run();
+    // The nights have the other shapes, whose many recoveries would make this run much longer.
+    Schedule spaced = new Schedule.Drawn(1, Set.of(Shape.SPACED));
+    RunRecord record =
+        new Conductor(testbed, settings, spaced, Progress.to(System.out::println)).run();
 
     assertThat(record.conclusion()).as("%s", record).isEqualTo("valid");
     assertThat(record.faults())
