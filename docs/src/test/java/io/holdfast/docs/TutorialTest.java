@@ -31,4 +31,10 @@ class TutorialTest {
     assertThat(Page.named("docs/tutorials/nightly-chaos.md").text())
         .contains(Page.named("docs/examples/redis-lock/redis-lock.json").text());
   }
+
+  @Test
+  void theManualShowsTheDescriptorOfConsul() {
+    assertThat(Page.named("docs/other-systems.md").text())
+        .contains(Page.named("docs/examples/consul/consul.json").text());
+  }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.containers.ContainerTestbed;
 import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.driver.Expiry;
 import io.holdfast.chaos.system.SystemUnderTest.Peer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,6 +130,13 @@ class SystemFileTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read(content))
         .withMessageContaining("invalid JSON at line 2");
+  }
+
+  @Test
+  void exampleOfConsulSaysHowLateItFreesALock() throws IOException {
+    SystemFile consul = SystemFile.read(Path.of("../../docs/examples/consul/consul.json"));
+
+    assertThat(consul.expiry()).isEqualTo(new Expiry(2, Duration.ofSeconds(15)));
   }
 
   @Test
