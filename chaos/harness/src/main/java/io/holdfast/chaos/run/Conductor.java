@@ -60,6 +60,11 @@ public final class Conductor {
   private static final long DRAIN_MILLIS_MAX = 60_000;
   private static final long FINISH_MILLIS_MAX = 180_000;
 
+  /**
+   * On top of these: a client may wait for one lease, and then for a lock whose deadline restarts.
+   */
+  private static final int PHASE_DEADLINES_MAX = 4;
+
   private final Testbed testbed;
   private final RunSettings settings;
   private final Schedule schedule;
@@ -467,7 +472,6 @@ public final class Conductor {
     recorder.flush();
   }
 
-  /** A round may wait for an earlier client's lease, and then pause or wait for its own. */
   private void awaitWorkload(
       Supplier<CompletableFuture<Void>> phase, long baseMillis, String failure, Clock clock)
       throws InterruptedException {
@@ -475,7 +479,7 @@ public final class Conductor {
     CompletableFuture<Void> end = clock.environment().inside(phase);
     // The first grant may come only now, and extend the time.
     for (long waited = 0;
-        waited < baseMillis + 3 * leaseDeadline().toMillis();
+        waited < baseMillis + PHASE_DEADLINES_MAX * leaseDeadline().toMillis();
         waited = clock.nowMillis() - began) {
       if (clock.await(() -> end, Clock.TICK_MILLIS)) {
         return;

@@ -6,12 +6,18 @@ import io.holdfast.chaos.workload.Caller.Held;
 import io.holdfast.pages.Html;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** After the healing a new client must get every lock within {@link Leases#deadline} (liveness). */
+/**
+ * After the healing a new client must get every lock within {@link Leases#deadline} (liveness).
+ * That time begins again whenever the service stalls, up to a limit.
+ */
 public final class FinalAcquires {
   private static final long PAUSE_NANOS = 100_000_000;
+
+  private static final int DEADLINES_MAX = 3;
 
   private final Loops loops;
   private final WorkloadContext context;
@@ -45,21 +51,47 @@ public final class FinalAcquires {
    */
   public CompletableFuture<Void> with(
       Caller caller, String lock, Duration ttl, Function<Held, CompletableFuture<Void>> use) {
-    long nowNanos = context.environment().nowNanos();
-    return until(nowNanos, nowNanos + context.leases().deadline(ttl).toNanos(), caller, lock, use);
+    Wait wait = new Wait(caller, lock, context.leases().deadline(ttl).toNanos());
+    return wait.ask()
+        .whenComplete((held, failure) -> wait.steadiness.stop())
+        .thenCompose(held -> held.map(use).orElseGet(wait::report));
   }
 
-  /**
-   * Asks again after a refusal, because a client may first try peers that are no longer members.
-   */
-  private CompletableFuture<Void> until(
-      long beganNanos,
-      long endNanos,
-      Caller caller,
-      String lock,
-      Function<Held, CompletableFuture<Void>> use) {
-    Duration left = Duration.ofNanos(endNanos - context.environment().nowNanos());
-    if (left.isNegative() || left.isZero()) {
+  /** The wait for one lock. */
+  private final class Wait {
+    private final Caller caller;
+    private final String lock;
+    private final long deadlineNanos;
+    private final long beganNanos = context.environment().nowNanos();
+    private final Steadiness steadiness = new Steadiness(context);
+
+    Wait(Caller caller, String lock, long deadlineNanos) {
+      this.caller = caller;
+      this.lock = lock;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    /**
+     * Asks again after a refusal, because a client may first try peers that are no longer members.
+     */
+    CompletableFuture<Optional<Held>> ask() {
+      long endNanos =
+          Math.min(
+              steadiness.sinceNanos() + deadlineNanos, beganNanos + DEADLINES_MAX * deadlineNanos);
+      long leftNanos = endNanos - context.environment().nowNanos();
+      if (leftNanos <= 0) {
+        return CompletableFuture.completedFuture(Optional.empty());
+      }
+      return caller
+          .acquire(LockRequest.exclusive(lock, caller.owner(), Duration.ofNanos(leftNanos)))
+          .thenCompose(
+              held ->
+                  held.isPresent()
+                      ? CompletableFuture.completedFuture(held)
+                      : loops.pause(PAUSE_NANOS).thenCompose(over -> ask()));
+    }
+
+    CompletableFuture<Void> report() {
       String waited = Html.seconds((context.environment().nowNanos() - beganNanos) / 1_000_000);
       return holder(caller, lock)
           .thenAccept(
@@ -69,15 +101,6 @@ public final class FinalAcquires {
                           .formatted(lock, waited, holder),
                       lock));
     }
-    return caller
-        .acquire(LockRequest.exclusive(lock, caller.owner(), left))
-        .thenCompose(
-            held ->
-                held.isEmpty()
-                    ? loops
-                        .pause(PAUSE_NANOS)
-                        .thenCompose(over -> until(beganNanos, endNanos, caller, lock, use))
-                    : use.apply(held.get()));
   }
 
   private CompletableFuture<String> holder(Caller caller, String lock) {

@@ -128,6 +128,17 @@ class LeaseRulesTest {
   }
 
   @Test
+  void electionsAfterTheLastFaultExtendTheFinalDeadline() throws IOException {
+    start("{}", "session-expiry");
+    service.pass(5 * SECOND);
+    for (long at = 0; at < 45 * SECOND; at += 2 * SECOND) {
+      service.outageIn(at, SECOND / 2);
+    }
+
+    assertThat(finish().reasons()).isEmpty();
+  }
+
+  @Test
   void lockThatIsStuckUntilALaterFaultBreaksLeasesUnderTheFaultThatItsLeaseMet()
       throws IOException {
     start("{}", "fenced-lock,session-expiry");

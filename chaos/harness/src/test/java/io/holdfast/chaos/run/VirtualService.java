@@ -62,11 +62,25 @@ final class VirtualService implements Environment {
 
   /** Serves nothing for this long, and then gives every lease its whole time again. */
   void outage(long nanos) {
-    held.values().removeIf(lease -> lease.freeNanos <= now);
-    down = true;
+    outageIn(0, nanos);
     pass(nanos);
-    down = false;
-    held.values().forEach(Lease::restart);
+    runUntil(() -> !down);
+  }
+
+  /** The same at a later time, without waiting for it. */
+  void outageIn(long delayNanos, long nanos) {
+    after(
+        delayNanos,
+        () -> {
+          held.values().removeIf(lease -> lease.freeNanos <= now);
+          down = true;
+        });
+    after(
+        delayNanos + nanos,
+        () -> {
+          down = false;
+          held.values().forEach(Lease::restart);
+        });
   }
 
   /** A defect: the timers of these locks' current leases are lost until the next outage. */
