@@ -457,12 +457,17 @@ public final class Conductor {
       throws InterruptedException, IOException {
     recorder.mark("harness", "phase", "drain");
     long began = environment.nowNanos();
-    for (Workload.Running each : running) {
-      awaitWorkload(each::drain, DRAIN_MILLIS_MAX, "clients did not finish", clock);
-    }
+    // All at once, because a round may last for several leases.
+    awaitWorkloads(
+        () ->
+            CompletableFuture.allOf(
+                running.stream().map(Workload.Running::drain).toArray(CompletableFuture[]::new)),
+        DRAIN_MILLIS_MAX,
+        "clients did not finish",
+        clock);
     recorder.mark("harness", "phase", "final reads");
     for (Workload.Running each : running) {
-      awaitWorkload(each::finish, FINISH_MILLIS_MAX, "final reads did not end", clock);
+      awaitWorkloads(each::finish, FINISH_MILLIS_MAX, "final reads did not end", clock);
     }
     progress.say(
         FaultDriver.at(TimeUnit.NANOSECONDS.toMillis(environment.nowNanos()))
@@ -472,7 +477,7 @@ public final class Conductor {
     recorder.flush();
   }
 
-  private void awaitWorkload(
+  private void awaitWorkloads(
       Supplier<CompletableFuture<Void>> phase, long baseMillis, String failure, Clock clock)
       throws InterruptedException {
     long began = clock.nowMillis();

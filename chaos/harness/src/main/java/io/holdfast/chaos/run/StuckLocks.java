@@ -162,13 +162,14 @@ final class StuckLocks {
     List<Long> latenesses = new ArrayList<>();
     for (Vacancy vacancy : locks.vacancies()) {
       Vacancy.Hold last = vacancy.last();
-      (healed.contains(last.acquire().toMillis()) ? List.of(healed) : calm)
-          .stream()
-              .filter(it -> !last.released() && it.contains(vacancy.next().toMillis()))
-              .map(it -> total(vacancy.blockedIn(it, 0)))
-              .filter(millis -> millis > 0 && millis <= locks.leases().deadline().toMillis())
-              .forEach(
-                  millis -> latenesses.add(millis - (last.endMillis() - last.renewedMillis())));
+      for (Span time : healed.contains(last.acquire().toMillis()) ? List.of(healed) : calm) {
+        if (!last.released() && time.contains(vacancy.next().toMillis())) {
+          long millis = total(vacancy.blockedIn(time, 0));
+          if (millis > 0 && millis <= locks.leases().deadline().toMillis()) {
+            latenesses.add(millis - (last.endMillis() - last.renewedMillis()));
+          }
+        }
+      }
     }
     return latenesses.stream();
   }

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A time in which a history shows no holder of an exclusive lock: from the last record of one hold
@@ -173,11 +174,19 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
   }
 
   /**
-   * The lease that kept the lock, from its last request to its end. After a confirmed release, that
-   * is the one which the next acquire with an unknown outcome may have got, unless the lock was
-   * refused before.
+   * The lease that kept the lock, from its last request to its end. An acquire with an unknown
+   * outcome may have got it, if nothing shows that the lock was still taken when it was sent.
    */
   Span lease(long leaseMillis) {
+    Stream<Span> candidates = last.released() ? unknownAfterRelease() : firstAfterExpiry();
+    return candidates
+        .filter(it -> it.toMillis() != NEVER)
+        .findFirst()
+        .map(it -> new Span(it.fromMillis(), it.toMillis() + leaseMillis))
+        .orElse(new Span(last.renewedMillis(), last.endMillis()));
+  }
+
+  private Stream<Span> unknownAfterRelease() {
     long refused =
         requests.stream()
             .filter(Request::blocked)
@@ -185,10 +194,15 @@ record Vacancy(String lock, Hold last, Span next, List<Request> requests, List<S
             .min()
             .orElse(next.toMillis());
     return unknown.stream()
-        .filter(it -> last.released() && it.fromMillis() < refused)
-        .filter(it -> it.toMillis() >= last.seenMillis() && it.toMillis() != NEVER)
-        .findFirst()
-        .map(it -> new Span(it.fromMillis(), it.toMillis() + leaseMillis))
-        .orElse(new Span(last.renewedMillis(), last.endMillis()));
+        .filter(it -> it.toMillis() >= last.seenMillis() && it.fromMillis() < refused);
+  }
+
+  private Stream<Span> firstAfterExpiry() {
+    long expired = last.endMillis() + NOTABLE_MILLIS;
+    return requests.stream()
+        .map(Request::time)
+        .filter(it -> it.toMillis() > expired)
+        .limit(1)
+        .filter(it -> it.fromMillis() > expired && unknown.contains(it));
   }
 }
