@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** What a history shows of its contended holds. */
@@ -180,21 +181,28 @@ public final class HoldEvidence {
     if (certainUntilNanos(lock, grant) <= stopNanos) {
       return Threat.EXPIRED;
     }
-    List<Operation> claims =
-        on(lock).stream()
-            .filter(it -> isHolders(it, grant, "keepAlive") && it.outcome() == Outcome.OK)
-            .filter(it -> it.invokedNanos() >= startMillis * NANOS_PER_MILLI)
-            .filter(it -> it.returnedNanos() <= stopNanos)
-            .toList();
-    return claims.stream().anyMatch(it -> isRenewal(claims.get(0), it))
+    return renewalsNanos(lock, grant)
+            .anyMatch(it -> it >= startMillis * NANOS_PER_MILLI && it <= stopNanos)
         ? Threat.RENEWED
         : Threat.NONE;
   }
 
-  /** The end of a claim also moves a little with the time that the driver takes to report it. */
-  private static boolean isRenewal(Operation earlier, Operation later) {
-    return claimNanos(later) - claimNanos(earlier)
-        > (claimNanos(later) - later.invokedNanos()) / 10;
+  /**
+   * A renewal was sent one lease before the end that the holder then claims. That end also moves a
+   * little with the time that the driver takes to report it, which is no renewal.
+   */
+  private LongStream renewalsNanos(String lock, Operation grant) {
+    List<Operation> claims =
+        on(lock).stream()
+            .filter(it -> it.id() == grant.id() || isHolders(it, grant, "keepAlive"))
+            .filter(it -> it.outcome() == Outcome.OK)
+            .toList();
+    long leaseNanos =
+        claims.stream().mapToLong(it -> claimNanos(it) - it.returnedNanos()).max().orElseThrow();
+    return claims.stream()
+        .mapToLong(HoldEvidence::claimNanos)
+        .filter(end -> end - claimNanos(grant) > leaseNanos / 10)
+        .map(end -> end - leaseNanos);
   }
 
   /** Whether this is a holder's lock, which a rival got while the holder relied on it. */

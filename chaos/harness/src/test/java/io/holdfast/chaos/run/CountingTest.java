@@ -162,13 +162,14 @@ class CountingTest {
     assertThat(cell(run, "leases", "kill")).startsWith("not tested: no holder with the ordinary");
   }
 
-  /** A lease from 4 s to 7 s, which its holder claims again at 5.1 s and at 5.9 s. */
+  /** A lease from 4 s to 7 s, which its holder claims again at 5.1 s and at 6.2 s. */
   @ParameterizedTest
   @CsvSource({
-    "6, 1100, 'not tested: it ended before the lease was renewed or expired'",
-    "6, 1150, 'not tested: it ended before the lease was renewed or expired'",
-    "6, 2900, 'held: the lease of fault-holds/1-lease.1.1/held was renewed during the kill'",
-    "9, 1100, 'held: the lease of fault-holds/1-lease.1.1/held expired during the kill'"
+    "6, 800, 'not tested: it ended before the lease was renewed or expired'",
+    "6, 850, 'not tested: it ended before the lease was renewed or expired'",
+    "6, 2900, 'not tested: it ended before the lease was renewed or expired'",
+    "6, 2500, 'held: the lease of fault-holds/1-lease.1.1/held was renewed during the kill'",
+    "9, 800, 'held: the lease of fault-holds/1-lease.1.1/held expired during the kill'"
   })
   void leasesHeldOnlyIfAnOrdinaryLeaseWasRenewedOrExpiredDuringTheFault(
       long stopSeconds, long lastClaimMillis, String cell) throws IOException {
@@ -178,14 +179,15 @@ class CountingTest {
     hold("1-lease.1", 4, 3);
     millis.set(5_100);
     recorder.invoke(2, "keepAlive", lock, Value.token(token)).ok(Value.lease(token, 1_900));
-    millis.set(5_900);
+    millis.set(6_200);
     recorder
         .invoke(2, "keepAlive", lock, Value.token(token))
         .ok(Value.lease(token, lastClaimMillis));
-    answer("1", stopSeconds);
+    answer("1", stopSeconds + 1);
     assertThat(cell(judged(around("kill", "1", 5, stopSeconds)), "leases", "kill"))
         .startsWith("not tested: the service did not answer");
-    answer("1-lease.1", stopSeconds);
+    millis.addAndGet(3_000);
+    recorder.invoke(3, "tryAcquire", lock, null).ok(Value.lease(++token, 3_000));
 
     assertThat(cell(judged(around("kill", "1", 5, stopSeconds)), "leases", "kill"))
         .startsWith(cell);
