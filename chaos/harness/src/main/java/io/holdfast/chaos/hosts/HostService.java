@@ -130,9 +130,9 @@ final class HostService {
 
   /** The server, if it runs. */
   Optional<Server> look() throws IOException, InterruptedException {
-    looking.lockInterruptibly();
     long askedNanos = System.nanoTime();
     boolean ready = wasReady;
+    looking.lockInterruptibly();
     try {
       String output = shell.run("the command 'find'", Scripts.find(service));
       warnings = ProcessTable.warnings(output);

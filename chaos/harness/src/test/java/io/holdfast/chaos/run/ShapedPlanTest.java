@@ -120,7 +120,7 @@ class ShapedPlanTest {
       int bits = chosen;
       List<Shape> shapes =
           Stream.of(Shape.values())
-              .filter(it -> (bits >> List.of(Shape.values()).indexOf(it) & 1) == 1)
+              .filter(it -> ((bits >> List.of(Shape.values()).indexOf(it)) & 1) == 1)
               .toList();
       limitSeconds = random.nextInt(6, 600);
 
