@@ -317,12 +317,12 @@ public class ContainerCluster implements ClusterUnderTest {
 
   @Override
   public void pause(int peer) throws IOException {
-    engine.freeze(containers(peer).node());
+    containers(peer).freeze();
   }
 
   @Override
   public void resume(int peer) throws IOException {
-    engine.thaw(containers(peer).node());
+    containers(peer).thaw();
   }
 
   @Override

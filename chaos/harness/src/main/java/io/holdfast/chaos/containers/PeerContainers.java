@@ -42,6 +42,12 @@ public final class PeerContainers {
   private volatile String formerLog = "";
   private final ServerWatch watch;
 
+  /** The engine can hang if a container is frozen while a command starts in it. */
+  private final Object freezing = new Object();
+
+  /** Guarded by {@link #freezing}. */
+  private boolean frozen;
+
   private PeerContainers(
       DockerEngine engine,
       PeerPlan plan,
@@ -214,6 +220,25 @@ public final class PeerContainers {
     return watch;
   }
 
+  /** Waits for a script of the {@link #watch}, which then runs none until {@link #thaw}. */
+  void freeze() throws IOException {
+    synchronized (freezing) {
+      engine.freeze(node());
+      frozen = true;
+    }
+  }
+
+  void thaw() throws IOException {
+    engine.thaw(node());
+    noteThawed();
+  }
+
+  private void noteThawed() {
+    synchronized (freezing) {
+      frozen = false;
+    }
+  }
+
   PeerPlan plan() {
     return plan;
   }
@@ -307,6 +332,7 @@ public final class PeerContainers {
     if (isMade()) {
       watch.expectEnd();
       engine.kill(node());
+      noteThawed();
     }
   }
 
@@ -370,7 +396,13 @@ public final class PeerContainers {
     @Override
     public Optional<String> run(String user, String script)
         throws IOException, InterruptedException {
-      DockerEngine.Output said = engine.runAs(user, node(), "sh", "-c", script);
+      DockerEngine.Output said;
+      synchronized (freezing) {
+        if (frozen) {
+          throw new IOException("the container is paused");
+        }
+        said = engine.runAs(user, node(), "sh", "-c", script);
+      }
       if (said.succeeded()) {
         return Optional.of(said.output());
       }
