@@ -206,9 +206,23 @@ func TestADeadlineIsSentAsTheLimitAndOnlyACancellationEndsTheWaitBeforeIt(t *tes
 
 // An orderedProgram takes random locks, and only ones above those that it holds or that wait for it.
 type orderedProgram struct {
-	prefix   string
-	detached chan error
-	running  sync.WaitGroup
+	prefix string
+	// Blocks may wait for goroutines that take locks. Such nesting is not declared, so it would wait for
+	// the pause of a multi-lock (docs/ordering.md) if the waits had no time limits.
+	hasChildren bool
+	detached    chan error
+	running     sync.WaitGroup
+}
+
+func (p *orderedProgram) runAll(ctx context.Context, client *Client, names []string, work func(context.Context, *Leases) error) error {
+	if !p.hasChildren {
+		return client.RunAll(ctx, names, work)
+	}
+	for {
+		if err := client.RunAll(ctx, names, work, Wait(500*time.Millisecond)); !isRefusedAsBusy(err) {
+			return err
+		}
+	}
 }
 
 const orderedLocks = 5
@@ -224,13 +238,16 @@ func (p *orderedProgram) run(ctx context.Context, client *Client, seed uint64, l
 		lock += 1 + random.IntN(orderedLocks-lock-1)
 		names = append(names, fmt.Sprint(p.prefix, lock))
 	}
-	return client.RunAll(ctx, names, func(ctx context.Context, _ *Leases) error {
+	return p.runAll(ctx, client, names, func(ctx context.Context, _ *Leases) error {
 		first, second := random.Uint64(), random.Uint64()
 		below := func(ctx context.Context, seed uint64) error { return p.run(ctx, client, seed, lock+1, depth-1) }
 		switch random.IntN(5) {
 		case 0: // one after the other
 			return errors.Join(below(ctx, first), below(ctx, second))
 		case 1: // side by side, sharing the context
+			if !p.hasChildren {
+				break
+			}
 			child := inBackground(func() error { return below(ctx, first) })
 			return errors.Join(below(ctx, second), <-child)
 		case 2: // beside the block and after it, so with any lock
@@ -251,9 +268,15 @@ func (p *orderedProgram) run(ctx context.Context, client *Client, seed uint64, l
 }
 
 func TestOrderedProgramsNeverDeadlock(t *testing.T) {
+	t.Setenv("HOLDFAST_DETECT_DEADLOCKS", "at-once") // Else a false cycle with a time limit is only logged.
+	t.Run("without limits", func(t *testing.T) { runOrderedPrograms(t, false) })
+	t.Run("with children", func(t *testing.T) { runOrderedPrograms(t, true) })
+}
+
+func runOrderedPrograms(t *testing.T, hasChildren bool) {
 	one, name := realClient(t)
 	other, _ := realClient(t)
-	p := orderedProgram{prefix: name, detached: make(chan error, 10_000)}
+	p := orderedProgram{prefix: name, hasChildren: hasChildren, detached: make(chan error, 10_000)}
 	concurrently(t, 6, func(worker int) error {
 		for round := range 8 {
 			seed := uint64(worker*100 + round)
