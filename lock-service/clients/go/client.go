@@ -261,6 +261,8 @@ func (c *core) openSession() error {
 		return nil
 	case !reply.OK:
 		return failure(reply, false)
+	case age(open.firstSent) >= time.Duration(reply.TTLMillis)*time.Millisecond*2/3:
+		return nil // It is at risk already, and would take its first grant with it.
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

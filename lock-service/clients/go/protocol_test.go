@@ -108,6 +108,20 @@ func TestValidityCountsFromTheFirstAttemptToOpenTheSession(t *testing.T) {
 	assertCountedFromSending(t, s.granted(acquiring))
 }
 
+func TestASessionThatIsAtRiskWhenItOpensIsNotUsed(t *testing.T) {
+	s := newScript(t)
+	s.takeOver("openSession")
+	acquiring := s.start(background, "a")
+	first := s.expect("openSession")
+	time.Sleep(time.Second * 2 / 3)
+	first.answer(fields{"session": testSession + 1, "ttlMillis": 1000})
+	s.expect("openSession").answer(fields{"session": testSession, "ttlMillis": longTTL.Milliseconds()})
+	request := s.expect("acquire")
+	equal(t, request.Session, testSession)
+	request.answer(fields{"token": 1})
+	s.granted(acquiring)
+}
+
 // keepAlive makes the client send one, and returns it unanswered.
 func (s script) keepAlive() received {
 	s.t.Helper()

@@ -96,6 +96,18 @@ class ProtocolTest(ScriptedTest):
         self.grant(1)
         self.assertLess(acquiring.result(TIMEOUT).remaining(), TTL * 0.95 - DELAY)
 
+    def test_a_session_that_is_at_risk_when_it_opens_is_not_used(self):
+        self.peer.manual = {"openSession"}
+        acquiring = self.start()
+        first = self.peer.expect("openSession")
+        time.sleep(2 / 3)
+        self.peer.answer(first, session=SESSION + 1, ttlMillis=1000)
+        self.peer.answer(self.peer.expect("openSession"), session=SESSION, ttlMillis=TTL * 1000)
+        request = self.peer.expect("acquire")
+        self.assertEqual(request["session"], SESSION)
+        self.peer.answer(request, result="granted", lock=request["lock"], token=1)
+        self.assertGreater(acquiring.result(TIMEOUT).remaining(), 1)
+
     def test_validity_counts_from_the_sending_of_a_keep_alive_which_reports_losses(self):
         kept, taken = self.lease("a", 1), self.lease("b", 2)
         self.peer.manual = {"keepAlive"}

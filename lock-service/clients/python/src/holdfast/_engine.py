@@ -24,7 +24,7 @@ from ._errors import (
 from ._holds import Hold
 from ._link import Call, Link, Scope, SessionEndedError, Settings, failure
 from ._loop import Loop, first
-from ._session import Session
+from ._session import AT_RISK_AFTER, Session
 from ._threads import log
 
 
@@ -113,6 +113,8 @@ class Engine:
             return error
         if reply["ok"]:
             # A retry finds the session of the first attempt, so its life counts from that attempt.
+            if call.first_sent.age() >= reply["ttlMillis"] / 1000 * AT_RISK_AFTER:
+                return None  # It would take its first grant with it.
             self._session = Session(
                 self.link,
                 reply,

@@ -256,4 +256,21 @@ class KeepAliveTest {
     script.advanceMillis(Script.TTL_MILLIS);
     assertThat(script.line().all(Request.Attach.class)).hasSize(2);
   }
+
+  @Test
+  void aSessionThatIsAtRiskWhenItOpensIsNotUsed() {
+    script.answersSessions = false;
+    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    script.advanceMillis(7_000);
+    script.answersSessions = true;
+    script
+        .line()
+        .answer(Request.OpenSession.class, new Reply.SessionOpened(1, Script.TTL_MILLIS, false));
+    script.line().answer(Request.Acquire.class, granted("x", 1));
+
+    assertThat(script.line().all(Request.Acquire.class)).hasSize(1);
+    assertThat(script.line().last(Request.CloseSession.class).request().session()).isEqualTo(1);
+    assertThat(acquiring.join().session()).isEqualTo(Script.SESSION);
+    assertThat(acquiring.join().remaining()).isEqualTo(Duration.ofMillis(9_500));
+  }
 }

@@ -171,10 +171,13 @@ public final class SessionCore {
   }
 
   void open() {
+    open(new OpenCompletion(false));
+  }
+
+  private void open(OpenCompletion completion) {
     long random = runtime.random().nextLong();
     String nonce = Long.toHexString(random) + "-" + Long.toHexString(runtime.random().nextLong());
     wallAheadThenNanos = wallAheadNanos();
-    OpenCompletion completion = new OpenCompletion();
     Call call =
         new Call(
             () -> new Request.OpenSession(nonce, link.allowedTtl(ttlMillis), settings.ownerName()),
@@ -193,6 +196,11 @@ public final class SessionCore {
 
   private final class OpenCompletion implements Completion<Reply> {
     private @Nullable Call call;
+    private final boolean isSecond;
+
+    OpenCompletion(boolean isSecond) {
+      this.isSecond = isSecond;
+    }
 
     @Override
     public void succeeded(Reply reply) {
@@ -201,6 +209,11 @@ public final class SessionCore {
             CallFailure.unknown("unexpected response when opening the session: " + reply.kind()));
       } else if (state == State.ENDED) {
         link.sendOnce(new Request.CloseSession(opened.session()), ignored -> {});
+      } else if (!isSecond
+          && runtime.nanoTime() - call.firstSentNanos >= opened.ttlMillis() * 1_000_000 / 3 * 2) {
+        // It is at risk already, and would take its first grant with it.
+        link.sendOnce(new Request.CloseSession(opened.session()), ignored -> {});
+        open(new OpenCompletion(true));
       } else {
         // A retry finds the session of the first attempt, so its life counts from that attempt.
         opened(opened, call.firstSentNanos);
