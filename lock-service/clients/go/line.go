@@ -119,7 +119,7 @@ func (s *search) carry(ctx context.Context, l *line) error {
 
 func (s *search) welcomedLocked(l *line, c *conn) {
 	l.conn, l.leader = c, c.welcome.Leader
-	s.pace.handshake, s.pace.welcomed = time.Since(l.opened), time.Now()
+	s.pace.handshake = time.Since(l.opened)
 	if !s.admitsLocked(l) {
 		return
 	}

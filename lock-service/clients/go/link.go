@@ -60,7 +60,7 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 		token:    &bearer{token: config.Token, file: files.token},
 		onEvent:  onEvent,
 		wake:     make(chan struct{}, 1),
-		pace:     pace{config: config},
+		pace:     pace{config: config, usesTLS: config.TLS != nil || files.roots != nil},
 		choice:   &task{done: make(chan struct{})},
 		troubles: map[string]string{},
 	}}

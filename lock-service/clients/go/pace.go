@@ -14,16 +14,15 @@ const (
 	backoffMax   = time.Second
 	// A peer that answers will also tell when the cluster has a leader again.
 	backoffInTouchMax = 4 * time.Second
-	// For so long a slow handshake says something about the next.
-	handshakeMemory = 30 * time.Second
 )
 
 // A pace says when the search probes and opens lines. These times only decide how soon the client
 // tries something more: none of them ends a line or chooses a peer.
 type pace struct {
 	config    *Config
-	handshake time.Duration // of the last line. If peers are slow at those, more of them do harm.
-	welcomed  time.Time     // when it ended
+	usesTLS   bool
+	handshake time.Duration // of the last line
+	lostAt    time.Time     // when a line in use broke; zero if a peer has served since
 	failures  int
 }
 
@@ -49,18 +48,25 @@ func (p *pace) beforeFollowing(l *line) time.Duration {
 	return max(afterWelcome, scaled(p.handshake, l.jitter))
 }
 
-// headStart is the time that a line which may yet serve has to itself. It doubles with every second
-// attempt beside it. For a doubtful line it is short, and doubles with every fourth.
-func (p *pace) headStart(l *line, isDoubtful bool, beside int) time.Duration {
-	pause := min(max(200*time.Millisecond, p.config.TTL/8), p.config.attemptTimeout()/2, 2*time.Second)
-	doublings := beside / 2
-	if isDoubtful {
-		pause, doublings = min(pause, staggerMax), beside/4
-	} else if time.Since(p.welcomed) < handshakeMemory {
-		pause = max(pause, p.handshake)
+// headStart is the time that a line which may yet serve has to itself. For a doubtful line it is
+// short. Otherwise it is a step longer once the line is established, and a step longer with TLS
+// after a peer has failed: the other peers are then busy with the handshakes of its clients. It
+// doubles with every second attempt beside it, and the short one with every fourth.
+func (p *pace) headStart(l *line, isDoubtful, isBesideUsed bool, beside int) time.Duration {
+	medium := min(max(200*time.Millisecond, p.config.TTL/8), p.config.attemptTimeout()/2, 2*time.Second)
+	steps := []time.Duration{min(medium, staggerMax), medium, max(medium, min(p.config.TTL, p.config.Timeout)/3)}
+	step, doublings := 0, beside/4
+	if !isDoubtful && l.stage == established {
+		step++
 	}
-	doubled := max(pause, afterWelcome) << min(doublings, 8)
-	return scaled(min(doubled, p.config.handshakeTimeout()/4), l.jitter)
+	if !isDoubtful && p.usesTLS && (isBesideUsed || time.Since(p.lostAt) < p.config.TTL) {
+		step++
+	}
+	if step > 0 {
+		doublings = beside / 2
+	}
+	doubled := max(steps[step], afterWelcome) << min(doublings, 8)
+	return scaled(min(doubled, p.config.handshakeTimeout()/3), l.jitter)
 }
 
 // failed returns the pause after an attempt that has brought nothing, counted from its start. There
@@ -80,6 +86,7 @@ func (p *pace) failed(l *line, addresses int, inTouch bool) time.Duration {
 
 // lost returns the pause after the line in use has broken, counted from its start.
 func (p *pace) lost(l *line, addresses int) time.Duration {
+	p.lostAt = time.Now()
 	if l.hasServed || time.Since(l.opened) >= backoffMax {
 		p.failures = 0
 		return afterWelcome

@@ -238,9 +238,8 @@ func (s *search) nextOpeningLocked() time.Time {
 				beside++
 			}
 		}
-		isDoubtful := l.stage != established || s.leadsToPeerInUseLocked(l) ||
-			l.conn == nil && s.endpoints.isUnproven(l.address)
-		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, beside)))
+		isDoubtful := s.leadsToPeerInUseLocked(l) || l.conn == nil && s.endpoints.isUnproven(l.address)
+		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, s.used != nil && s.used != l, beside)))
 	}
 	return due
 }
@@ -327,7 +326,8 @@ func (s *search) useLocked(l *line) {
 }
 
 func (s *search) succeededLocked() {
-	s.pace.failures, s.openAt, s.configuredFailed = 0, time.Time{}, false
+	s.pace.failures, s.pace.lostAt = 0, time.Time{}
+	s.openAt, s.configuredFailed = time.Time{}, false
 }
 
 // fruitlessLocked delays the attempt after one that has brought nothing.

@@ -304,8 +304,8 @@ func TestAnOutageDoesNotDelayTheNextFailover(t *testing.T) {
 	s.lease("a", 1)
 	l := s.client.link
 	l.mu.Lock()
-	l.openAt, l.pace.handshake, l.pace.welcomed = time.Now().Add(time.Hour), time.Hour, time.Now().Add(-handshakeMemory)
-	headStart := l.pace.headStart(&line{stage: established, jitter: 1}, true, 0)
+	l.openAt, l.pace.handshake = time.Now().Add(time.Hour), time.Hour
+	headStart := l.pace.headStart(&line{stage: established, jitter: 1}, true, true, 0)
 	l.mu.Unlock()
 	equal(t, headStart, staggerMax)
 	s.lease("b", 2)

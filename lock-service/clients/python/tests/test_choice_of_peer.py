@@ -5,6 +5,7 @@ import json
 import logging
 import random
 import selectors
+import ssl
 import unittest
 from contextlib import ExitStack, suppress
 from unittest import mock
@@ -86,14 +87,14 @@ class Line:
 class World:
     """The engine of one client, and the peers that it reaches."""
 
-    def __init__(self, endpoints):
+    def __init__(self, endpoints, tls):
         self.lines = []
         self.cluster = "one"
         self.handshake = LATENCY
         self.peer_at = lambda address: address
         self.failure = lambda peer: None
         self.sends_away = lambda peer: self.failure(peer) == "leaving"
-        self.client = holdfast.Client(endpoints, ttl=TTL)
+        self.client = holdfast.Client(endpoints, ttl=TTL, tls=tls)
         self.engine = _engine.Engine(self.client._settings)
 
     async def dial(self, connection, targets, tls):
@@ -123,7 +124,7 @@ class World:
 
 
 class ChoiceOfPeerTest(unittest.TestCase):
-    def play(self, story, endpoints=PEERS, seed=0):
+    def play(self, story, endpoints=PEERS, seed=0, tls=False):
         clock, errors = Clock(), []
         self.addCleanup(random.setstate, random.getstate())
         random.seed(seed)
@@ -132,7 +133,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
             patches.enter_context(mock.patch("time.time", lambda: clock.now))
             patches.enter_context(mock.patch.object(_loop, "_selector", lambda: clock))
             patches.enter_context(mock.patch.object(_loop.Loop, "start"))
-            world = World(endpoints)
+            world = World(endpoints, tls and ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
             patches.enter_context(mock.patch.object(_dial, "dial", world.dial))
             loop = world.engine.loop
             loop.set_exception_handler(lambda _, context: errors.append(context))
@@ -170,7 +171,25 @@ class ChoiceOfPeerTest(unittest.TestCase):
                 case = random.Random(seed)
                 balanced = case.random() < 0.5
                 with self.subTest(how, seed=seed):
-                    self.play(story, PEERS[:1] if balanced else PEERS, seed)
+                    self.play(story, PEERS[:1] if balanced else PEERS, seed, tls=seed % 2 == 1)
+
+    def test_with_tls_a_busy_peer_has_a_third_of_the_ttl_for_its_handshake(self):
+        async def story(world):
+            hold = await world.acquire("x")
+            (first,) = world.lines
+            world.handshake = TTL / 4 - 0.1
+            if how == "broken":
+                first.is_open = False
+                first.connection.connection_lost(None)
+            else:
+                world.fail(how, first.peer)
+            await asyncio.sleep(2 * TTL)
+            self.assertTrue(hold.session.is_alive())
+            self.assertEqual(len(world.lines), 2)
+
+        for how in "hung", "leaving", "broken":
+            with self.subTest(how):
+                self.play(story, tls=True)
 
     def test_without_a_majority_the_client_stays_and_asks_little(self):
         async def story(world):

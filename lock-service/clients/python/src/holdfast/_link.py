@@ -78,7 +78,7 @@ class Link:
         self.on_event: Callable[[Connection, Message], None] = lambda connection, event: None
         self.never: asyncio.Future[None] = loop.create_future()
         endpoints = Endpoints(settings.endpoints)
-        pace = Pace(settings.ttl, settings.timeout, endpoints)
+        pace = Pace(settings.ttl, settings.timeout, endpoints, settings.credentials.tls is not None)
         self.search = Search(loop, endpoints, pace, settings.credentials, self._event)
 
     async def call(

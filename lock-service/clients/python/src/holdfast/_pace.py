@@ -14,8 +14,8 @@ PATIENCE = 0.1
 """Short enough to reach another peer before an election with the default timeouts ends."""
 SHORT_PAUSE = 0.25
 """The delay between two connection attempts that RFC 8305 recommends."""
-LONG_PAUSE_MIN = 0.2
-LONG_PAUSE_MAX = 2.0
+MEDIUM_PAUSE_MIN = 0.2
+MEDIUM_PAUSE_MAX = 2.0
 DOUBLINGS_MAX = 8
 AFTER_WELCOME = 0.01
 """A peer or proxy that ends every connection after one answer must not cause a busy loop."""
@@ -26,20 +26,23 @@ BACKOFF_IN_TOUCH_MAX = 4.0
 HANDSHAKE_MIN = 10.0
 """Long, because a handshake that is given up is work that a busy peer has done for nothing."""
 HANDSHAKE_MAX = 30.0
-HANDSHAKE_MEMORY = 30.0
-"""For how long a slow handshake says something about the next."""
 
 
 class Pace:
-    def __init__(self, ttl: float, timeout: float, endpoints: Endpoints) -> None:
+    def __init__(self, ttl: float, timeout: float, endpoints: Endpoints, uses_tls: bool) -> None:
         self.attempt_timeout = timeout / 4
         self.handshake_timeout = min(max(HANDSHAKE_MIN, timeout), HANDSHAKE_MAX)
-        self.long_pause = min(max(LONG_PAUSE_MIN, ttl / 8), timeout / 8, LONG_PAUSE_MAX)
+        self.medium_pause = min(max(MEDIUM_PAUSE_MIN, ttl / 8), timeout / 8, MEDIUM_PAUSE_MAX)
+        long_pause = max(self.medium_pause, min(ttl, timeout) / 3)
+        self._head_starts = (min(SHORT_PAUSE, self.medium_pause), self.medium_pause, long_pause)
+        self._ttl = ttl
+        self._uses_tls = uses_tls
         self._patience_max = min(timeout / 20, ttl / 12)
         self._endpoints = endpoints
         self._handshake = 0.0
-        """How long the last one took. If peers are slow at those, more of them do harm."""
-        self._welcomed_at = -math.inf
+        """How long the last one took."""
+        self._lost_at = -math.inf
+        """When a connection in use broke, unless a peer has served since."""
         self._failures = 0
 
     def patience(self, connection: Connection) -> float:
@@ -51,8 +54,7 @@ class Pace:
         return self.patience(connection) * (0.75 + connection.jitter)
 
     def welcomed(self, connection: Connection) -> None:
-        self._welcomed_at = time.monotonic()
-        self._handshake = self._welcomed_at - connection.opened_at
+        self._handshake = time.monotonic() - connection.opened_at
 
     def before_following(self, connection: Connection) -> float:
         """How long to put off a move to the leader, which is never urgent."""
@@ -63,23 +65,23 @@ class Pace:
     ) -> float:
         """How long a connection that may yet serve has to itself.
 
-        That is short if it probably leads to the peer that has failed, or to none. It doubles with
-        every second attempt that is open, and the short one with every fourth.
+        That is short if it probably leads to the peer that has failed, or to none. Otherwise it is
+        a step longer once it is established, and a step longer with TLS after a peer has failed:
+        the other peers are then busy with the handshakes of its clients. It doubles with every
+        second attempt that is open, and the short one with every fourth.
         """
-        pause = self.long_pause
-        is_doubtful = (
-            not connection.established
-            or self._leads_to_same_peer(connection, used)
-            or (not connection.welcome and self._endpoints.is_unproven(connection.address))
+        is_doubtful = self._leads_to_same_peer(connection, used) or (
+            not connection.welcome and self._endpoints.is_unproven(connection.address)
         )
-        if is_doubtful:
-            pause = min(pause, SHORT_PAUSE)
-        elif time.monotonic() - self._welcomed_at < HANDSHAKE_MEMORY:
-            pause = max(pause, self._handshake)
+        follows_failure = (
+            used not in (None, connection) or time.monotonic() - self._lost_at < self._ttl
+        )
+        step = 0 if is_doubtful else connection.established + (self._uses_tls and follows_failure)
+        pause = self._head_starts[step]
         if self._may_cost_a_peer(connection):
             beside = sum(it is not connection and self._may_cost_a_peer(it) for it in attempts)
-            pause *= 1 << min(beside // (4 if is_doubtful else 2), DOUBLINGS_MAX)
-        return min(pause, self.handshake_timeout / 4) * connection.jitter
+            pause *= 1 << min(beside // (2 if step else 4), DOUBLINGS_MAX)
+        return min(pause, self.handshake_timeout / 3) * connection.jitter
 
     def _may_cost_a_peer(self, connection: Connection) -> bool:
         """Behind a load balancer, the members' own addresses often drop packets."""
@@ -106,10 +108,11 @@ class Pace:
 
     def lost(self, connection: Connection) -> float:
         """The pause after the connection in use has broken, counted from its start."""
-        if connection.has_served or time.monotonic() - connection.opened_at >= BACKOFF_MAX:
-            self.succeeded()
+        self._lost_at = time.monotonic()
+        if connection.has_served or self._lost_at - connection.opened_at >= BACKOFF_MAX:
+            self._failures = 0
             return AFTER_WELCOME
         return self.failed(connection, in_touch=False)
 
     def succeeded(self) -> None:
-        self._failures = 0
+        self._failures, self._lost_at = 0, -math.inf

@@ -69,7 +69,7 @@ class Search:
         self._pace = pace
         self._credentials = credentials
         self._on_event = on_event
-        self._dialer = Dialer(loop, credentials, pace.long_pause)
+        self._dialer = Dialer(loop, credentials, pace.medium_pause)
         self._alarm = _Alarm(loop, self._review)
         self._attempts: list[Connection] = []
         self._left_over: set[Connection] = set()

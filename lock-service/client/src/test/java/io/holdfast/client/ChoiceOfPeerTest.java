@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client leaves a peer because another one has served it. */
 class ChoiceOfPeerTest {
@@ -56,6 +57,7 @@ class ChoiceOfPeerTest {
         int stride = 1 + random.nextInt(4);
         world.peerAt = address -> "peer " + (world.lines.size() / stride % peers);
       }
+      world.usesTls = random.nextBoolean();
       HoldfastClient client = balanced ? world.client("balancer:1") : world.client(PEERS);
       Lease lease = world.held(client.lock("x"));
       world.acquireAnswer = Script.granted("y", 5);
@@ -389,5 +391,43 @@ class ChoiceOfPeerTest {
       assertThat(world.lines.get(1).address).isEqualTo("member:1");
       assertThat(acquiring).as("seed %d", seed).isCompleted();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"stops", "breaks", "hangs"})
+  void withTlsABusyPeerHasAThirdOfTheTtlForItsHandshake(String how) {
+    for (int seed = 0; seed < 20; seed++) {
+      Script world = new Script(seed);
+      world.usesTls = true;
+      HoldfastClient client = world.client(PEERS);
+      Lease lease = world.held(client.lock("x"));
+      Script.Line first = world.line();
+      world.answersGreetings = false;
+      switch (how) {
+        case "stops" -> first.tell(new Event.GoingAway());
+        case "breaks" -> first.breakOff();
+        default -> fail(world, first.peer, Failure.HUNG);
+      }
+      while (world.lines.size() < 3 && lease.isValid()) {
+        world.advanceMillis(10);
+      }
+
+      // The request timeout of 8 s is less than the TTL, and the jitter is a quarter.
+      assertThat(world.lines.get(2).openedMillis - world.lines.get(1).openedMillis)
+          .as("seed %d", seed)
+          .isBetween(2_000L, 3_334L);
+    }
+  }
+
+  @Test
+  void withTlsTheFirstConnectionPassesAHungPeerInTimeForATry() {
+    script.usesTls = true;
+    script.failure = peer -> peer.equals(script.lines.get(0).peer) ? Failure.HUNG : null;
+    script.acquireAnswer = Script.granted("x", 1);
+    CompletableFuture<Lease> acquiring = script.client(PEERS).lock("x").acquireAsync();
+
+    script.advanceMillis(1_300);
+
+    assertThat(acquiring).isCompleted();
   }
 }

@@ -66,6 +66,7 @@ final class Script implements Connector {
   int level = Limits.FEATURE_LEVEL;
   int enabledLevel;
   boolean resolves = true;
+  boolean usesTls;
   boolean answersGreetings = true;
   boolean answersSessions = true;
   boolean answersKeepAlives = true;
@@ -176,6 +177,11 @@ final class Script implements Connector {
           }
         });
     return line;
+  }
+
+  @Override
+  public boolean usesTls() {
+    return usesTls;
   }
 
   /** One connection as the peer sees it. */

@@ -13,10 +13,10 @@ final class Pace {
   private static final long PATIENCE_NANOS = 100_000_000L;
 
   /** The delay between two connection attempts that RFC 8305 recommends. */
-  private static final long SHORT_PAUSE_NANOS = 250_000_000L;
+  private static final long SHORT_NANOS = 250_000_000L;
 
-  private static final long LONG_PAUSE_NANOS_MIN = 200_000_000L;
-  private static final long LONG_PAUSE_NANOS_MAX = 2_000_000_000L;
+  private static final long MEDIUM_NANOS_MIN = 200_000_000L;
+  private static final long MEDIUM_NANOS_MAX = 2_000_000_000L;
   private static final int DOUBLINGS_MAX = 8;
 
   /** A peer or proxy that closes every line after one answer must not cause a busy loop. */
@@ -28,30 +28,36 @@ final class Pace {
   /** A peer that answers will also tell when the cluster has a leader again. */
   private static final long BACKOFF_IN_TOUCH_MAX_NANOS = 4_000_000_000L;
 
-  /** For how long a slow handshake says something about the next. */
-  private static final long HANDSHAKE_MEMORY_NANOS = 30_000_000_000L;
-
   private final Endpoints endpoints;
+  private final boolean usesTls;
+  private final long ttlNanos;
   private final long patienceNanosMax;
-  private final long longPauseNanos;
-  private final long pauseNanosMax;
 
-  /** How long the last handshake took. If peers are slow at those, more of them do harm. */
+  /** Short, medium and long. */
+  private final long[] headStartsNanos;
+
+  private final long headStartNanosMax;
+
+  /** How long the last handshake took. */
   private long handshakeNanos;
 
-  private long welcomedNanos;
+  /** When a line in use broke; null if a peer has served since. */
+  private @Nullable Long lostNanos;
 
   private int failures;
 
-  Pace(CoreSettings settings, Endpoints endpoints) {
-    long ttlNanos = settings.sessionTtlMillis() * 1_000_000;
+  Pace(CoreSettings settings, Endpoints endpoints, boolean usesTls) {
     this.endpoints = endpoints;
+    this.usesTls = usesTls;
+    this.ttlNanos = settings.sessionTtlMillis() * 1_000_000;
     this.patienceNanosMax = Math.min(settings.attemptTimeoutNanos() / 5, ttlNanos / 12);
-    this.longPauseNanos =
+    long medium =
         Math.min(
-            Math.max(LONG_PAUSE_NANOS_MIN, ttlNanos / 8),
-            Math.min(settings.attemptTimeoutNanos() / 2, LONG_PAUSE_NANOS_MAX));
-    this.pauseNanosMax = settings.handshakeTimeoutNanos() / 4;
+            Math.max(MEDIUM_NANOS_MIN, ttlNanos / 8),
+            Math.min(settings.attemptTimeoutNanos() / 2, MEDIUM_NANOS_MAX));
+    long longest = Math.max(medium, Math.min(ttlNanos, settings.requestTimeoutNanos()) / 3);
+    this.headStartsNanos = new long[] {Math.min(SHORT_NANOS, medium), medium, longest};
+    this.headStartNanosMax = settings.handshakeTimeoutNanos() / 3;
   }
 
   /** How long the line in use may owe an answer before it is probed. */
@@ -66,7 +72,6 @@ final class Pace {
 
   void welcomed(Line line, long nowNanos) {
     handshakeNanos = nowNanos - line.openedNanos;
-    welcomedNanos = nowNanos;
   }
 
   /** How long to put off a move to the leader, which is never urgent. */
@@ -76,23 +81,25 @@ final class Pace {
 
   /**
    * How long a line that may yet serve has to itself. That is short if it probably leads to the
-   * peer that has failed, or to none. It doubles with every second attempt that is open, and the
-   * short one with every fourth.
+   * peer that has failed, or to none. Otherwise it is a step longer once the line is established,
+   * and a step longer with TLS after a peer has failed: the other peers are then busy with the
+   * handshakes of its clients. It doubles with every second attempt that is open, and the short one
+   * with every fourth.
    */
-  long pauseNanos(Line line, @Nullable Line used, List<Line> attempts, long nowNanos) {
+  long headStartNanos(Line line, @Nullable Line used, List<Line> attempts, long nowNanos) {
     boolean isDoubtful =
-        !line.isEstablished()
-            || leadsToSamePeer(line, used, nowNanos)
+        leadsToSamePeer(line, used, nowNanos)
             || (!line.wasWelcomed() && endpoints.isUnproven(line.address));
-    long pause = Math.min(isDoubtful ? SHORT_PAUSE_NANOS : Long.MAX_VALUE, longPauseNanos);
+    boolean followsFailure =
+        (used != null && used != line) || (lostNanos != null && nowNanos - lostNanos < ttlNanos);
+    int step =
+        isDoubtful ? 0 : (line.isEstablished() ? 1 : 0) + (usesTls && followsFailure ? 1 : 0);
     long beside =
         mayCostAPeer(line)
             ? attempts.stream().filter(it -> it != line && mayCostAPeer(it)).count()
             : 0;
-    boolean mayBeSlow = !isDoubtful && nowNanos - welcomedNanos < HANDSHAKE_MEMORY_NANOS;
-    long doublings = Math.min(beside / (isDoubtful ? 4 : 2), DOUBLINGS_MAX);
-    long doubled = Math.max(pause, mayBeSlow ? handshakeNanos : 0) << doublings;
-    return (long) (Math.min(doubled, pauseNanosMax) * line.jitter);
+    long doubled = headStartsNanos[step] << Math.min(beside / (step == 0 ? 4 : 2), DOUBLINGS_MAX);
+    return (long) (Math.min(doubled, headStartNanosMax) * line.jitter);
   }
 
   /** Behind a load balancer, the members' own addresses often drop packets. */
@@ -128,8 +135,9 @@ final class Pace {
 
   /** The line in use has broken. Returns the pause before the next, counted from its start. */
   long lost(Line line, long nowNanos, RandomGenerator random) {
+    lostNanos = nowNanos;
     if (line.hasServed || nowNanos - line.openedNanos >= BACKOFF_MAX_NANOS) {
-      succeeded();
+      failures = 0;
       return AFTER_WELCOME_NANOS;
     }
     return failed(line, false, random);
@@ -137,5 +145,6 @@ final class Pace {
 
   void succeeded() {
     failures = 0;
+    lostNanos = null;
   }
 }

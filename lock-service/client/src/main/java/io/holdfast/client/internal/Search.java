@@ -99,7 +99,7 @@ final class Search implements Line.Owner {
     this.endpoints = endpoints;
     this.troubles = troubles;
     this.user = user;
-    this.pace = new Pace(settings, endpoints);
+    this.pace = new Pace(settings, endpoints, connector.usesTls());
     this.alarm = new Alarm(runtime, this::review);
     this.openAtNanos = runtime.nanoTime();
   }
@@ -221,7 +221,7 @@ final class Search implements Line.Owner {
     long dueNanos = openAtNanos;
     for (Line line : lines) {
       if (!line.hasServed && !line.refuses && !line.leaving) {
-        long until = line.openedNanos + pace.pauseNanos(line, used, attempts, now);
+        long until = line.openedNanos + pace.headStartNanos(line, used, attempts, now);
         dueNanos = until - dueNanos > 0 ? until : dueNanos;
       }
     }
@@ -231,7 +231,7 @@ final class Search implements Line.Owner {
           .forEach(line -> troubles.noteLasting(line.address, line.silence(), now));
       List<String> busy = lines.stream().map(line -> line.address).toList();
       Line attempt = open(endpoints.next(busy, now, runtime.random()));
-      alarm.at(now + pace.pauseNanos(attempt, used, attempts, now));
+      alarm.at(now + pace.headStartNanos(attempt, used, attempts, now));
     }
   }
 
@@ -324,7 +324,7 @@ final class Search implements Line.Owner {
     if (line.leaving) {
       fruitless(line);
     } else if (line.hasServed) {
-      succeeded();
+      succeeded(line);
     }
     if (former != null) {
       former.close();
@@ -333,10 +333,10 @@ final class Search implements Line.Owner {
     user.use(line, failed);
   }
 
-  private void succeeded() {
+  private void succeeded(Line line) {
     configuredFailed = false;
     pace.succeeded();
-    openAtNanos = runtime.nanoTime();
+    openAtNanos = line.openedNanos;
   }
 
   private void fruitless(Line line) {
@@ -380,7 +380,7 @@ final class Search implements Line.Owner {
     if (line == used) {
       lateNanos = served ? null : lateNanos;
       if (served && !line.leaving) {
-        succeeded();
+        succeeded(line);
       }
       user.answer(id, reply);
     } else if (served) {

@@ -20,6 +20,11 @@ public interface Connector {
    */
   default void expect(List<String> addresses) {}
 
+  /** Whether connections use TLS, whose handshakes are costly for both sides. */
+  default boolean usesTls() {
+    return false;
+  }
+
   /** A connection, or the attempt at one. Used inside tasks of the client's runtime only. */
   interface Connection {
     /**
