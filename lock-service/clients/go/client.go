@@ -64,10 +64,11 @@ type core struct {
 	waiters    sync.Map // from the id of a goroutine that is in a block to its *waiter
 	lastWaiter atomic.Int64
 
-	mu      sync.Mutex
-	closed  bool
-	session *session
-	opening *task
+	mu         sync.Mutex
+	closed     bool
+	session    *session
+	opening    *task
+	opensAgain bool // the last session was at risk when it opened
 }
 
 // New checks the configuration and returns a client, which connects when it is first needed.
@@ -261,12 +262,12 @@ func (c *core) openSession() error {
 		return nil
 	case !reply.OK:
 		return failure(reply, false)
-	case age(open.firstSent) >= time.Duration(reply.TTLMillis)*time.Millisecond*2/3:
-		return nil // It is at risk already, and would take its first grant with it.
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.closed {
+	// A session that is at risk already would take its first grant with it.
+	c.opensAgain = !c.opensAgain && age(open.firstSent) >= time.Duration(reply.TTLMillis)*time.Millisecond*2/3
+	if !c.closed && !c.opensAgain {
 		// A retry finds the session of the first attempt, so its life counts from that attempt.
 		c.session = startSession(c.link, reply, open.conn.welcome.Cluster, open.firstSent)
 	}

@@ -15,6 +15,7 @@ import (
 // at once, because it may lead to several peers.
 type endpoints struct {
 	configured, all []string
+	members         []string
 	leader          leaderHint
 	triedLearned    bool
 	reachedLearned  bool
@@ -43,7 +44,7 @@ func newEndpoints(configured []string) *endpoints {
 }
 
 func (e *endpoints) learn(members []string) {
-	e.all = slices.Clone(e.configured)
+	e.members, e.all = members, slices.Clone(e.configured)
 	for _, address := range members {
 		if !slices.Contains(e.all, address) {
 			e.all = append(e.all, address)
@@ -52,6 +53,12 @@ func (e *endpoints) learn(members []string) {
 }
 
 func (e *endpoints) isConfigured(address string) bool { return slices.Contains(e.configured, address) }
+
+// areOfTwoMembers says whether the addresses certainly lead to two peers. Any other address may be a
+// load balancer or an alias.
+func (e *endpoints) areOfTwoMembers(one, other string) bool {
+	return one != other && slices.Contains(e.members, one) && slices.Contains(e.members, other)
+}
 
 // avoid passes over the address of a line for a while, unless there is no other.
 func (e *endpoints) avoid(l *line, duration time.Duration) {

@@ -19,11 +19,12 @@ const (
 // A pace says when the search probes and opens lines. These times only decide how soon the client
 // tries something more: none of them ends a line or chooses a peer.
 type pace struct {
-	config    *Config
-	usesTLS   bool
-	handshake time.Duration // of the last line
-	lostAt    time.Time     // when a line in use broke; zero if a peer has served since
-	failures  int
+	config      *Config
+	usesTLS     bool
+	handshake   time.Duration // of the last line
+	lostAt      time.Time     // when a line in use broke; zero if a peer has served since
+	lostAddress string
+	failures    int
 }
 
 func (c *Config) attemptTimeout() time.Duration { return c.Timeout / 4 }
@@ -49,17 +50,17 @@ func (p *pace) beforeFollowing(l *line) time.Duration {
 }
 
 // headStart is the time that a line which may yet serve has to itself. For a doubtful line it is
-// short. Otherwise it is a step longer once the line is established, and a step longer with TLS
-// after a peer has failed: the other peers are then busy with the handshakes of its clients. It
-// doubles with every second attempt beside it, and the short one with every fourth.
-func (p *pace) headStart(l *line, isDoubtful, isBesideUsed bool, beside int) time.Duration {
+// short. Otherwise it is a step longer once the line is established, and a step longer if it waits
+// for the TLS handshake of a running peer. It doubles with every second attempt beside it, and the
+// short one with every fourth.
+func (p *pace) headStart(l *line, isDoubtful, leadsToRunningPeer bool, beside int) time.Duration {
 	medium := min(max(200*time.Millisecond, p.config.TTL/8), p.config.attemptTimeout()/2, 2*time.Second)
 	steps := []time.Duration{min(medium, staggerMax), medium, max(medium, min(p.config.TTL, p.config.Timeout)/3)}
 	step, doublings := 0, beside/4
 	if !isDoubtful && l.stage == established {
 		step++
 	}
-	if !isDoubtful && p.usesTLS && (isBesideUsed || time.Since(p.lostAt) < p.config.TTL) {
+	if !isDoubtful && p.usesTLS && leadsToRunningPeer {
 		step++
 	}
 	if step > 0 {
@@ -86,7 +87,7 @@ func (p *pace) failed(l *line, addresses int, inTouch bool) time.Duration {
 
 // lost returns the pause after the line in use has broken, counted from its start.
 func (p *pace) lost(l *line, addresses int) time.Duration {
-	p.lostAt = time.Now()
+	p.lostAt, p.lostAddress = time.Now(), l.address
 	if l.hasServed || time.Since(l.opened) >= backoffMax {
 		p.failures = 0
 		return afterWelcome

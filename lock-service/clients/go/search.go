@@ -239,9 +239,18 @@ func (s *search) nextOpeningLocked() time.Time {
 			}
 		}
 		isDoubtful := s.leadsToPeerInUseLocked(l) || l.conn == nil && s.endpoints.isUnproven(l.address)
-		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, s.used != nil && s.used != l, beside)))
+		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, s.leadsToRunningPeerLocked(l), beside)))
 	}
 	return due
+}
+
+// If one peer has failed, the other members run, but are busy with the handshakes of its clients. If
+// it sends its clients away, it runs too.
+func (s *search) leadsToRunningPeerLocked(l *line) bool {
+	if s.used != nil && s.used != l {
+		return s.used.leaving || s.endpoints.areOfTwoMembers(l.address, s.used.address)
+	}
+	return time.Since(s.pace.lostAt) < s.config.TTL && s.endpoints.areOfTwoMembers(l.address, s.pace.lostAddress)
 }
 
 func (s *search) leadsToPeerInUseLocked(l *line) bool {

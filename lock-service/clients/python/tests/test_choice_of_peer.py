@@ -70,6 +70,7 @@ class Line:
             "acquire": {"result": "granted", "lock": request.get("lock"), "token": 1},
             "getLock": {"holders": [], "waiting": 0},
             "watch": {"watch": 1},
+            "cluster": {"peers": [{"clientAddress": it} for it in self.world.members]},
         }.get(op, {})
 
     def tell(self, message, delay=LATENCY):
@@ -90,6 +91,7 @@ class World:
     def __init__(self, endpoints, tls):
         self.lines = []
         self.cluster = "one"
+        self.members = []
         self.handshake = LATENCY
         self.peer_at = lambda address: address
         self.failure = lambda peer: None
@@ -175,6 +177,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
     def test_with_tls_a_busy_peer_has_a_third_of_the_ttl_for_its_handshake(self):
         async def story(world):
+            world.members = PEERS
             hold = await world.acquire("x")
             (first,) = world.lines
             world.handshake = TTL / 4 - 0.1
@@ -190,6 +193,25 @@ class ChoiceOfPeerTest(unittest.TestCase):
         for how in "hung", "leaving", "broken":
             with self.subTest(how):
                 self.play(story, tls=True)
+
+    def test_with_tls_another_address_of_the_hung_peer_costs_no_try(self):
+        async def story(world):
+            world.members = PEERS
+            world.peer_at = lambda address: address if address in PEERS else PEERS[1]
+            await world.acquire("x")
+            world.lines[0].tell(
+                {"event": "leader", "leader": {"peer": PEERS[0], "clientAddress": PEERS[0]}}
+            )
+            await asyncio.sleep(1)
+            (used,) = world.open_lines()
+            self.assertEqual(used.peer, PEERS[0])
+            world.peer_at = lambda address: address if address in PEERS else PEERS[0]
+            world.fail("hung", used.peer)
+            await asyncio.wait_for(world.acquire("y"), 2.2)
+
+        for seed in range(10):
+            with self.subTest(seed=seed):
+                self.play(story, ["192.0.2.9:1"], seed, tls=True)
 
     def test_without_a_majority_the_client_stays_and_asks_little(self):
         async def story(world):

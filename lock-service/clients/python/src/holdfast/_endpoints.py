@@ -44,10 +44,15 @@ class Endpoints:
 
     def learn(self, members: Collection[str]) -> None:
         """Replaces the addresses of the members."""
+        self._members = frozenset(members)
         known = self.configured.union(members)
         new = sorted(known.difference(self.all))
         random.shuffle(new)
         self.all = [it for it in self.all if it in known] + new
+
+    def are_of_two_members(self, one: str, other: str) -> bool:
+        """Whether they certainly lead to two peers. Any other may be a balancer or an alias."""
+        return one != other and {one, other} <= self._members
 
     def avoid(self, connection: Connection, seconds: float) -> None:
         """Prefers other addresses for a while. A hint may name the peer by another address."""

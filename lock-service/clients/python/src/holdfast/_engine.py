@@ -36,6 +36,7 @@ class Engine:
         self._settings = settings
         self._session: Session | None = None
         self._opening: asyncio.Task[HoldfastError | None] | None = None
+        self._opens_again = False
         self._on_session_lost = settings.on_session_lost and settings.on_session_lost.adopted()
         self.loop.start(self._end)
 
@@ -113,8 +114,10 @@ class Engine:
             return error
         if reply["ok"]:
             # A retry finds the session of the first attempt, so its life counts from that attempt.
-            if call.first_sent.age() >= reply["ttlMillis"] / 1000 * AT_RISK_AFTER:
-                return None  # It would take its first grant with it.
+            is_at_risk = call.first_sent.age() >= reply["ttlMillis"] / 1000 * AT_RISK_AFTER
+            self._opens_again = is_at_risk and not self._opens_again
+            if self._opens_again:
+                return None  # This one would take its first grant with it.
             self._session = Session(
                 self.link,
                 reply,

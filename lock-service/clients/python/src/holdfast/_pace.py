@@ -41,8 +41,8 @@ class Pace:
         self._endpoints = endpoints
         self._handshake = 0.0
         """How long the last one took."""
-        self._lost_at = -math.inf
-        """When a connection in use broke, unless a peer has served since."""
+        self._lost_at, self._lost_address = -math.inf, ""
+        """Of a connection in use that broke, unless a peer has served since."""
         self._failures = 0
 
     def patience(self, connection: Connection) -> float:
@@ -66,17 +66,15 @@ class Pace:
         """How long a connection that may yet serve has to itself.
 
         That is short if it probably leads to the peer that has failed, or to none. Otherwise it is
-        a step longer once it is established, and a step longer with TLS after a peer has failed:
-        the other peers are then busy with the handshakes of its clients. It doubles with every
-        second attempt that is open, and the short one with every fourth.
+        a step longer once it is established, and a step longer if it waits for the TLS handshake of
+        a running peer. It doubles with every second attempt that is open, and the short one with
+        every fourth.
         """
         is_doubtful = self._leads_to_same_peer(connection, used) or (
             not connection.welcome and self._endpoints.is_unproven(connection.address)
         )
-        follows_failure = (
-            used not in (None, connection) or time.monotonic() - self._lost_at < self._ttl
-        )
-        step = 0 if is_doubtful else connection.established + (self._uses_tls and follows_failure)
+        may_queue = self._uses_tls and self._leads_to_running_peer(connection, used)
+        step = 0 if is_doubtful else connection.established + may_queue
         pause = self._head_starts[step]
         if self._may_cost_a_peer(connection):
             beside = sum(it is not connection and self._may_cost_a_peer(it) for it in attempts)
@@ -86,6 +84,17 @@ class Pace:
     def _may_cost_a_peer(self, connection: Connection) -> bool:
         """Behind a load balancer, the members' own addresses often drop packets."""
         return connection.established or connection.address in self._endpoints.configured
+
+    def _leads_to_running_peer(self, connection: Connection, used: Connection | None) -> bool:
+        """If one peer has failed, the others run, but are busy with the handshakes of its clients.
+
+        If it sends its clients away, it runs too.
+        """
+        are_of_two_members = self._endpoints.are_of_two_members
+        if used and used is not connection:
+            return used.leaving or are_of_two_members(connection.address, used.address)
+        is_recent = time.monotonic() - self._lost_at < self._ttl
+        return is_recent and are_of_two_members(connection.address, self._lost_address)
 
     def _leads_to_same_peer(self, connection: Connection, used: Connection | None) -> bool:
         if used is None or used is connection:
@@ -108,7 +117,7 @@ class Pace:
 
     def lost(self, connection: Connection) -> float:
         """The pause after the connection in use has broken, counted from its start."""
-        self._lost_at = time.monotonic()
+        self._lost_at, self._lost_address = time.monotonic(), connection.address
         if connection.has_served or self._lost_at - connection.opened_at >= BACKOFF_MAX:
             self._failures = 0
             return AFTER_WELCOME

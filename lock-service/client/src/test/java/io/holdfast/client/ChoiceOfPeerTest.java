@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.LeaderHint;
+import io.holdfast.api.PeerRole;
+import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.Script.Failure;
@@ -31,6 +33,12 @@ class ChoiceOfPeerTest {
 
   private static List<Script.Line> open(Script script) {
     return script.lines.stream().filter(it -> it.open).toList();
+  }
+
+  private static Reply members(String... addresses) {
+    List<PeerRow> peers =
+        Stream.of(addresses).map(it -> new PeerRow(it, it, PeerRole.FOLLOWER, 1, 0, 0)).toList();
+    return new Reply.ClusterState("p", null, 1, 1, 1, peers, null);
   }
 
   /** Lets time pass in steps of 50 ms, with a stale read in each if asked for. */
@@ -399,6 +407,7 @@ class ChoiceOfPeerTest {
     for (int seed = 0; seed < 20; seed++) {
       Script world = new Script(seed);
       world.usesTls = true;
+      world.clusterAnswer = members(PEERS);
       HoldfastClient client = world.client(PEERS);
       Lease lease = world.held(client.lock("x"));
       Script.Line first = world.line();
@@ -429,5 +438,33 @@ class ChoiceOfPeerTest {
     script.advanceMillis(1_300);
 
     assertThat(acquiring).isCompleted();
+  }
+
+  @Test
+  void withTlsAnotherAddressOfTheHungPeerCostsNoTry() {
+    for (int seed = 0; seed < 40; seed++) {
+      Script world = new Script(seed);
+      world.usesTls = true;
+      world.clusterAnswer = members(PEERS);
+      // The balancer chooses the leader, which then hangs.
+      world.peerAt = address -> "peer " + (address.startsWith("balancer") ? "a:1" : address);
+      HoldfastClient client = world.client("balancer:1");
+      world.held(client.lock("x"));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("other", "b:1")));
+      world.advanceMillis(100);
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer a:1", "a:1")));
+      world.advanceMillis(100);
+      assertThat(open(world)).extracting(line -> line.address).containsExactly("a:1");
+      fail(world, "peer a:1", Failure.HUNG);
+      if (seed % 2 == 0) {
+        world.line().breakOff();
+      }
+      world.acquireAnswer = Script.granted("y", 5);
+
+      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      world.advanceMillis(1_700);
+
+      assertThat(acquiring).as("seed %d", seed).isCompleted();
+    }
   }
 }

@@ -273,4 +273,18 @@ class KeepAliveTest {
     assertThat(acquiring.join().session()).isEqualTo(Script.SESSION);
     assertThat(acquiring.join().remaining()).isEqualTo(Duration.ofMillis(9_500));
   }
+
+  @Test
+  void aSlowServiceStillGivesASession() {
+    script.answersSessions = false;
+    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
+    for (long session = 1; session <= 2; session++) {
+      script.advanceMillis(7_000);
+      Reply opened = new Reply.SessionOpened(session, Script.TTL_MILLIS, false);
+      script.line().answer(Request.OpenSession.class, opened);
+    }
+    script.line().answer(Request.Acquire.class, granted("x", 1));
+
+    assertThat(acquiring.join().session()).isEqualTo(2);
+  }
 }

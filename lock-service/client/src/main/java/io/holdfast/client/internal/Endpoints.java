@@ -33,6 +33,7 @@ final class Endpoints {
   private final Map<String, Long> hintAvoidedUntil = new HashMap<>();
 
   private List<String> all;
+  private List<String> members = List.of();
   private int next = -1;
   private int nextConfigured;
   private boolean triedLearned;
@@ -54,6 +55,7 @@ final class Endpoints {
 
   /** The current addresses of the members. */
   void learn(List<String> members) {
+    this.members = members.isEmpty() ? this.members : members;
     if (members.isEmpty() || (all.size() > configured.size() && all.containsAll(members))) {
       return;
     }
@@ -66,10 +68,16 @@ final class Endpoints {
     return configured.contains(address);
   }
 
+  /** Whether the addresses certainly lead to two peers. Any other may be a balancer or an alias. */
+  boolean areOfTwoMembers(String one, String other) {
+    return !one.equals(other) && members.contains(one) && members.contains(other);
+  }
+
   /** Forgets all that was learned from a cluster, and tries this configured address next. */
   void startOverAt(String address) {
     all = configured;
     next = configured.indexOf(address);
+    members = List.of();
     leader = null;
     triedLearned = false;
     avoidedUntil.clear();

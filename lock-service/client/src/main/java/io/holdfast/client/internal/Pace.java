@@ -41,8 +41,10 @@ final class Pace {
   /** How long the last handshake took. */
   private long handshakeNanos;
 
-  /** When a line in use broke; null if a peer has served since. */
-  private @Nullable Long lostNanos;
+  /** The address of a line in use that broke; null if a peer has served since. */
+  private @Nullable String lostAddress;
+
+  private long lostNanos;
 
   private int failures;
 
@@ -82,18 +84,15 @@ final class Pace {
   /**
    * How long a line that may yet serve has to itself. That is short if it probably leads to the
    * peer that has failed, or to none. Otherwise it is a step longer once the line is established,
-   * and a step longer with TLS after a peer has failed: the other peers are then busy with the
-   * handshakes of its clients. It doubles with every second attempt that is open, and the short one
-   * with every fourth.
+   * and a step longer if it waits for the TLS handshake of a running peer. It doubles with every
+   * second attempt that is open, and the short one with every fourth.
    */
   long headStartNanos(Line line, @Nullable Line used, List<Line> attempts, long nowNanos) {
     boolean isDoubtful =
         leadsToSamePeer(line, used, nowNanos)
             || (!line.wasWelcomed() && endpoints.isUnproven(line.address));
-    boolean followsFailure =
-        (used != null && used != line) || (lostNanos != null && nowNanos - lostNanos < ttlNanos);
-    int step =
-        isDoubtful ? 0 : (line.isEstablished() ? 1 : 0) + (usesTls && followsFailure ? 1 : 0);
+    boolean mayQueue = usesTls && leadsToRunningPeer(line, used, nowNanos);
+    int step = isDoubtful ? 0 : (line.isEstablished() ? 1 : 0) + (mayQueue ? 1 : 0);
     long beside =
         mayCostAPeer(line)
             ? attempts.stream().filter(it -> it != line && mayCostAPeer(it)).count()
@@ -105,6 +104,19 @@ final class Pace {
   /** Behind a load balancer, the members' own addresses often drop packets. */
   private boolean mayCostAPeer(Line line) {
     return line.isEstablished() || endpoints.isConfigured(line.address);
+  }
+
+  /**
+   * If one peer has failed, the other members run, but are busy with the handshakes of its clients.
+   * If it sends its clients away, it runs too.
+   */
+  private boolean leadsToRunningPeer(Line line, @Nullable Line used, long nowNanos) {
+    if (used != null && used != line) {
+      return used.leaving || endpoints.areOfTwoMembers(line.address, used.address);
+    }
+    return lostAddress != null
+        && nowNanos - lostNanos < ttlNanos
+        && endpoints.areOfTwoMembers(line.address, lostAddress);
   }
 
   private boolean leadsToSamePeer(Line line, @Nullable Line used, long nowNanos) {
@@ -135,6 +147,7 @@ final class Pace {
 
   /** The line in use has broken. Returns the pause before the next, counted from its start. */
   long lost(Line line, long nowNanos, RandomGenerator random) {
+    lostAddress = line.address;
     lostNanos = nowNanos;
     if (line.hasServed || nowNanos - line.openedNanos >= BACKOFF_MAX_NANOS) {
       failures = 0;
@@ -145,6 +158,6 @@ final class Pace {
 
   void succeeded() {
     failures = 0;
-    lostNanos = null;
+    lostAddress = null;
   }
 }
