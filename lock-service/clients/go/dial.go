@@ -39,13 +39,17 @@ func (s stage) unfinished() error {
 // A dialer opens connections. A name lookup has a timeout of its own and outlives the attempt that
 // began it, so a slow name server delays only the first connection.
 type dialer struct {
-	tls    *tls.Config
-	files  credentials
-	lookUp func(ctx context.Context, host string) ([]string, error)
-	tcp    net.Dialer
+	tls     *tls.Config
+	files   credentials
+	lookUp  func(ctx context.Context, host string) ([]string, error)
+	connect func(ctx context.Context, network, address string) (net.Conn, error)
 
 	mu    sync.Mutex
 	names map[string]*resolvedName
+}
+
+func newDialer(lookUp func(context.Context, string) ([]string, error)) *dialer {
+	return &dialer{lookUp: lookUp, connect: new(net.Dialer).DialContext, names: map[string]*resolvedName{}}
 }
 
 type resolvedName struct {
@@ -118,8 +122,12 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	tcp := d.tcp
-	tcp.Deadline = time.Now().Add(timeout)
+	deadline := time.Now().Add(timeout)
+	connect := func(ip string) (net.Conn, error) {
+		ctx, cancel := context.WithDeadline(ctx, deadline)
+		defer cancel()
+		return d.connect(ctx, "tcp", net.JoinHostPort(ip, port))
+	}
 	type result struct {
 		conn *conn
 		err  error
@@ -131,7 +139,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 		var next <-chan time.Time
 		if len(ips) > 0 {
 			go func(ip string) {
-				c, err := connectTo(ctx, &tcp, config, address, net.JoinHostPort(ip, port), token, timeout, reached)
+				c, err := connectTo(ctx, connect, config, address, ip, token, timeout, reached)
 				select {
 				case results <- result{c, err}:
 				case <-returned:
@@ -156,13 +164,13 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	return nil, err
 }
 
-// connectTo connects to target, which is one of the IP addresses of address, and greets.
+// connectTo connects to one of the IP addresses of address, and greets.
 //
 // The timeout starts again once the connection is established. The handshakes take up to three round
 // trips, so on a slow link they also get twice the time that the connection took.
-func connectTo(ctx context.Context, tcp *net.Dialer, config *tls.Config, address, target, token string, timeout time.Duration, reached func(stage)) (*conn, error) {
+func connectTo(ctx context.Context, connect func(ip string) (net.Conn, error), config *tls.Config, address, ip, token string, timeout time.Duration, reached func(stage)) (*conn, error) {
 	began := time.Now()
-	socket, err := tcp.DialContext(ctx, "tcp", target)
+	socket, err := connect(ip)
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,8 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 		choice:   &task{done: make(chan struct{})},
 		troubles: map[string]string{},
 	}}
-	l.dialer = &dialer{tls: config.TLS, files: files, lookUp: net.DefaultResolver.LookupHost, names: map[string]*resolvedName{}}
+	l.dialer = newDialer(net.DefaultResolver.LookupHost)
+	l.dialer.tls, l.dialer.files = config.TLS, files
 	l.ctx, l.stop = context.WithCancel(context.Background())
 	l.step = max(200*time.Millisecond, min(config.TTL/8, config.Timeout/4, 2*time.Second))
 	return l

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http/httptest"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 )
@@ -66,7 +65,7 @@ func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
 }
 
 func TestTheAddressesOfANameAreShuffledAndOutlastAFailedLookupButNotTheName(t *testing.T) {
-	d := &dialer{lookUp: resolvingTo("127.0.0.1", "127.0.0.2"), names: map[string]*resolvedName{}}
+	d := newDialer(resolvingTo("127.0.0.1", "127.0.0.2"))
 	resolve := func() ([]string, error) {
 		addresses, _, err := d.resolve(background, "lock.test", testTimeout)
 		await(t, d.names["lock.test"].lookup.done)
@@ -104,31 +103,10 @@ func (l hungListener) Accept() (net.Conn, error) {
 func TestAHungAddressDoesNotHideTheOthersOfItsName(t *testing.T) {
 	t.Parallel()
 	peer := newScriptedPeerOn(t, hungListener{listen(t, "127.0.0.1:0"), t})
-	d := &dialer{lookUp: resolvingTo("127.0.0.1", "127.0.0.1"), names: map[string]*resolvedName{}}
+	d := newDialer(resolvingTo("127.0.0.1", "127.0.0.1"))
 	c, err := d.dial(background, peer.address, "", testTimeout, anyStage)
 	must(t, err)
 	c.close(ErrClosed)
-}
-
-func TestTheConnectTimeoutStartsAgainWhenTheConnectionIsEstablished(t *testing.T) {
-	s := newScript(t)
-	s.client.link.dialer.tcp.Control = func(string, string, syscall.RawConn) error {
-		time.Sleep(500 * time.Millisecond)
-		return nil
-	}
-	s.takeOver("hello")
-	opened := make(chan error)
-	go func() {
-		c, err := s.client.link.dialer.dial(background, s.address, "", 1250*time.Millisecond, anyStage)
-		if err == nil {
-			c.close(ErrClosed)
-		}
-		opened <- err
-	}()
-	hello := s.expect("hello")
-	time.Sleep(time.Second)
-	hello.answer(fields{"peer": "p1", "cluster": "one"})
-	must(t, await(t, opened))
 }
 
 func TestOnlyARoundInWhichNoPeerServedIsFollowedByAPause(t *testing.T) {
@@ -251,11 +229,32 @@ func TestTheCertificateMustMatchTheNameNotItsAddress(t *testing.T) {
 	issuer.Close()
 	peer := newScriptedPeerOn(t, tls.NewListener(listen(t, "127.0.0.1:0"), issuer.TLS))
 	_, port, _ := net.SplitHostPort(peer.address)
-	d := &dialer{tls: &tls.Config{RootCAs: x509.NewCertPool()}, lookUp: resolvingTo("127.0.0.1"), names: map[string]*resolvedName{}}
+	d := newDialer(resolvingTo("127.0.0.1"))
+	d.tls = &tls.Config{RootCAs: x509.NewCertPool()}
 	d.tls.RootCAs.AddCert(issuer.Certificate())
 	c, err := d.dial(background, "example.com:"+port, "", testTimeout, anyStage)
 	must(t, err)
 	c.close(ErrClosed)
 	_, err = d.dial(background, "lock.test:"+port, "", testTimeout, anyStage)
 	mentions(t, err, "not lock.test")
+}
+
+// The other tests of the search are simulated. This one has sockets, and runs with every version of
+// Go. No assertion in it depends on how soon anything happens.
+func TestATryPassesFailedPeersAndKeepsTheLease(t *testing.T) {
+	for _, how := range []fault{hung, cutOff, leaderless} {
+		t.Run(string(how), func(t *testing.T) {
+			s, failed, next := newScript(t), newScriptedPeer(t), newScriptedPeer(t)
+			failed.set(func() { failed.name, failed.fault = "p2", how })
+			next.set(func() { next.name, next.fault, next.grants = "p3", leaderless, true })
+			s.set(func() { s.members = []fields{{"clientAddress": failed.address}, {"clientAddress": next.address}} })
+			lease := s.lease("a", 1)
+			s.awaitMembers()
+			s.fail(how)
+			next.fail("")
+			s.granted(s.start(background, "b", Wait(0)))
+			next.await(func() bool { return len(next.sent("keepAlive")) > 0 })
+			must(t, lease.Context().Err())
+		})
+	}
 }

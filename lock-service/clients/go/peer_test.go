@@ -75,8 +75,13 @@ func newScriptedPeer(t *testing.T) *scriptedPeer {
 	return newScriptedPeerOn(t, listen(t, "127.0.0.1:0"))
 }
 
+// newScriptedPeerAt returns a peer that does not listen. Its connections come through serve.
+func newScriptedPeerAt(t *testing.T, address string) *scriptedPeer {
+	return &scriptedPeer{t: t, address: address, name: "p1", cluster: "one", requests: make(chan received, 1000)}
+}
+
 func newScriptedPeerOn(t *testing.T, listener net.Listener) *scriptedPeer {
-	p := &scriptedPeer{t: t, address: listener.Addr().String(), name: "p1", cluster: "one", requests: make(chan received, 1000)}
+	p := newScriptedPeerAt(t, listener.Addr().String())
 	go func() {
 		for socket, err := listener.Accept(); err == nil; socket, err = listener.Accept() {
 			go p.serve(socket)
@@ -89,6 +94,21 @@ func (p *scriptedPeer) set(change func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	change()
+}
+
+func (p *scriptedPeer) await(holds func() bool) {
+	p.t.Helper()
+	eventually(p.t, func() (held bool) {
+		p.set(func() { held = holds() })
+		return held
+	})
+}
+
+func (p *scriptedPeer) fail(how fault) { p.set(func() { p.fault = how }) }
+
+// sent returns the requests of one kind. The caller holds p.mu.
+func (p *scriptedPeer) sent(op string) []received {
+	return slices.DeleteFunc(slices.Clone(p.seen), func(it received) bool { return it.Op != op })
 }
 
 func (p *scriptedPeer) takeOver(ops ...string) { p.set(func() { p.manual = ops }) }
