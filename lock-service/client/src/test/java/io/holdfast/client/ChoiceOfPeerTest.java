@@ -449,8 +449,10 @@ class ChoiceOfPeerTest {
       // The balancer chooses the leader, which then hangs.
       world.peerAt = address -> "peer " + (address.startsWith("balancer") ? "a:1" : address);
       HoldfastClient client = world.client("balancer:1");
+      // A member's address that fails is followed by the balancer's.
+      world.unreachable.add("b:1");
       world.held(client.lock("x"));
-      world.line().tell(new Event.LeaderChanged(new LeaderHint("other", "b:1")));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer c:1", "c:1")));
       world.advanceMillis(100);
       world.line().tell(new Event.LeaderChanged(new LeaderHint("peer a:1", "a:1")));
       world.advanceMillis(100);
@@ -465,6 +467,8 @@ class ChoiceOfPeerTest {
       world.advanceMillis(1_700);
 
       assertThat(acquiring).as("seed %d", seed).isCompleted();
+      List<String> tried = world.lines.stream().skip(3).map(line -> line.address).toList();
+      assertThat(tried).contains("balancer:1");
     }
   }
 }
