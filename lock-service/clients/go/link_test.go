@@ -245,6 +245,7 @@ func TestATryPassesFailedPeersAndKeepsTheLease(t *testing.T) {
 	for _, how := range []fault{hung, cutOff, leaderless} {
 		t.Run(string(how), func(t *testing.T) {
 			s, failed, next := newScript(t), newScriptedPeer(t), newScriptedPeer(t)
+			s.client.link.pace.floor = 0
 			failed.set(func() { failed.name, failed.fault = "p2", how })
 			next.set(func() { next.name, next.fault, next.grants = "p3", leaderless, true })
 			s.set(func() { s.members = []fields{{"clientAddress": failed.address}, {"clientAddress": next.address}} })

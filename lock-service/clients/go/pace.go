@@ -20,6 +20,7 @@ const (
 // tries something more: none of them ends a line or chooses a peer.
 type pace struct {
 	config      *Config
+	floor       time.Duration // raises the shortest pauses; zero except in tests
 	usesTLS     bool
 	handshake   time.Duration // of the last line
 	lostAt      time.Time     // when a line in use broke; zero if a peer has served since
@@ -38,7 +39,7 @@ func (c *Config) handshakeTimeout() time.Duration {
 // patience is for how long the line in use may owe an answer before it is probed.
 func (p *pace) patience(d dues) time.Duration {
 	most := max(time.Millisecond, min(p.config.attemptTimeout()/5, p.config.TTL/12))
-	return min(most, max(patienceUsual, 2*d.usualSilence))
+	return min(most, max(p.floor, patienceUsual, 2*d.usualSilence))
 }
 
 // grace is how long after that the search begins.
@@ -55,7 +56,7 @@ func (p *pace) beforeFollowing(l *line) time.Duration {
 // short one with every fourth.
 func (p *pace) headStart(l *line, isDoubtful, leadsToRunningPeer bool, beside int) time.Duration {
 	medium := min(max(200*time.Millisecond, p.config.TTL/8), p.config.attemptTimeout()/2, 2*time.Second)
-	steps := []time.Duration{min(medium, staggerMax), medium, max(medium, min(p.config.TTL, p.config.Timeout)/3)}
+	steps := []time.Duration{min(medium, max(p.floor, staggerMax)), medium, max(medium, min(p.config.TTL, p.config.Timeout)/3)}
 	step, doublings := 0, beside/4
 	if !isDoubtful && l.stage == established {
 		step++

@@ -28,7 +28,7 @@ type received struct {
 	Op, Nonce, Lock, Waiter                                                        string
 	Token                                                                          int64           `json:"-"`
 	AnyToken                                                                       json.RawMessage `json:"token"` // a fencing token, or the bearer token of hello
-	cluster                                                                        string
+	cluster                                                                        string          // at the hello of its connection
 	socket                                                                         net.Conn
 }
 
@@ -124,18 +124,24 @@ func (p *scriptedPeer) serve(socket net.Conn) {
 		return
 	}
 	io.WriteString(socket, "HTTP/1.1 101 Switching Protocols\r\nUpgrade: holdfast/1\r\n\r\n")
+	var cluster string
 	for size := uint32(0); binary.Read(reader, binary.BigEndian, &size) == nil; {
 		body, request := make([]byte, size), received{socket: socket}
 		if _, err := io.ReadFull(reader, body); err != nil || json.Unmarshal(body, &request) != nil {
 			return
 		}
 		request.Token, _ = strconv.ParseInt(string(request.AnyToken), 10, 64)
-		p.set(func() { p.handle(request) })
+		p.set(func() {
+			if request.Op == "hello" {
+				cluster = p.cluster
+			}
+			request.cluster = cluster
+			p.handle(request)
+		})
 	}
 }
 
 func (p *scriptedPeer) handle(request received) {
-	request.cluster = p.cluster
 	isProbe := request.Op == "keepAlive" && request.Session == 1<<53-1
 	if request.socket != p.cut && (p.socket == p.cut || request.Op != "hello" && !isProbe) {
 		p.socket = request.socket

@@ -39,6 +39,9 @@ func newScriptWith(t *testing.T, ttl, timeout time.Duration) script {
 	log := make(testLog, 1000)
 	client, err := New(Config{Endpoints: []string{peer.address}, TTL: ttl, Timeout: timeout, Logger: log.logger()})
 	must(t, err)
+	// Else a busy machine makes the client open connections that the script does not expect. A client
+	// with the default TTL keeps its usual pace.
+	client.link.pace.floor = ttl
 	t.Cleanup(func() { client.Close() })
 	return script{peer, client, log}
 }

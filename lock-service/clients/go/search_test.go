@@ -283,7 +283,7 @@ func TestAnOutageDoesNotDelayTheNextFailover(t *testing.T) {
 		s.lease("a", 1)
 		l := s.client.link
 		l.mu.Lock()
-		l.openAt, l.pace.handshake = time.Now().Add(time.Hour), time.Hour
+		l.openAt = time.Now().Add(time.Hour)
 		headStart := l.pace.headStart(&line{stage: established, jitter: 1}, true, true, 0)
 		l.mu.Unlock()
 		equal(t, headStart, staggerMax)

@@ -38,7 +38,9 @@ class ScriptedPeer:
         self.probes = []
         self.serves = True
         self._requests = queue.Queue()
-        self._socket = None
+        self._connections = []
+        self._in_use = 0
+        """The newest that has carried a call. A late client opens others beside it for a moment."""
         self._ttl_millis = 0
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.address = f"127.0.0.1:{self._listener.getsockname()[1]}"
@@ -58,13 +60,13 @@ class ScriptedPeer:
         self.answer(request, ok=False, error=error, message=error, definite=definite, retry=retry)
 
     def event(self, kind, **fields):
-        self._send(self._socket, [{"event": kind, "session": SESSION, **fields}])
+        self._send(self._connections[self._in_use], [{"event": kind, "session": SESSION, **fields}])
 
     def is_connected(self):
-        return self._socket.fileno() >= 0
+        return any(it.fileno() >= 0 for it in self._connections)
 
     def disconnect(self):
-        self._socket.shutdown(socket.SHUT_RDWR)
+        self._connections[self._in_use].shutdown(socket.SHUT_RDWR)
 
     def close(self):
         with suppress(OSError):
@@ -79,10 +81,11 @@ class ScriptedPeer:
     def _accept(self):
         with suppress(OSError):
             while True:
-                self._socket, _ = self._listener.accept()
+                connection, _ = self._listener.accept()
                 if self.tls:
-                    self._socket = self.tls.wrap_socket(self._socket, server_side=True)
-                threading.Thread(target=self._serve, args=[self._socket], daemon=True).start()
+                    connection = self.tls.wrap_socket(connection, server_side=True)
+                self._connections.append(connection)
+                threading.Thread(target=self._serve, args=[connection], daemon=True).start()
 
     def _serve(self, connection):
         with suppress(OSError), connection, connection.makefile("rb") as stream:
@@ -96,7 +99,11 @@ class ScriptedPeer:
                     if self.serves:
                         self.refuse(self.probes[-1], "session-expired")
                     continue
-                self.seen.append(request | {"cluster": self.cluster})
+                if request["op"] == "hello":
+                    cluster = self.cluster
+                else:
+                    self._in_use = max(self._in_use, self._connections.index(connection))
+                self.seen.append(request | {"cluster": cluster})
                 self._handle(request | {"socket": connection})
 
     def _handle(self, request):

@@ -69,6 +69,8 @@ class LookupTest(ScriptedTest):
 
 
 class StaleMembersTest(ScriptedTest):
+    long_pauses = ("PATIENCE",)
+
     def test_stale_member_addresses_do_not_outlast_a_lease_with_the_default_ttl(self):
         """As after a rollout: the members' names drop packets, and the load balancer fails once."""
         for number in range(9):
@@ -173,6 +175,8 @@ class FailoverTest(ScriptedTest):
 
 
 class SilentLeaderTest(ScriptedTest):
+    long_pauses = ("SHORT_PAUSE",)
+
     def test_the_client_moves_when_another_peer_serves(self):
         other = ScriptedPeer()
         self.addCleanup(other.close)

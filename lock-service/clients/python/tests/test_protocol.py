@@ -14,6 +14,7 @@ from unittest import mock
 from scripted_peer import SESSION, TIMEOUT, ScriptedPeer
 
 import holdfast
+from holdfast import _pace
 
 TTL = 600
 DELAY = 0.2
@@ -21,7 +22,13 @@ logging.getLogger("holdfast").setLevel(logging.ERROR)
 
 
 class ScriptedTest(unittest.TestCase):
+    long_pauses = ("PATIENCE", "SHORT_PAUSE")
+    """Else a busy machine makes the client open connections that the script does not expect."""
+
     def setUp(self):
+        patch = mock.patch.multiple(_pace, **dict.fromkeys(self.long_pauses, TTL))
+        patch.start()
+        self.addCleanup(patch.stop)
         warnings.filterwarnings("ignore", "the lease of .* was dropped")
         self.peer = ScriptedPeer()
         self.threads = ThreadPoolExecutor()
