@@ -24,8 +24,8 @@ type member struct {
 	waited time.Duration
 }
 
-// runCycle lets the members begin to wait in their order.
-func runCycle(prefix string, members []member) {
+// runCycle lets the members begin to wait in their order, and calls closed as the last one does.
+func runCycle(prefix string, members []member, closed func()) {
 	var holding, ended sync.WaitGroup
 	holding.Add(len(members))
 	ended.Add(len(members))
@@ -40,6 +40,9 @@ func runCycle(prefix string, members []member) {
 					if err := awaitWaiting(m.client, own, 1); err != nil {
 						return err
 					}
+				}
+				if at == len(members)-1 {
+					closed()
 				}
 				began := time.Now()
 				var options []Option
@@ -58,7 +61,7 @@ func runCycle(prefix string, members []member) {
 	ended.Wait()
 }
 
-func checkGeneratedCycle(prefix string, seed int, detection Detection, clients []*Client) error {
+func checkGeneratedCycle(prefix string, seed int, detection Detection, clients []*Client, closed func()) error {
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
 	members := make([]member, 1+random.IntN(4))
 	isEndless := detection != DetectNever && random.IntN(5) == 0
@@ -76,7 +79,7 @@ func checkGeneratedCycle(prefix string, seed int, detection Detection, clients [
 	if atOnce {
 		loser = len(members) - 1
 	}
-	runCycle(fmt.Sprint(prefix, seed, "/"), members)
+	runCycle(fmt.Sprint(prefix, seed, "/"), members, closed)
 
 	m := members[loser]
 	others := slices.Delete(slices.Clone(members), loser, loser+1)
@@ -108,15 +111,20 @@ func TestOnlyTheWaitWhoseLimitEndsFirstFailsInGeneratedCycles(t *testing.T) {
 	atLimit, name := clientsWith(t, "")
 	atOnce, _ := clientsWith(t, "at-once")
 	never, _ := clientsWith(t, "false")
+	// A cycle must close well within the short limit. With more at once, that takes seconds on a busy machine.
+	closing := make(chan struct{}, 6)
 	concurrently(t, 90, func(seed int) error {
-		return checkGeneratedCycle(name, seed, Detection(1+seed%3), [][]*Client{atLimit, atOnce, never}[seed%3])
+		closing <- struct{}{}
+		closed := sync.OnceFunc(func() { <-closing })
+		defer closed()
+		return checkGeneratedCycle(name, seed, Detection(1+seed%3), [][]*Client{atLimit, atOnce, never}[seed%3], closed)
 	})
 }
 
 func crossWithEqualLimits(t *testing.T, setting string) []member {
 	clients, name := clientsWith(t, setting)
 	members := []member{{client: clients[0], limit: 3 * time.Second}, {client: clients[1], limit: 3 * time.Second}}
-	runCycle(name, members)
+	runCycle(name, members, func() {})
 	failed := slices.DeleteFunc(members, func(it member) bool { return it.err == nil })
 	equal(t, len(failed) > 0, true)
 	return failed

@@ -23,7 +23,7 @@ func nest(ctx context.Context, client *Client, names []string, work func(context
 func nothing(context.Context) error { return nil }
 
 func awaitWaiting(client *Client, name string, count int) error {
-	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		if info, err := client.Read(background, name); err != nil || info.Waiting == count {
 			return err
 		}
