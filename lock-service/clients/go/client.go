@@ -64,11 +64,12 @@ type core struct {
 	waiters    sync.Map // from the id of a goroutine that is in a block to its *waiter
 	lastWaiter atomic.Int64
 
-	mu         sync.Mutex
-	closed     bool
-	session    *session
-	opening    *task
-	opensAgain bool // the last session was at risk when it opened
+	opensAgain atomic.Bool // the last session was at risk when it opened
+
+	mu      sync.Mutex
+	closed  bool
+	session *session
+	opening *task
 }
 
 // New checks the configuration and returns a client, which connects when it is first needed.
@@ -252,6 +253,7 @@ func (c *core) openSession() error {
 		"ttlMillis": c.config.TTL.Milliseconds(),
 		"owner":     c.config.Owner,
 	})}
+	isSecond := c.opensAgain.Swap(false)
 	reply, err := c.link.do(ctx, open)
 	switch {
 	case errors.Is(err, ErrUnavailable) || errors.Is(err, ErrOutcomeUnknown):
@@ -262,12 +264,13 @@ func (c *core) openSession() error {
 		return nil
 	case !reply.OK:
 		return failure(reply, false)
+	case !isSecond && age(open.firstSent) >= time.Duration(reply.TTLMillis)*time.Millisecond*2/3:
+		c.opensAgain.Store(true) // It is at risk already, and would take its first grant with it.
+		return nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// A session that is at risk already would take its first grant with it.
-	c.opensAgain = !c.opensAgain && age(open.firstSent) >= time.Duration(reply.TTLMillis)*time.Millisecond*2/3
-	if !c.closed && !c.opensAgain {
+	if !c.closed {
 		// A retry finds the session of the first attempt, so its life counts from that attempt.
 		c.session = startSession(c.link, reply, open.conn.welcome.Cluster, open.firstSent)
 	}

@@ -245,10 +245,10 @@ func (s *search) nextOpeningLocked() time.Time {
 }
 
 // If one peer has failed, the other members run, but are busy with the handshakes of its clients. If
-// it sends its clients away, it runs too.
+// it sends its clients away and still answers, it runs too.
 func (s *search) leadsToRunningPeerLocked(l *line) bool {
 	if s.used != nil && s.used != l {
-		return s.used.leaving || s.endpoints.areOfTwoMembers(l.address, s.used.address)
+		return s.used.leaving && !s.isSilent(s.used) || s.endpoints.areOfTwoMembers(l.address, s.used.address)
 	}
 	return time.Since(s.pace.lostAt) < s.config.TTL && s.endpoints.areOfTwoMembers(l.address, s.pace.lostAddress)
 }

@@ -104,6 +104,7 @@ class Engine:
             "owner": self._settings.owner or f"python {self.loop.pid}@{socket.gethostname()}",
         }
         call = Call(lambda: request)
+        is_second, self._opens_again = self._opens_again, False
         try:
             reply, connection = await self.link.call(
                 call, time.monotonic() + self._settings.timeout
@@ -115,7 +116,7 @@ class Engine:
         if reply["ok"]:
             # A retry finds the session of the first attempt, so its life counts from that attempt.
             is_at_risk = call.first_sent.age() >= reply["ttlMillis"] / 1000 * AT_RISK_AFTER
-            self._opens_again = is_at_risk and not self._opens_again
+            self._opens_again = is_at_risk and not is_second
             if self._opens_again:
                 return None  # This one would take its first grant with it.
             self._session = Session(

@@ -88,11 +88,12 @@ class Pace:
     def _leads_to_running_peer(self, connection: Connection, used: Connection | None) -> bool:
         """If one peer has failed, the others run, but are busy with the handshakes of its clients.
 
-        If it sends its clients away, it runs too.
+        If it sends its clients away and still answers, it runs too.
         """
         are_of_two_members = self._endpoints.are_of_two_members
         if used and used is not connection:
-            return used.leaving or are_of_two_members(connection.address, used.address)
+            still_runs = used.leaving and not self._is_silent(used)
+            return still_runs or are_of_two_members(connection.address, used.address)
         is_recent = time.monotonic() - self._lost_at < self._ttl
         return is_recent and are_of_two_members(connection.address, self._lost_address)
 
@@ -101,8 +102,10 @@ class Pace:
             return False
         if connection.welcome:
             return connection.peer == used.peer
-        is_silent = used.dues.silent(time.monotonic()) >= self.patience(used)
-        return is_silent and connection.address == used.address
+        return connection.address == used.address and self._is_silent(used)
+
+    def _is_silent(self, used: Connection) -> bool:
+        return used.dues.silent(time.monotonic()) >= self.patience(used)
 
     def failed(self, connection: Connection, in_touch: bool) -> float:
         """The pause after an attempt that has brought nothing, counted from its start.

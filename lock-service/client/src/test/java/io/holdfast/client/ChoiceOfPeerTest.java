@@ -458,8 +458,10 @@ class ChoiceOfPeerTest {
       world.advanceMillis(100);
       assertThat(open(world)).extracting(line -> line.address).containsExactly("a:1");
       fail(world, "peer a:1", Failure.HUNG);
-      if (seed % 2 == 0) {
+      if (seed % 3 == 0) {
         world.line().breakOff();
+      } else if (seed % 3 == 1) {
+        world.line().tell(new Event.GoingAway());
       }
       world.acquireAnswer = Script.granted("y", 5);
 

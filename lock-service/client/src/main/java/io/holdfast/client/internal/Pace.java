@@ -108,11 +108,12 @@ final class Pace {
 
   /**
    * If one peer has failed, the other members run, but are busy with the handshakes of its clients.
-   * If it sends its clients away, it runs too.
+   * If it sends its clients away and still answers, it runs too.
    */
   private boolean leadsToRunningPeer(Line line, @Nullable Line used, long nowNanos) {
     if (used != null && used != line) {
-      return used.leaving || endpoints.areOfTwoMembers(line.address, used.address);
+      return (used.leaving && !isSilent(used, nowNanos))
+          || endpoints.areOfTwoMembers(line.address, used.address);
     }
     return lostAddress != null
         && nowNanos - lostNanos < ttlNanos
@@ -125,8 +126,11 @@ final class Pace {
     }
     return line.wasWelcomed()
         ? line.peer().equals(used.peer())
-        : line.address.equals(used.address)
-            && used.dues.silentNanos(nowNanos) >= patienceNanos(used);
+        : line.address.equals(used.address) && isSilent(used, nowNanos);
+  }
+
+  private boolean isSilent(Line used, long nowNanos) {
+    return used.dues.silentNanos(nowNanos) >= patienceNanos(used);
   }
 
   /**
