@@ -181,6 +181,10 @@ func (s *search) reviewLocked(alarm *alarm) {
 		s.openLocked(s.endpoints.next(busy))
 		alarm.isDue(s.nextOpeningLocked())
 	}
+	if needed && s.used != nil && s.used.leaving { // If it falls silent, the head starts become shorter.
+		dues := s.used.dues()
+		alarm.isDue(alarm.now.Add(s.pace.patience(dues) - dues.silent(alarm.now)))
+	}
 	for _, l := range s.attempts {
 		if l.conn != nil && (needed || !l.refuses()) {
 			l.probe(alarm)

@@ -189,6 +189,9 @@ class Search:
                 connection, self.used, self._attempts
             )
 
+        if self.used and self.used.leaving:  # If it falls silent, the head starts become shorter.
+            now = time.monotonic()
+            self._alarm.is_due(now + self._pace.patience(self.used) - self.used.dues.silent(now))
         connections = self._connections()
         hopeful = [it for it in connections if not (it.has_served or it.refusals or it.leaving)]
         if self._alarm.is_due(max([self._open_at, *map(alone_until, hopeful)])):

@@ -473,4 +473,23 @@ class ChoiceOfPeerTest {
       assertThat(tried).contains("balancer:1");
     }
   }
+
+  @Test
+  void withTlsAPeerThatHangsAfterItsGoingAwayCostsNoTry() {
+    script.usesTls = true;
+    script.peerAt = address -> script.lines.size() < 2 ? "leaving" : "other";
+    HoldfastClient client = script.client("balancer:1");
+    script.held(client.lock("x"));
+    script.advanceMillis(1_000);
+    fail(script, "leaving", Failure.HUNG);
+    script.line().tell(new Event.GoingAway());
+    script.advanceMillis(1_400);
+    assertThat(script.lines).hasSize(2);
+    script.acquireAnswer = Script.granted("y", 5);
+
+    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    script.advanceMillis(300);
+
+    assertThat(acquiring).isCompleted();
+  }
 }
