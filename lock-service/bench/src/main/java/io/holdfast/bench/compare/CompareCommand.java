@@ -219,7 +219,10 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--peers",
       paramLabel = "N",
       split = ",",
-      description = "Sizes of the clusters in the part 'zones' (default: 3,5).")
+      description = {
+        "Sizes of the clusters in the part 'zones', from 3 to 9 (default: 3,5).",
+        "That part measures holdfast, zookeeper and etcd."
+      })
   private @Nullable List<Integer> peers;
 
   @Option(
@@ -227,7 +230,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "MILLIS",
       split = ",",
       description = {
-        "Delays each way between the members in the part 'zones' (default: 1,10).",
+        "Delays each way in the part 'zones', from 0 to 1000 ms (default: 1,10).",
         "The shortest and the longest also make the uneven case."
       })
   private @Nullable List<Double> delays;
@@ -347,11 +350,21 @@ public final class CompareCommand implements Callable<Integer> {
     List<Double> millis = Objects.requireNonNullElse(delays, List.of(1.0, 10.0));
     requireWithin(ZonePlan.PEERS_MIN, ZonePlan.PEERS_MAX, "--peers", sizes);
     requireWithin(0, DELAY_MILLIS_MAX, "--delays", millis);
+    if (!full && systems != null && chosenParts().contains(Part.ZONES) && !hasZones(systems)) {
+      throw new ParameterException(
+          spec.commandLine(), "the part zones needs holdfast, zookeeper or etcd in --systems");
+    }
     return new ZonePlan(
         sizes,
         millis.stream().map(it -> Math.round(it * 1_000)).toList(),
         parsed(Objects.requireNonNullElse(arrivals, ARRIVALS), Load::arrivals, "--arrivals"),
         parsed(columns, Load.Pairs::parse, "--columns"));
+  }
+
+  private boolean hasZones(List<String> ids) {
+    List<Contender> able = Contender.inZones(ZonePlan.PEERS_MIN);
+    return parsed(ids, Contender::parse, "--systems").stream()
+        .anyMatch(system -> able.stream().anyMatch(it -> it.isOf(system)));
   }
 
   private Set<Part> chosenParts() {

@@ -70,6 +70,10 @@ class PlanTest {
     assertThatThrownBy(() -> plan("--delays", "NaN")).hasMessageContaining("--delays must be");
     assertThatThrownBy(() -> plan("--parts", "delay", "--delays", "10"))
         .hasMessageContaining("need zones in --parts");
+    assertThatThrownBy(() -> plan("--parts", "zones", "--systems", "redis-memory"))
+        .hasMessageContaining("needs holdfast, zookeeper or etcd");
+    assertThat(plan("--parts", "zones", "--systems", "redis-memory,etcd").parts())
+        .containsExactly(Part.ZONES);
   }
 
   @Test
