@@ -217,8 +217,9 @@ final class Search implements Line.Owner {
     List<Line> lines = new ArrayList<>(attempts);
     if (used != null) {
       lines.add(used);
-      if (used.leaving) { // If it falls silent, the head starts become shorter.
-        alarm.isDue(now + pace.patienceNanos(used) - used.dues.silentNanos(now));
+      long untilSilentNanos = pace.patienceNanos(used) - used.dues.silentNanos(now);
+      if (used.leaving && untilSilentNanos > 0) {
+        alarm.at(now + untilSilentNanos); // The head starts become shorter then.
       }
     }
     long dueNanos = openAtNanos;
