@@ -64,6 +64,8 @@ type core struct {
 	waiters    sync.Map // from the id of a goroutine that is in a block to its *waiter
 	lastWaiter atomic.Int64
 
+	opensAgain atomic.Bool // the last session was at risk when it opened
+
 	mu      sync.Mutex
 	closed  bool
 	session *session
@@ -251,6 +253,7 @@ func (c *core) openSession() error {
 		"ttlMillis": c.config.TTL.Milliseconds(),
 		"owner":     c.config.Owner,
 	})}
+	isSecond := c.opensAgain.Swap(false)
 	reply, err := c.link.do(ctx, open)
 	switch {
 	case errors.Is(err, ErrUnavailable) || errors.Is(err, ErrOutcomeUnknown):
@@ -261,6 +264,9 @@ func (c *core) openSession() error {
 		return nil
 	case !reply.OK:
 		return failure(reply, false)
+	case !isSecond && age(open.firstSent) >= time.Duration(reply.TTLMillis)*time.Millisecond*2/3:
+		c.opensAgain.Store(true) // It is at risk already, and would take its first grant with it.
+		return nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -60,11 +60,12 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 		token:    &bearer{token: config.Token, file: files.token},
 		onEvent:  onEvent,
 		wake:     make(chan struct{}, 1),
-		pace:     pace{config: config},
+		pace:     pace{config: config, usesTLS: config.TLS != nil || files.roots != nil},
 		choice:   &task{done: make(chan struct{})},
 		troubles: map[string]string{},
 	}}
-	l.dialer = &dialer{tls: config.TLS, files: files, lookUp: net.DefaultResolver.LookupHost, names: map[string]*resolvedName{}}
+	l.dialer = newDialer(net.DefaultResolver.LookupHost)
+	l.dialer.tls, l.dialer.files = config.TLS, files
 	l.ctx, l.stop = context.WithCancel(context.Background())
 	l.step = max(200*time.Millisecond, min(config.TTL/8, config.Timeout/4, 2*time.Second))
 	return l

@@ -39,6 +39,9 @@ func newScriptWith(t *testing.T, ttl, timeout time.Duration) script {
 	log := make(testLog, 1000)
 	client, err := New(Config{Endpoints: []string{peer.address}, TTL: ttl, Timeout: timeout, Logger: log.logger()})
 	must(t, err)
+	// Else a busy machine makes the client open connections that the script does not expect. A client
+	// with the default TTL keeps its usual pace.
+	client.link.pace.floor = ttl
 	t.Cleanup(func() { client.Close() })
 	return script{peer, client, log}
 }
@@ -106,6 +109,20 @@ func TestValidityCountsFromTheFirstAttemptToOpenTheSession(t *testing.T) {
 		}
 	}
 	assertCountedFromSending(t, s.granted(acquiring))
+}
+
+func TestASessionThatIsAtRiskWhenItOpensIsNotUsed(t *testing.T) {
+	s := newScript(t)
+	s.takeOver("openSession")
+	acquiring := s.start(background, "a")
+	first := s.expect("openSession")
+	time.Sleep(time.Second * 2 / 3)
+	first.answer(fields{"session": testSession + 1, "ttlMillis": 1000})
+	s.expect("openSession").answer(fields{"session": testSession, "ttlMillis": longTTL.Milliseconds()})
+	request := s.expect("acquire")
+	equal(t, request.Session, testSession)
+	request.answer(fields{"token": 1})
+	s.granted(acquiring)
 }
 
 // keepAlive makes the client send one, and returns it unanswered.

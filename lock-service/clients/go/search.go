@@ -181,6 +181,10 @@ func (s *search) reviewLocked(alarm *alarm) {
 		s.openLocked(s.endpoints.next(busy))
 		alarm.isDue(s.nextOpeningLocked())
 	}
+	if needed && s.used != nil && s.used.leaving { // If it falls silent, the head starts become shorter.
+		dues := s.used.dues()
+		alarm.isDue(alarm.now.Add(s.pace.patience(dues) - dues.silent(alarm.now)))
+	}
 	for _, l := range s.attempts {
 		if l.conn != nil && (needed || !l.refuses()) {
 			l.probe(alarm)
@@ -238,11 +242,19 @@ func (s *search) nextOpeningLocked() time.Time {
 				beside++
 			}
 		}
-		isDoubtful := l.stage != established || s.leadsToPeerInUseLocked(l) ||
-			l.conn == nil && s.endpoints.isUnproven(l.address)
-		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, beside)))
+		isDoubtful := s.leadsToPeerInUseLocked(l) || l.conn == nil && s.endpoints.isUnproven(l.address)
+		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, s.leadsToRunningPeerLocked(l), beside)))
 	}
 	return due
+}
+
+// If one peer has failed, the other members run, but are busy with the handshakes of its clients. If
+// it sends its clients away and still answers, it runs too.
+func (s *search) leadsToRunningPeerLocked(l *line) bool {
+	if s.used != nil && s.used != l {
+		return s.used.leaving && !s.isSilent(s.used) || s.endpoints.areOfTwoMembers(l.address, s.used.address)
+	}
+	return time.Since(s.pace.lostAt) < s.config.TTL && s.endpoints.areOfTwoMembers(l.address, s.pace.lostAddress)
 }
 
 func (s *search) leadsToPeerInUseLocked(l *line) bool {
@@ -327,7 +339,8 @@ func (s *search) useLocked(l *line) {
 }
 
 func (s *search) succeededLocked() {
-	s.pace.failures, s.openAt, s.configuredFailed = 0, time.Time{}, false
+	s.pace.failures, s.pace.lostAt = 0, time.Time{}
+	s.openAt, s.configuredFailed = time.Time{}, false
 }
 
 // fruitlessLocked delays the attempt after one that has brought nothing.

@@ -14,6 +14,7 @@ from unittest import mock
 from scripted_peer import SESSION, TIMEOUT, ScriptedPeer
 
 import holdfast
+from holdfast import _pace
 
 TTL = 600
 DELAY = 0.2
@@ -21,7 +22,13 @@ logging.getLogger("holdfast").setLevel(logging.ERROR)
 
 
 class ScriptedTest(unittest.TestCase):
+    long_pauses = ("PATIENCE", "SHORT_PAUSE")
+    """Else a busy machine makes the client open connections that the script does not expect."""
+
     def setUp(self):
+        patch = mock.patch.multiple(_pace, **dict.fromkeys(self.long_pauses, TTL))
+        patch.start()
+        self.addCleanup(patch.stop)
         warnings.filterwarnings("ignore", "the lease of .* was dropped")
         self.peer = ScriptedPeer()
         self.threads = ThreadPoolExecutor()
@@ -95,6 +102,18 @@ class ProtocolTest(ScriptedTest):
         self.peer.expect("keepAlive")
         self.grant(1)
         self.assertLess(acquiring.result(TIMEOUT).remaining(), TTL * 0.95 - DELAY)
+
+    def test_a_session_that_is_at_risk_when_it_opens_is_not_used(self):
+        self.peer.manual = {"openSession"}
+        acquiring = self.start()
+        first = self.peer.expect("openSession")
+        time.sleep(2 / 3)
+        self.peer.answer(first, session=SESSION + 1, ttlMillis=1000)
+        self.peer.answer(self.peer.expect("openSession"), session=SESSION, ttlMillis=TTL * 1000)
+        request = self.peer.expect("acquire")
+        self.assertEqual(request["session"], SESSION)
+        self.peer.answer(request, result="granted", lock=request["lock"], token=1)
+        self.assertGreater(acquiring.result(TIMEOUT).remaining(), 1)
 
     def test_validity_counts_from_the_sending_of_a_keep_alive_which_reports_losses(self):
         kept, taken = self.lease("a", 1), self.lease("b", 2)

@@ -24,7 +24,7 @@ from ._errors import (
 from ._holds import Hold
 from ._link import Call, Link, Scope, SessionEndedError, Settings, failure
 from ._loop import Loop, first
-from ._session import Session
+from ._session import AT_RISK_AFTER, Session
 from ._threads import log
 
 
@@ -36,6 +36,7 @@ class Engine:
         self._settings = settings
         self._session: Session | None = None
         self._opening: asyncio.Task[HoldfastError | None] | None = None
+        self._opens_again = False
         self._on_session_lost = settings.on_session_lost and settings.on_session_lost.adopted()
         self.loop.start(self._end)
 
@@ -103,6 +104,7 @@ class Engine:
             "owner": self._settings.owner or f"python {self.loop.pid}@{socket.gethostname()}",
         }
         call = Call(lambda: request)
+        is_second, self._opens_again = self._opens_again, False
         try:
             reply, connection = await self.link.call(
                 call, time.monotonic() + self._settings.timeout
@@ -113,6 +115,10 @@ class Engine:
             return error
         if reply["ok"]:
             # A retry finds the session of the first attempt, so its life counts from that attempt.
+            is_at_risk = call.first_sent.age() >= reply["ttlMillis"] / 1000 * AT_RISK_AFTER
+            self._opens_again = is_at_risk and not is_second
+            if self._opens_again:
+                return None  # This one would take its first grant with it.
             self._session = Session(
                 self.link,
                 reply,

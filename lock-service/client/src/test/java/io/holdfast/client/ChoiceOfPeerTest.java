@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.LeaderHint;
+import io.holdfast.api.PeerRole;
+import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.Script.Failure;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client leaves a peer because another one has served it. */
 class ChoiceOfPeerTest {
@@ -30,6 +33,12 @@ class ChoiceOfPeerTest {
 
   private static List<Script.Line> open(Script script) {
     return script.lines.stream().filter(it -> it.open).toList();
+  }
+
+  private static Reply members(String... addresses) {
+    List<PeerRow> peers =
+        Stream.of(addresses).map(it -> new PeerRow(it, it, PeerRole.FOLLOWER, 1, 0, 0)).toList();
+    return new Reply.ClusterState("p", null, 1, 1, 1, peers, null);
   }
 
   /** Lets time pass in steps of 50 ms, with a stale read in each if asked for. */
@@ -56,6 +65,7 @@ class ChoiceOfPeerTest {
         int stride = 1 + random.nextInt(4);
         world.peerAt = address -> "peer " + (world.lines.size() / stride % peers);
       }
+      world.usesTls = random.nextBoolean();
       HoldfastClient client = balanced ? world.client("balancer:1") : world.client(PEERS);
       Lease lease = world.held(client.lock("x"));
       world.acquireAnswer = Script.granted("y", 5);
@@ -389,5 +399,97 @@ class ChoiceOfPeerTest {
       assertThat(world.lines.get(1).address).isEqualTo("member:1");
       assertThat(acquiring).as("seed %d", seed).isCompleted();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"stops", "breaks", "hangs"})
+  void withTlsABusyPeerHasAThirdOfTheTtlForItsHandshake(String how) {
+    for (int seed = 0; seed < 20; seed++) {
+      Script world = new Script(seed);
+      world.usesTls = true;
+      world.clusterAnswer = members(PEERS);
+      HoldfastClient client = world.client(PEERS);
+      Lease lease = world.held(client.lock("x"));
+      Script.Line first = world.line();
+      world.answersGreetings = false;
+      switch (how) {
+        case "stops" -> first.tell(new Event.GoingAway());
+        case "breaks" -> first.breakOff();
+        default -> fail(world, first.peer, Failure.HUNG);
+      }
+      while (world.lines.size() < 3 && lease.isValid()) {
+        world.advanceMillis(10);
+      }
+
+      // The request timeout of 8 s is less than the TTL, and the jitter is a quarter.
+      assertThat(world.lines.get(2).openedMillis - world.lines.get(1).openedMillis)
+          .as("seed %d", seed)
+          .isBetween(2_000L, 3_334L);
+    }
+  }
+
+  @Test
+  void withTlsTheFirstConnectionPassesAHungPeerInTimeForATry() {
+    script.usesTls = true;
+    script.failure = peer -> peer.equals(script.lines.get(0).peer) ? Failure.HUNG : null;
+    script.acquireAnswer = Script.granted("x", 1);
+    CompletableFuture<Lease> acquiring = script.client(PEERS).lock("x").acquireAsync();
+
+    script.advanceMillis(1_300);
+
+    assertThat(acquiring).isCompleted();
+  }
+
+  @Test
+  void withTlsAnotherAddressOfTheHungPeerCostsNoTry() {
+    for (int seed = 0; seed < 40; seed++) {
+      Script world = new Script(seed);
+      world.usesTls = true;
+      world.clusterAnswer = members(PEERS);
+      // The balancer chooses the leader, which then hangs.
+      world.peerAt = address -> "peer " + (address.startsWith("balancer") ? "a:1" : address);
+      HoldfastClient client = world.client("balancer:1");
+      // A member's address that fails is followed by the balancer's.
+      world.unreachable.add("b:1");
+      world.held(client.lock("x"));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer c:1", "c:1")));
+      world.advanceMillis(100);
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("peer a:1", "a:1")));
+      world.advanceMillis(100);
+      assertThat(open(world)).extracting(line -> line.address).containsExactly("a:1");
+      fail(world, "peer a:1", Failure.HUNG);
+      if (seed % 3 == 0) {
+        world.line().breakOff();
+      } else if (seed % 3 == 1) {
+        world.line().tell(new Event.GoingAway());
+      }
+      world.acquireAnswer = Script.granted("y", 5);
+
+      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      world.advanceMillis(1_700);
+
+      assertThat(acquiring).as("seed %d", seed).isCompleted();
+      List<String> tried = world.lines.stream().skip(3).map(line -> line.address).toList();
+      assertThat(tried).contains("balancer:1");
+    }
+  }
+
+  @Test
+  void withTlsAPeerThatHangsAfterItsGoingAwayCostsNoTry() {
+    script.usesTls = true;
+    script.peerAt = address -> script.lines.size() < 2 ? "leaving" : "other";
+    HoldfastClient client = script.client("balancer:1");
+    script.held(client.lock("x"));
+    script.advanceMillis(1_000);
+    fail(script, "leaving", Failure.HUNG);
+    script.line().tell(new Event.GoingAway());
+    script.advanceMillis(1_400);
+    assertThat(script.lines).hasSize(2);
+    script.acquireAnswer = Script.granted("y", 5);
+
+    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    script.advanceMillis(300);
+
+    assertThat(acquiring).isCompleted();
   }
 }
