@@ -19,6 +19,8 @@ final class PowerFaults {
   static final String UNSYNCED = "/data/.unsynced";
   private static final long CPU_PERIOD_MICROS = 100_000;
   private static final long UNLIMITED = -1;
+  private static final List<Kind> OFF_KINDS =
+      List.of(Kind.LEADER, Kind.LEADER, Kind.ONE, Kind.MINORITY);
 
   private PowerFaults() {}
 
@@ -34,7 +36,7 @@ final class PowerFaults {
                     + "timeout.",
                 cluster -> Optional.empty(),
                 PowerFaults::off)
-            .takingShapes(),
+            .takingShapes(OFF_KINDS),
         new ContainerNemesis(
                 "slow-cpu",
                 Scope.MACHINE,
@@ -75,7 +77,7 @@ final class PowerFaults {
                       })
                   .harmlessIf(idle);
             })
-        .takingShapes();
+        .takingShapes(kinds);
   }
 
   /** Writes the mark that must survive every power cut. */
@@ -115,8 +117,7 @@ final class PowerFaults {
 
   private static Made off(ContainerCluster cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
-    Targets targets =
-        Targets.draw(cluster, choices, List.of(Kind.LEADER, Kind.LEADER, Kind.ONE, Kind.MINORITY));
+    Targets targets = Targets.draw(cluster, choices, OFF_KINDS);
     DockerEngine engine = cluster.engine();
     for (int peer : targets.peers()) {
       PeerContainers containers = cluster.containers(peer);

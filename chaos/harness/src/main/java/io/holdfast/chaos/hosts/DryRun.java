@@ -108,7 +108,10 @@ final class DryRun {
     text.append(
         "# %s is random; %s are the processes that 'find' shows.\n".formatted(ID, PROCESSES));
     if (Need.processes(faults) || Need.FIREWALL.isIn(faults)) {
-      text.append("# A fault may hit all hosts at once, unless --shapes leaves out all-peers.\n");
+      text.append(
+          "# A pause or partition may hit all hosts at once, unless --shapes leaves out all-peers.\n");
+      text.append(
+          "# A kill does so only with the fault kill-all, or if --shapes names all-peers.\n");
     }
     steps.forEach(
         (purpose, scripts) ->

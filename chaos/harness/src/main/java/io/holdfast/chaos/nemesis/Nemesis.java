@@ -60,6 +60,11 @@ public interface Nemesis {
     return false;
   }
 
+  /** Whether it hits a majority or more even if a shape aims it at one peer. */
+  default boolean alwaysHitsMajority() {
+    return false;
+  }
+
   /**
    * Makes the fault.
    *

@@ -53,6 +53,11 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
   }
 
   @Override
+  public boolean alwaysHitsMajority() {
+    return kinds.stream().allMatch(Kind::isMajority);
+  }
+
+  @Override
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     Targets targets = Targets.draw(cluster, choices, kinds);

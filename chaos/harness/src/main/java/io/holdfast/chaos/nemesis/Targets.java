@@ -27,7 +27,12 @@ public record Targets(Kind kind, List<Integer> peers, int leader) {
     /** As many as it cannot do without. */
     MAJORITY,
     /** Every peer. */
-    ALL
+    ALL;
+
+    /** Whether the other peers are too few to elect a leader. */
+    public boolean isMajority() {
+      return this == MAJORITY || this == ALL;
+    }
   }
 
   /** Copies the list. */
@@ -50,8 +55,7 @@ public record Targets(Kind kind, List<Integer> peers, int leader) {
     if (aim.isPresent()) {
       shuffled.removeAll(aim.get().peers());
       shuffled.addAll(0, aim.get().peers());
-      boolean isMany = kind == Kind.MAJORITY || kind == Kind.ALL;
-      kind = aim.get().isAll() ? Kind.ALL : isMany ? kind : Kind.ONE;
+      kind = aim.get().isAll() ? Kind.ALL : kind.isMajority() ? kind : Kind.ONE;
     }
     int count = cluster.peers().size();
     int wanted =

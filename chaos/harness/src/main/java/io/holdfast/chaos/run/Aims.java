@@ -7,6 +7,7 @@ import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Targets;
 import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.run.FaultPlan.Planned;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -70,6 +71,31 @@ final class Aims {
     while (successor(cluster, former).isEmpty() && System.nanoTime() - deadline < 0) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
+  }
+
+  /** What a user should know about faults of all peers before the first one. */
+  static Optional<String> notice(Schedule schedule, FaultPlan plan, RunSettings run) {
+    List<String> parts = new ArrayList<>();
+    List<String> hitting =
+        plan.faults().stream()
+            .filter(it -> it.shape() == Shape.ALL_PEERS)
+            .map(Planned::nemesis)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!hitting.isEmpty()) {
+      parts.add(
+          String.join(", ", hitting)
+              + " will also hit all peers at once, unless --shapes leaves out all-peers");
+    }
+    if (schedule instanceof Schedule.Drawn drawn
+        && drawn.shapes().isEmpty()
+        && plan.faults().stream().anyMatch(it -> it.shape() != null)
+        && run.peers() > 1
+        && !drawn.neverKillingAll(run).isEmpty()) {
+      parts.add("no kill will hit all hosts, unless you add the fault kill-all or --shapes all");
+    }
+    return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
   }
 
   /** The shape that a fault really had, as a run records it. */

@@ -12,7 +12,6 @@ import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Scope;
-import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
@@ -343,9 +342,7 @@ public final class Conductor {
       }
     }
     RunFolder.writeJson(folder.schedule(), plan);
-    if (plan.faults().stream().anyMatch(it -> it.shape() == Shape.ALL_PEERS)) {
-      progress.say("some faults will hit all peers at once; --shapes selects other shapes");
-    }
+    Aims.notice(schedule, plan, settings).ifPresent(progress::say);
     return plan;
   }
 

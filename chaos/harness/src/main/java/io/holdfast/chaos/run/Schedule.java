@@ -1,9 +1,12 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -48,8 +51,15 @@ public sealed interface Schedule {
       long limit = run.timeLimit().toMillis();
       long every = run.every().toMillis();
       FaultPlan spaced = FaultPlan.draw(kinds, fromMillis, limit, every, run.seed(), overlap);
-      Set<Shape> possible = possible(run, limit - fromMillis);
-      if (shapeable.isEmpty() || Set.of(Shape.SPACED).containsAll(possible)) {
+      Map<Shape, List<String>> possible = new EnumMap<>(Shape.class);
+      for (Shape shape : possible(run, limit - fromMillis)) {
+        List<String> firsts =
+            nemeses.stream().filter(it -> mayBegin(it, shape, run)).map(Nemesis::name).toList();
+        if (!firsts.isEmpty()) {
+          possible.put(shape, firsts);
+        }
+      }
+      if (Set.of(Shape.SPACED).containsAll(possible.keySet())) {
         return spaced;
       }
       long ttl = run.load().sessionTtl().toMillis();
@@ -60,6 +70,22 @@ public sealed interface Schedule {
                   ShapedPlan.draw(terms, fromMillis, run.seed()).stream(),
                   spaced.faults().stream().filter(it -> it.lane() > 0))
               .toList());
+    }
+
+    private boolean mayBegin(Nemesis nemesis, Shape shape, RunSettings run) {
+      return nemesis.takesShapes()
+          && !(shape == Shape.NEW_LEADER && nemesis.alwaysHitsMajority())
+          && !(shape == Shape.ALL_PEERS && neverKillingAll(run).contains(nemesis.name()));
+    }
+
+    /**
+     * The faults that are denied the shape all-peers: a user's own hosts all die only on request.
+     */
+    List<String> neverKillingAll(RunSettings run) {
+      boolean isAsked = shapes.contains(Shape.ALL_PEERS) || run.faults().contains("kill-all");
+      return isAsked || !run.on().equals(HostTestbed.ON)
+          ? List.of()
+          : run.faults().stream().filter(List.of("kill", "kill-majority")::contains).toList();
     }
 
     private Set<Shape> possible(RunSettings run, long wholeMillis) {

@@ -7,7 +7,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.DoubleStream;
 
@@ -38,12 +37,12 @@ final class ShapedPlan {
    *
    * @param kinds the names of all faults
    * @param shapeable those that take shapes; not empty. The others are always spaced
-   * @param shapes not empty
+   * @param shapes for each shape, the kinds that may begin it; neither they nor the map are empty
    */
   record Terms(
       List<String> kinds,
       List<String> shapeable,
-      Set<Shape> shapes,
+      Map<Shape, List<String>> shapes,
       long wholeMillis,
       long everyMillis,
       long ttlMillis) {}
@@ -99,13 +98,13 @@ final class ShapedPlan {
   private List<Series> round() {
     List<Series> round = new ArrayList<>();
     for (String kind : terms.kinds()) {
-      if (terms.shapes().contains(Shape.SPACED) || !terms.shapeable().contains(kind)) {
+      if (terms.shapes().containsKey(Shape.SPACED) || !terms.shapeable().contains(kind)) {
         long slot = Math.min(terms.everyMillis(), terms.wholeMillis() / terms.kinds().size());
         round.add(
             single(kind, Shape.SPACED, FaultPlan.spacedMillis(random, slot, terms.everyMillis())));
       }
     }
-    for (Shape shape : EnumSet.copyOf(terms.shapes())) {
+    for (Shape shape : EnumSet.copyOf(terms.shapes().keySet())) {
       for (int count = count(shape); count > 0; count--) {
         round.add(series(shape));
       }
@@ -120,7 +119,7 @@ final class ShapedPlan {
   private int count(Shape shape) {
     return switch (shape) {
       case SPACED -> 0;
-      case BRIEF, ALL_PEERS -> Math.min(SHORT_PER_ROUND, terms.shapeable().size());
+      case BRIEF, ALL_PEERS -> Math.min(SHORT_PER_ROUND, kindsFor(shape).size());
       case LONG, SAME_PEER, NEW_LEADER -> 1;
     };
   }
@@ -136,10 +135,14 @@ final class ShapedPlan {
     };
   }
 
+  private List<String> kindsFor(Shape shape) {
+    return terms.shapes().getOrDefault(shape, List.of());
+  }
+
   private String nextKind(Shape shape) {
     List<String> bag = bags.computeIfAbsent(shape, any -> new ArrayList<>());
     if (bag.isEmpty()) {
-      bag.addAll(terms.shapeable());
+      bag.addAll(kindsFor(shape));
     }
     return bag.remove(random.nextInt(bag.size()));
   }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.descriptor.SystemFile;
+import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
@@ -28,6 +29,7 @@ class ShapedPlanTest {
 
   @TempDir private Path folder;
   private SystemFile system;
+  private String on = "memory";
   private int peers = 3;
   private long limitSeconds = 60;
   private List<String> kinds = USUAL;
@@ -40,25 +42,27 @@ class ShapedPlanTest {
     system = SystemFile.read(Files.writeString(folder.resolve("toy.json"), descriptor));
   }
 
+  private RunSettings run(long seed) {
+    return new RunSettings(
+        system,
+        system.driver(),
+        on,
+        peers,
+        List.of(),
+        kinds,
+        Duration.ofSeconds(limitSeconds),
+        RunSettings.EVERY,
+        Load.DEFAULT,
+        seed,
+        folder,
+        "",
+        List.of());
+  }
+
   private FaultPlan plan(long seed, int overlap, String... shapes) {
-    RunSettings run =
-        new RunSettings(
-            system,
-            system.driver(),
-            "memory",
-            peers,
-            List.of(),
-            kinds,
-            Duration.ofSeconds(limitSeconds),
-            RunSettings.EVERY,
-            Load.DEFAULT,
-            seed,
-            folder,
-            "",
-            List.of());
     List<Nemesis> nemeses =
         CommonNemeses.all().stream().filter(it -> kinds.contains(it.name())).toList();
-    return new Schedule.Drawn(overlap, Shape.named(List.of(shapes))).plan(nemeses, run, LEAD);
+    return new Schedule.Drawn(overlap, Shape.named(List.of(shapes))).plan(nemeses, run(seed), LEAD);
   }
 
   private static Stream<Planned> of(FaultPlan plan, Shape shape) {
@@ -136,6 +140,37 @@ class ShapedPlanTest {
           .hasSameElementsAs(shapes);
       assertThat(first.stream().filter(it -> it.nemesis().equals("hammer")))
           .allMatch(it -> it.shape() == Shape.SPACED);
+    }
+  }
+
+  @Test
+  void pairThatNeedsANewLeaderBeginsWithAFaultThatLeavesAMajority() {
+    kinds = List.of("kill-majority", "kill-all", "pause-all", "pause");
+    for (long seed = 0; seed < 100; seed++) {
+      assertThat(of(plan(seed, 1), Shape.NEW_LEADER).filter(it -> !it.follows()))
+          .map(Planned::nemesis)
+          .containsOnly("pause");
+    }
+    kinds = List.of("kill-all");
+    assertThat(of(plan(1, 1), Shape.NEW_LEADER)).isEmpty();
+  }
+
+  @Test
+  void usersOwnHostsAreAllKilledOnlyOnRequest() {
+    on = HostTestbed.ON;
+    assertThat(Aims.notice(Schedule.DEFAULT, plan(1, 1), run(1)))
+        .contains(
+            "partition, pause will also hit all peers at once, unless --shapes leaves out all-peers; no kill will hit all hosts, unless you add the fault kill-all or --shapes all");
+    for (long seed = 0; seed < 100; seed++) {
+      kinds = List.of("kill", "kill-majority", "pause", "partition");
+      assertThat(of(plan(seed, 1), Shape.ALL_PEERS))
+          .map(Planned::nemesis)
+          .containsOnly("pause", "partition");
+      kinds = List.of("kill");
+      assertThat(of(plan(seed, 1), Shape.ALL_PEERS)).isEmpty();
+      assertThat(of(plan(seed, 1, "brief", "all-peers"), Shape.ALL_PEERS)).isNotEmpty();
+      kinds = List.of("kill", "kill-all");
+      assertThat(of(plan(seed, 1), Shape.ALL_PEERS)).map(Planned::nemesis).containsAll(kinds);
     }
   }
 
