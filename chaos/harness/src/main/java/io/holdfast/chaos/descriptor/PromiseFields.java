@@ -33,18 +33,14 @@ record PromiseFields(Set<Capability> capabilities, boolean clocks, Expiry expiry
 
   static PromiseFields read(Field root) {
     Field promises = root.get("promises");
-    Set<Capability> capabilities = capabilities(promises);
     return new PromiseFields(
-        capabilities,
+        capabilities(promises),
         promises.elements().stream().anyMatch(it -> it.text().equals(CLOCKS)),
-        expiry(root.get("freesAfter"), capabilities));
+        expiry(root.get("freesAfter")));
   }
 
-  private static Expiry expiry(Field field, Set<Capability> capabilities) {
+  private static Expiry expiry(Field field) {
     field.allow("ttls", "seconds");
-    if (field.isGiven() && !capabilities.contains(Capability.LEASES)) {
-      throw field.wrong("needs the promise 'leases'");
-    }
     Field ttls = field.get("ttls");
     Field seconds = field.get("seconds");
     return new Expiry(

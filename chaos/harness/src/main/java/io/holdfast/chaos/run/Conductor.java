@@ -215,7 +215,7 @@ public final class Conductor {
       FaultDriver driver =
           new FaultDriver(cluster, recorder, holds, recovery, environment::nowNanos, progress);
       try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos)) {
-        List<Workload.Running> running = startWorkloads(environment, recorder);
+        List<Workload.Running> running = startWorkloads(environment, recorder, driver);
         long limit = settings.timeLimit().toMillis();
         long healed = Long.MAX_VALUE;
         String digest = "not compared";
@@ -378,12 +378,16 @@ public final class Conductor {
         .orElseGet(() -> newLeases().deadline());
   }
 
-  private List<Workload.Running> startWorkloads(RealEnvironment environment, Recorder recorder)
+  private List<Workload.Running> startWorkloads(
+      RealEnvironment environment, Recorder recorder, FaultDriver driver)
       throws InterruptedException {
     List<Workload.Running> running = new ArrayList<>();
     for (Workload workload : settings.workloads()) {
       Leases own = newLeases();
       leases.add(own);
+      if (workload.recordsEveryHold() && environment.capabilities().contains(Capability.LEASES)) {
+        driver.watch(own);
+      }
       WorkloadContext context =
           new WorkloadContext(
               environment, recorder, settings.load(), workload.prefix(), problems, own);

@@ -9,6 +9,7 @@ import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.run.FaultPlan.Planned;
 import io.holdfast.chaos.run.HealthyLog.PeerFault;
+import io.holdfast.chaos.workload.Leases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class FaultDriver implements AutoCloseable {
 
   private final Episode.Stage stage;
   private final List<Thread> threads = new ArrayList<>();
+  private final List<Leases> watched = new ArrayList<>();
   private final AtomicInteger dropped = new AtomicInteger();
 
   FaultDriver(
@@ -126,6 +128,11 @@ public final class FaultDriver implements AutoCloseable {
                     + rest));
   }
 
+  /** Lets faults wait for the overdue locks of a workload. Call it before {@link #start}. */
+  void watch(Leases leases) {
+    watched.add(leases);
+  }
+
   /**
    * Starts the lanes.
    *
@@ -141,6 +148,7 @@ public final class FaultDriver implements AutoCloseable {
             byName,
             new Reservations(stage.cluster().peers(), lanes.size() > 1),
             ConcurrentHashMap.newKeySet(),
+            new OverdueLocks(List.copyOf(watched), stage.nowMillis()),
             lanes.size() > 1,
             drawn && lanes.size() > 1);
     stage.gate().startSchedule();
@@ -156,6 +164,7 @@ public final class FaultDriver implements AutoCloseable {
       Map<String, Nemesis> nemeses,
       Reservations reservations,
       Set<String> begun,
+      OverdueLocks overdue,
       boolean overlapping,
       boolean mayDrop) {}
 
@@ -220,6 +229,9 @@ public final class FaultDriver implements AutoCloseable {
     if (series.get(0).shape() != null && !shared.overlapping()) {
       stage.gate().awaitRecovery(stage.halted()::get);
     }
+    if (!shared.overlapping()) {
+      awaitLocks(shared.overdue());
+    }
     Episode last = null;
     try {
       for (Planned planned : series) {
@@ -241,6 +253,13 @@ public final class FaultDriver implements AutoCloseable {
       if (last != null) {
         last.endSpan();
       }
+    }
+  }
+
+  private void awaitLocks(OverdueLocks overdue) throws InterruptedException {
+    if (overdue.postponesFault()) {
+      stage.progress().say(at(stage.nowMillis().getAsLong()) + "waiting for an overdue lock");
+      stage.gate().awaitLocks(overdue, stage.halted()::get);
     }
   }
 

@@ -55,6 +55,14 @@ final class HoldGate {
     }
   }
 
+  /** Waits until the overdue locks have been granted, or have had the time to prove stuck. */
+  void awaitLocks(OverdueLocks overdue, BooleanSupplier stopped) throws InterruptedException {
+    long due = scheduleMillis();
+    while (!stopped.getAsBoolean() && overdue.postponesFault()) {
+      pause(due);
+    }
+  }
+
   /** Waits until the fault would meet a hold. */
   void awaitHold(Nemesis nemesis, BooleanSupplier stopped) throws InterruptedException {
     await(() -> stopped.getAsBoolean() || holds.prepare(nemesis.endsHoldsWhy()), true);

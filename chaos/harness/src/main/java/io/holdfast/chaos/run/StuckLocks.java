@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * frequent faults a lock may stay taken for the whole run. A lock is therefore stuck only if it is
  * past its {@linkplain Leases#deadline deadline}, and has also outlasted {@linkplain CalmTimes calm
  * times} that were longer than the service needs to free a lock. What they had to spare must add up
- * to more than an election that nobody observed can explain.
+ * to more than an election that nobody observed can explain. {@link OverdueLocks} provides them.
  *
  * <p>Within the deadline, a service may be later than it says. So the time that it needs is
  * measured on the locks of crashed clients, and is the whole deadline in a run without them.
@@ -63,7 +63,7 @@ final class StuckLocks {
     this.expiry = expiry;
   }
 
-  /** The verdict, if a lock was stuck that the run's own findings do not already name. */
+  /** Empty if it covers no workload, or if the run's own findings name all the stuck locks. */
   Optional<Judged> verdict(RunRecord run, List<Workload> workloads) {
     List<Span> calm = CalmTimes.of(run, Figures.trafficMillis(history));
     List<Locks> all =
@@ -82,21 +82,29 @@ final class StuckLocks {
             .sorted(Comparator.comparingLong(Finding::atMillis))
             .limit(FINDINGS_MAX)
             .toList();
-    List<String> sentences = stuck.stream().map(Finding::text).toList();
-    return stuck.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Judged(
-                NAME,
-                RULE,
-                true,
-                "invalid",
-                history.size(),
-                "history.jsonl",
-                null,
-                sentences,
-                List.of(),
-                stuck));
+    boolean isNamed = run.findings().stream().anyMatch(it -> it.check().equals(NAME));
+    if (all.isEmpty() || (stuck.isEmpty() && isNamed)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Judged(
+            NAME,
+            RULE,
+            true,
+            stuck.isEmpty() ? "valid" : "invalid",
+            history.size(),
+            "history.jsonl",
+            null,
+            stuck.isEmpty() ? List.of(summary(calm)) : stuck.stream().map(Finding::text).toList(),
+            List.of(),
+            stuck));
+  }
+
+  private static String summary(List<Span> calm) {
+    return "no lock was stuck in %s of calm periods, the longest of which lasted %s"
+        .formatted(
+            Html.seconds(total(calm)),
+            Html.seconds(calm.stream().mapToLong(Span::millis).max().orElse(0)));
   }
 
   /** Both kinds of findings date a lock in the same way. */

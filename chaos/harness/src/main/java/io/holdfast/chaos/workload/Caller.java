@@ -108,6 +108,7 @@ public final class Caller {
             .invoke(asking, function, wish.lock(), asked(wish))
             .answeredBy(context.peerOf(driver.answers(), Call.ACQUIRE, wish.lock()));
     long invokedNanos = context.environment().nowNanos();
+    context.leases().refusals().asked(wish.lock(), invokedNanos, wish.timeout().toNanos());
     return driver
         .acquire(sent)
         .handle(
@@ -173,6 +174,7 @@ public final class Caller {
    */
   private Map<String, Object> granted(Held held, long invokedNanos) {
     LockRequest wish = held.wish();
+    context.leases().refusals().held(wish.lock());
     Map<String, Object> value = new TreeMap<>(token(held));
     boolean timed = wish.mode() == LockRequest.Mode.EXCLUSIVE || wish.cached();
     if (timed && context.has(Capability.LEASES)) {

@@ -32,6 +32,10 @@ public final class ChosenTtl {
   private static final String CAPPED_MARK = "ttl-capped";
 
   private static final long SLACK_NANOS = 1_000_000_000;
+
+  /** A trial's lease that ends this close to its TTL had no cap that the trial could see. */
+  private static final long PRECISION_NANOS = 500_000_000;
+
   private static final long OPENING_NANOS_MAX = 30_000_000_000L;
 
   private final WorkloadContext context;
@@ -45,6 +49,13 @@ public final class ChosenTtl {
     this.context = context;
     this.ordinary = context.load().sessionTtl();
     this.ttl = ordinary;
+  }
+
+  /** For clients that keep one TTL for the whole run: at least this one, without a first trial. */
+  static ChosenTtl atLeast(Duration least, WorkloadContext context) {
+    ChosenTtl chosen = new ChosenTtl(context);
+    chosen.ttl = chosen.ordinary.compareTo(least) < 0 ? least : chosen.ordinary;
+    return chosen;
   }
 
   /** The locks that {@link #confirm} has marked, which no check may judge. */
@@ -116,10 +127,21 @@ public final class ChosenTtl {
             result -> {
               if (result instanceof TtlTrial.Taken end && end.takenNanos() > ordinary.toNanos()) {
                 late.stream()
-                    .filter(it -> proofNanos(it) > end.keptNanos())
+                    .filter(it -> !outlasts(end, it))
                     .forEach(it -> context.recorder().mark("harness", CAPPED_MARK, it.lock()));
               }
             });
+  }
+
+  /** The same for holds that a service without leases must keep whatever their TTL. */
+  CompletableFuture<Void> confirmIfLeased(List<Loss> losses) {
+    return confirm(context.has(Capability.LEASES) ? losses : List.of());
+  }
+
+  /** No lease outlasts its TTL, so a trial that came that far needs only the least margin. */
+  private boolean outlasts(TtlTrial.Taken trial, Loss loss) {
+    boolean isWhole = trial.keptNanos() >= ttl.toNanos() - PRECISION_NANOS;
+    return trial.keptNanos() >= (isWhole ? loss.ageNanos() + SLACK_NANOS : proofNanos(loss));
   }
 
   /** How long a trial must keep its lease. A service may sweep its leases only now and then. */

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Clients that queue one after the other and must get the lock in that order. Each joins the queue
- * after a read has shown the one before it.
+ * after a read has shown the one before it. A waiter whose session ends loses its place, so the
+ * long TTL is {@linkplain ChosenTtl tried} if one was overtaken.
  */
 record FifoWorkload() implements Workload {
   private static final Duration TTL_MIN = Duration.ofSeconds(20);
@@ -58,14 +59,18 @@ record FifoWorkload() implements Workload {
 
   private final class Queueing extends Loops implements Running {
     private final List<LockDriver> drivers = new ArrayList<>();
+    private final ChosenTtl chosen;
+    private final List<Claim.Loss> losses = new ArrayList<>();
     private int rounds;
+
+    /** The last position in this round's queue that was granted. */
+    private int served;
 
     Queueing(WorkloadContext context) {
       super(context, name());
-      Duration asked = context.load().sessionTtl();
-      Duration ttl = asked.compareTo(TTL_MIN) < 0 ? TTL_MIN : asked;
+      this.chosen = ChosenTtl.atLeast(TTL_MIN, context);
       for (int client = 0; client < Math.max(3, context.load().clients()); client++) {
-        drivers.add(context.newDriver("client-" + client, ttl));
+        drivers.add(context.newDriver("client-" + client, chosen.ttl()));
       }
       repeat(this::round, 4 * drivers.size());
     }
@@ -73,6 +78,7 @@ record FifoWorkload() implements Workload {
     /** The first client holds the lock until the others wait. */
     private CompletableFuture<Void> round() {
       String lock = context.prefix() + rounds++;
+      served = 0;
       LockDriver first = drivers.get(0);
       return first
           .acquire(LockRequest.exclusive(lock, "first", PATIENCE))
@@ -100,12 +106,20 @@ record FifoWorkload() implements Workload {
         String lock, int position, List<CompletableFuture<Void>> ends) {
       long process = context.recorder().newProcess();
       OpenOperation open = context.recorder().invoke(process, JOIN, lock, null);
+      long askedNanos = context.environment().nowNanos();
       CompletableFuture<Optional<Hold>> asked =
           drivers.get(position).acquire(LockRequest.exclusive(lock, "p" + process, PATIENCE));
       ends.add(
           asked
               .handle((hold, failure) -> failure == null ? hold : Optional.<Hold>empty())
-              .thenCompose(hold -> ifPresent(hold, held -> granted(lock, process, held))));
+              .thenCompose(
+                  hold ->
+                      ifPresent(
+                          hold,
+                          held -> {
+                            noteTurn(lock, position, askedNanos);
+                            return granted(lock, process, held);
+                          })));
       CompletableFuture<Boolean> seen = new CompletableFuture<>();
       look(lock, position, asked, context.environment().nowNanos() + LOOK_NANOS_MAX, seen);
       return seen.thenApply(
@@ -146,6 +160,13 @@ record FifoWorkload() implements Workload {
                   });
     }
 
+    private void noteTurn(String lock, int position, long askedNanos) {
+      if (position < served) {
+        losses.add(new Claim.Loss(lock, context.environment().nowNanos() - askedNanos));
+      }
+      served = Math.max(served, position);
+    }
+
     private CompletableFuture<Void> granted(String lock, long process, Hold hold) {
       // Another process: if a client was served before a read showed it, its operation is still
       // open.
@@ -157,7 +178,8 @@ record FifoWorkload() implements Workload {
     @Override
     public CompletableFuture<Void> finish() {
       return CompletableFuture.allOf(
-          drivers.stream().map(LockDriver::close).toArray(CompletableFuture[]::new));
+              drivers.stream().map(LockDriver::close).toArray(CompletableFuture[]::new))
+          .thenCompose(closed -> chosen.confirmIfLeased(losses));
     }
   }
 

@@ -19,6 +19,7 @@ public final class Leases {
   private final Duration ordinaryTtl;
   private final Expiry expiry;
   private final AtomicLong longestNanos = new AtomicLong();
+  private final Refusals refusals = new Refusals();
 
   /**
    * No lease was granted yet.
@@ -58,6 +59,18 @@ public final class Leases {
   /** The deadline for a client with the ordinary TTL, or a shorter one. */
   public Duration deadline() {
     return deadline(ordinaryTtl);
+  }
+
+  /**
+   * Whether clients have asked for some lock in vain for twice the time after which the service
+   * frees it. Only a time without faults can show whether it is stuck.
+   */
+  public boolean isAnyLockOverdue(long nowNanos) {
+    return refusals.isAnyLongerThan(2 * freedAfter(ordinaryTtl).toNanos(), nowNanos);
+  }
+
+  Refusals refusals() {
+    return refusals;
   }
 
   private static Duration longer(Duration one, Duration other) {

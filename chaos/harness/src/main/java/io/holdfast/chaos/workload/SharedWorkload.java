@@ -14,7 +14,8 @@ import java.util.random.RandomGenerator;
  * Locks that several may hold at once: shared and exclusive, or permits of a semaphore.
  *
  * <p>Their models know no leases, so holds must end by a release alone: sessions live long here,
- * and holds are short.
+ * and holds are short. That TTL is {@linkplain ChosenTtl tried} if a late grant may have outlived
+ * it.
  *
  * @param permits all permits of the semaphores; 0 for shared and exclusive locks
  */
@@ -39,13 +40,14 @@ record SharedWorkload(String name, String description, int permits) implements W
   public Running start(WorkloadContext context) {
     Loops loops = new Loops(context, name);
     KeyRing keys = new KeyRing(context.prefix(), LOCKS, USES_MAX);
-    Duration asked = context.load().sessionTtl();
-    Duration ttl = asked.compareTo(TTL_MIN) < 0 ? TTL_MIN : asked;
+    ChosenTtl chosen = ChosenTtl.atLeast(TTL_MIN, context);
+    Overlaps overlaps = new Overlaps();
     List<Caller> callers = new ArrayList<>();
     for (int client = 0; client < context.load().clients(); client++) {
-      Caller caller = new Caller(context, context.newDriver("client-" + client, ttl), false);
+      Caller caller =
+          new Caller(context, context.newDriver("client-" + client, chosen.ttl()), false);
       callers.add(caller);
-      loops.repeat(() -> round(context, loops, keys, caller), 2);
+      loops.repeat(() -> round(loops, keys, caller, overlaps), 2);
     }
     return new Running() {
       @Override
@@ -58,20 +60,24 @@ record SharedWorkload(String name, String description, int permits) implements W
         List<String> last = List.of(keys.name(0) + ".last", keys.name(1) + ".last");
         return new FinalAcquires(loops)
             .all(callers.get(0), permits == 0 ? last : List.of())
-            .thenCompose(done -> Caller.closeAll(callers.stream()));
+            .thenCompose(done -> Caller.closeAll(callers.stream()))
+            .thenCompose(closed -> chosen.confirmIfLeased(overlaps.losses()));
       }
     };
   }
 
   private CompletableFuture<Void> round(
-      WorkloadContext context, Loops loops, KeyRing keys, Caller caller) {
+      Loops loops, KeyRing keys, Caller caller, Overlaps overlaps) {
+    WorkloadContext context = loops.context;
     RandomGenerator random = context.environment().random();
     int slot = random.nextInt(LOCKS);
     String lock = keys.use(slot);
     long unknownBefore = caller.unknown();
+    long askedNanos = context.environment().nowNanos();
     return caller
         .acquire(wish(random, lock, caller.owner()))
-        .thenCompose(held -> Loops.ifPresent(held, own -> use(context, loops, caller, own)))
+        .thenCompose(
+            held -> Loops.ifPresent(held, own -> use(loops, caller, own, askedNanos, overlaps)))
         .thenAccept(
             done -> {
               if (caller.unknown() > unknownBefore) {
@@ -94,8 +100,13 @@ record SharedWorkload(String name, String description, int permits) implements W
   }
 
   private static CompletableFuture<Void> use(
-      WorkloadContext context, Loops loops, Caller caller, Held held) {
-    long holdNanos = context.environment().random().nextLong(HOLD_MILLIS_MAX * 1_000_000);
-    return loops.pause(holdNanos).thenCompose(over -> caller.release(held));
+      Loops loops, Caller caller, Held held, long askedNanos, Overlaps overlaps) {
+    Environment environment = loops.context.environment();
+    overlaps.granted(held, askedNanos, environment.nowNanos());
+    long holdNanos = environment.random().nextLong(HOLD_MILLIS_MAX * 1_000_000);
+    return loops
+        .pause(holdNanos)
+        .thenRun(() -> overlaps.released(held))
+        .thenCompose(over -> caller.release(held));
   }
 }

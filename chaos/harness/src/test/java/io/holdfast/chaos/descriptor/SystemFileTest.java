@@ -114,7 +114,6 @@ class SystemFileTest {
           "driver": ["cat"]                   | 'driver' is ["cat"]; expected a shell command
           "promises": ["token"]               | 'promises[0]' is "token"; expected one of tokens,
           "freesAfter": {"ttl": 2}            | 'freesAfter.ttl' is unknown
-          "promises": [], "freesAfter": {}    | 'freesAfter' needs the promise 'leases'
           "promises": ["leases"], "freesAfter": {"ttls": 0} | 'freesAfter.ttls' is 0; expected a whole number from 1
           "promises": ["shared"]              | 'promises' has shared, which cannot be tested without tokens
           """)

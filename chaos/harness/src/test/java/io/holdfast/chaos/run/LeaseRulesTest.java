@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.descriptor.SystemFile;
+import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Cell;
@@ -22,9 +24,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -37,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The real workloads and their judgement, against services whose leases differ from the TTL. */
 class LeaseRulesTest {
   private static final Load LOAD = new Load(3, 6, Duration.ofSeconds(3), Duration.ofSeconds(4));
+  private static final long MILLISECOND = SECOND / 1_000;
   private static final String LIKE_CONSUL = "{\"ttls\": 2, \"seconds\": 15}";
   private static final String ALL = "fenced-lock,leases,session-expiry,former-holders,races";
 
@@ -45,6 +52,7 @@ class LeaseRulesTest {
   private final Problems problems = new Problems();
   private final List<FaultDriver.Made> faults = new ArrayList<>();
   private final List<Workload.Running> running = new ArrayList<>();
+  private final List<Leases> watched = new ArrayList<>();
   private VirtualService service = new VirtualService(1);
   private RunSettings settings;
 
@@ -87,11 +95,22 @@ class LeaseRulesTest {
     assertThat(Conductor.judgeAgain(new RunFolder(root)).reasons()).isEmpty();
 
     Path system = root.resolve("system.json");
-    Files.writeString(system, Files.readString(system).replace("60000", "0"));
+    String stated = Files.readString(system);
+    Files.writeString(system, stated.replace("60000", "0"));
     assertThat(Conductor.judgeAgain(new RunFolder(root)).reasons())
         .singleElement()
         .asString()
         .startsWith("lease-expiry is invalid");
+
+    Files.writeString(system, stated);
+    RunRecord cleared = Conductor.judgeAgain(new RunFolder(root));
+    assertThat(cleared.reasons()).isEmpty();
+    assertThat(cleared.judged())
+        .filteredOn(it -> it.workload().equals(StuckLocks.NAME))
+        .flatMap(RunRecord.Judged::sentences)
+        .singleElement()
+        .asString()
+        .contains("of calm periods");
   }
 
   static LongStream seeds() {
@@ -125,6 +144,133 @@ class LeaseRulesTest {
     service.pass(3 * SECOND);
 
     assertThat(finish().reasons()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void correctServiceIsValidUnderADefaultPlanAndDelaysItLittle(long seed) throws IOException {
+    service = new VirtualService(seed);
+    service.renews = seed % 2 == 0;
+    start("{}", ALL);
+
+    long postponedMillis = followDefaultPlan(seed, number -> {});
+
+    assertThat(finish().reasons()).isEmpty();
+    assertThat(postponedMillis).isLessThan(25_000);
+  }
+
+  /** No gap of a default plan is long enough to show it, and the end of the run does not either. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void lockThatAnElectionFreesAfterHalfAMinuteIsFoundUnderADefaultPlan(long seed)
+      throws IOException {
+    service = new VirtualService(seed);
+    start("{}", ALL);
+
+    followDefaultPlan(
+        seed,
+        number -> {
+          if (number == seed % 6) {
+            service.loseTimers(lock -> lock.startsWith("session-expiry/"));
+            service.keepsTimersLost = true;
+            service.after(27 * SECOND, () -> service.keepsTimersLost = false);
+          }
+        });
+    fault("kill", () -> service.outage(SECOND));
+
+    assertThat(finish().reasons()).singleElement().asString().startsWith("lease-expiry is invalid");
+  }
+
+  @Test
+  void serviceThatIsLaterThanItSaysPostponesFaultsOnlyForTwoDeadlines() throws IOException {
+    service.frees = ttl -> ttl + 12 * SECOND;
+    start("{}", ALL);
+
+    assertThat(followDefaultPlan(1, number -> {})).isBetween(42_000L, 43_000L);
+    assertThat(finish().reasons()).isEmpty();
+  }
+
+  /**
+   * Faults of all peers, and half of the others, stop the service and restart its leases. So do
+   * short elections in the gaps, which the run does not record.
+   *
+   * @param afterSeries gets the number of each fault or pair when it has ended
+   * @return for how long faults were postponed
+   */
+  private long followDefaultPlan(long seed, Consumer<Integer> afterSeries) {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<String> kinds = List.of("kill", "pause", "partition");
+    Map<Shape, List<String>> shapes = new EnumMap<>(Shape.class);
+    Stream.of(Shape.values()).forEach(shape -> shapes.put(shape, kinds));
+    ShapedPlan.Terms terms = new ShapedPlan.Terms(kinds, kinds, shapes, 55_000, 10_000, 3_000);
+    OverdueLocks overdue = new OverdueLocks(watched, this::millis);
+    long postponedMillis = 0;
+    long endMillis = 0;
+    int number = 0;
+    for (List<FaultPlan.Planned> series : FaultPlan.series(ShapedPlan.draw(terms, 5_000, seed))) {
+      if (random.nextInt(4) == 0) {
+        service.outageIn(random.nextLong(2 * SECOND), random.nextLong(SECOND));
+      }
+      for (FaultPlan.Planned planned : series) {
+        service.pass((planned.atMillis() - endMillis) * MILLISECOND);
+        while (!planned.follows() && overdue.postponesFault()) {
+          service.pass(20 * MILLISECOND);
+          postponedMillis += 20;
+        }
+        long nanos = planned.lastsMillis() * MILLISECOND;
+        boolean stops = planned.shape() == Shape.ALL_PEERS || random.nextBoolean();
+        fault(planned.nemesis(), stops ? () -> service.outage(nanos) : () -> service.pass(nanos));
+        endMillis = planned.endMillis();
+      }
+      service.runUntil(() -> service.isHeld("session-expiry/0"));
+      afterSeries.accept(number++);
+    }
+    service.pass(3 * SECOND);
+    return postponedMillis;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'{}', invalid", "'{\"ttls\": 2, \"seconds\": 30}', valid"})
+  void serviceWithoutLeasesCanSayHowLateItIs(String freesAfter, String conclusion)
+      throws IOException {
+    behaveLikeConsul();
+    service.capabilities = Set.of(Capability.TOKENS, Capability.CLIENT_FAULTS);
+    start(freesAfter, "fenced-lock");
+    service.pass(5 * SECOND);
+    service.runUntil(() -> service.isHeld("fenced-lock/0.0"));
+    fault("kill", () -> service.outage(SECOND));
+
+    assertThat(finish().conclusion()).isEqualTo(conclusion);
+  }
+
+  /** The grant arrives after 6 s, and the lock is free after the cap, or else by a defect. */
+  @ParameterizedTest
+  @CsvSource({"4, valid", "20, invalid"})
+  void sharedLockThatIsLostBeforeItsGrantArrivesIsAViolationUnlessItsTtlWasCapped(
+      long capSeconds, String conclusion) throws IOException {
+    service.capabilities =
+        Set.of(Capability.TOKENS, Capability.LEASES, Capability.CLIENT_FAULTS, Capability.SHARED);
+    service.grants = asked -> Math.min(asked, capSeconds * SECOND);
+    service.claimsAsked = true;
+    start("{}", "shared-exclusive");
+    service.pass(2 * SECOND);
+    service.nextResponseNanos = 6 * SECOND;
+    service.runUntil(() -> service.nextResponseNanos == 0);
+    service.after(4 * SECOND, service::forgetHolds);
+    service.pass(10 * SECOND);
+
+    assertThat(finish().conclusion()).isEqualTo(conclusion);
+  }
+
+  @Test
+  void leaseThatIsLostShortlyBeforeItsUncappedEndStaysAViolation() throws IOException {
+    start("{}", "long-holds");
+    service.runUntil(() -> service.isHeld("long-holds/exclusive.1"));
+    service.pass(17 * SECOND);
+    fault("kill", service::forgetHolds);
+    service.pass(5 * SECOND);
+
+    assertThat(finish().reasons()).singleElement().asString().contains("grant before expiry");
   }
 
   @Test
@@ -237,8 +383,9 @@ class LeaseRulesTest {
     String descriptor =
         """
         {"name": "toy", "image": "toy:1", "peers": 1, "command": [], "port": 7000, "driver": "cat",
-         "promises": ["tokens", "leases"], "freesAfter": %s}"""
-            .formatted(freesAfter);
+         "promises": ["tokens"%s], "freesAfter": %s}"""
+            .formatted(
+                service.capabilities.contains(Capability.LEASES) ? ", \"leases\"" : "", freesAfter);
     SystemFile system = SystemFile.read(Files.writeString(root.resolve("toy.json"), descriptor));
     List<Workload> workloads =
         Workloads.with(List.of()).select(List.of(names.split(",")), service.capabilities());
@@ -261,6 +408,7 @@ class LeaseRulesTest {
     Recorder recorder = new Recorder(history, service::nowNanos);
     for (Workload workload : workloads) {
       Leases leases = new Leases(LOAD.sessionTtl(), system.expiry());
+      watched.add(leases);
       running.add(
           workload.start(
               new WorkloadContext(service, recorder, LOAD, workload.prefix(), problems, leases)));

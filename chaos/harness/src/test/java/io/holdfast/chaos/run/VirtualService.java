@@ -45,6 +45,15 @@ final class VirtualService implements Environment {
 
   boolean renews;
 
+  Set<Capability> capabilities =
+      Set.of(Capability.TOKENS, Capability.LEASES, Capability.CLIENT_FAULTS);
+
+  /** The time that the response to the next grant takes. */
+  long nextResponseNanos;
+
+  /** A defect: whether a lease whose timer was lost stays without one after an outage. */
+  boolean keepsTimersLost;
+
   private record Task(long atNanos, long number, Runnable work) {}
 
   private final PriorityQueue<Task> tasks =
@@ -79,7 +88,9 @@ final class VirtualService implements Environment {
         delayNanos + nanos,
         () -> {
           down = false;
-          held.values().forEach(Lease::restart);
+          held.values().stream()
+              .filter(lease -> !keepsTimersLost || lease.freeNanos != Long.MAX_VALUE)
+              .forEach(Lease::restart);
         });
   }
 
@@ -147,7 +158,7 @@ final class VirtualService implements Environment {
 
   @Override
   public Set<Capability> capabilities() {
-    return Set.of(Capability.TOKENS, Capability.LEASES, Capability.CLIENT_FAULTS);
+    return capabilities;
   }
 
   @Override
@@ -188,7 +199,10 @@ final class VirtualService implements Environment {
                   Lease lease = new Lease(this, lock);
                   held.put(lock, lease);
                   lease.renewLater();
-                  return completedFuture(Optional.of(lease));
+                  CompletableFuture<Void> response =
+                      nextResponseNanos == 0 ? completedFuture(null) : later(nextResponseNanos);
+                  nextResponseNanos = 0;
+                  return response.thenApply(sent -> Optional.of(lease));
                 }
                 return now >= endNanos
                     ? completedFuture(Optional.empty())

@@ -1,0 +1,42 @@
+package io.holdfast.chaos.run;
+
+import io.holdfast.chaos.workload.Leases;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Postpones the next fault while a lock is {@linkplain Leases#isAnyLockOverdue overdue}. Any fault
+ * may restart the leases, and a schedule's own gaps are too short to show that a lock is
+ * {@linkplain StuckLocks stuck}. A correct service frees the lock within one lease, so it loses
+ * little time. For one thread.
+ */
+final class OverdueLocks {
+  /** All waits together. One stuck lock needs less, and a late service must not prolong the run. */
+  private static final int DEADLINES_MAX = 2;
+
+  private final List<Leases> workloads;
+  private final LongSupplier nowMillis;
+  private long waitedMillis;
+  private long polledMillis;
+  private boolean waiting;
+
+  /**
+   * @param workloads the leases of those that {@link StuckLocks} checks
+   */
+  OverdueLocks(List<Leases> workloads, LongSupplier nowMillis) {
+    this.workloads = workloads;
+    this.nowMillis = nowMillis;
+  }
+
+  /** Whether a fault that is due must wait. The caller asks again until it need not. */
+  boolean postponesFault() {
+    long now = nowMillis.getAsLong();
+    waitedMillis += waiting ? now - polledMillis : 0;
+    polledMillis = now;
+    waiting =
+        workloads.stream()
+            .filter(it -> waitedMillis < DEADLINES_MAX * it.deadline().toMillis())
+            .anyMatch(it -> it.isAnyLockOverdue(now * 1_000_000));
+    return waiting;
+  }
+}
