@@ -83,10 +83,23 @@ public interface ClusterUnderTest extends AutoCloseable {
    * @param goneNanos when it was seen to be gone
    * @param how for example "exited with code 134"
    * @param log the end of its log; empty if there is none
+   * @param mayHaveDaemonized whether it may only have left its work to a successor. The report
+   *     counts such ends, but they are no violations
    */
-  record Exit(int peer, long aliveNanos, long goneNanos, String how, String log) {
+  record Exit(
+      int peer,
+      long aliveNanos,
+      long goneNanos,
+      String how,
+      String log,
+      boolean mayHaveDaemonized) {
     private static final int LOG_LINES_MAX = 15;
     private static final int LOG_CHARS_MAX = 3_000;
+
+    /** A server that has certainly ended. */
+    public Exit(int peer, long aliveNanos, long goneNanos, String how, String log) {
+      this(peer, aliveNanos, goneNanos, how, log, false);
+    }
 
     /** Keeps only the end of the log. */
     public Exit {

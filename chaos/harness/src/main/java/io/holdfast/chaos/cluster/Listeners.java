@@ -2,8 +2,10 @@ package io.holdfast.chaos.cluster;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the process that serves a port, through /proc. Under a supervisor, that is the server.
@@ -44,10 +46,33 @@ public final class Listeners {
         .formatted(sockets(ports), candidates);
   }
 
-  /** The oldest process in the output of {@link #owners}. Younger ones are its workers. */
-  public static Optional<String> oldest(String output) {
+  /** A script that prints each of these processes with a checksum of its command line. */
+  public static String commands(String identities) {
+    return """
+        for hf_process in %s; do
+          { hf_sum=$(cksum <"/proc/${hf_process%%:*}/cmdline"); } 2>/dev/null || continue
+          echo "$hf_process $hf_sum"
+        done"""
+        .formatted(identities);
+  }
+
+  /** The checksums in the output of {@link #commands}, by process. Empty commands are left out. */
+  public static Map<String, String> checksums(String output) {
     return output
         .lines()
+        .filter(line -> line.matches(IDENTITY + " \\d+\\s+[1-9]\\d*"))
+        .map(line -> line.split(" ", 2))
+        .collect(Collectors.toMap(it -> it[0], it -> it[1], (first, again) -> first));
+  }
+
+  /** The oldest process in the output of {@link #owners}. Younger ones are its workers. */
+  public static Optional<String> oldest(String output) {
+    return oldest(output.lines());
+  }
+
+  /** The oldest of these processes. */
+  public static Optional<String> oldest(Stream<String> processes) {
+    return processes
         .filter(line -> line.matches(IDENTITY))
         .min(Comparator.comparingLong(Listeners::startTime).thenComparingInt(Listeners::pid));
   }

@@ -179,7 +179,7 @@ final class PeerClocks {
     List<String> servers = new ArrayList<>();
     for (String user : peer.inPeer(0, "sh", "-c", USERS).lines().distinct().toList()) {
       if (user.matches("\\d+:\\d+")) {
-        String said = cluster.engine().runAs(user, peer.node(), "sh", "-c", SERVERS).output();
+        String said = peer.exec(user, "sh", "-c", SERVERS).output();
         servers.addAll(said.lines().toList());
       }
     }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
@@ -43,10 +45,9 @@ public final class PeerContainers {
   private final ServerWatch watch;
 
   /** The engine can hang if a container is frozen while a command starts in it. */
-  private final Object freezing = new Object();
+  private final ReadWriteLock freezing = new ReentrantReadWriteLock(true);
 
-  /** Guarded by {@link #freezing}. */
-  private boolean frozen;
+  private volatile boolean frozen;
 
   private PeerContainers(
       DockerEngine engine,
@@ -220,22 +221,33 @@ public final class PeerContainers {
     return watch;
   }
 
-  /** Waits for a script of the {@link #watch}, which then runs none until {@link #thaw}. */
+  /** Waits for the running {@linkplain #exec commands}. No other starts until {@link #thaw}. */
   void freeze() throws IOException {
-    synchronized (freezing) {
+    freezing.writeLock().lock();
+    try {
       engine.freeze(node());
       frozen = true;
+    } finally {
+      freezing.writeLock().unlock();
     }
   }
 
   void thaw() throws IOException {
     engine.thaw(node());
-    noteThawed();
+    frozen = false;
   }
 
-  private void noteThawed() {
-    synchronized (freezing) {
-      frozen = false;
+  /** Every command in the peer's own container must go through here, so that none meets a pause. */
+  DockerEngine.Output exec(String user, String... command)
+      throws IOException, InterruptedException {
+    freezing.readLock().lockInterruptibly();
+    try {
+      if (frozen) {
+        throw new IOException("the container of peer " + plan.peer() + " is paused");
+      }
+      return engine.runAs(user, node(), command);
+    } finally {
+      freezing.readLock().unlock();
     }
   }
 
@@ -275,7 +287,7 @@ public final class PeerContainers {
 
   /** Runs a command in the peer's own container, as the user with this number. It must succeed. */
   public String inPeer(int user, String... command) throws IOException, InterruptedException {
-    DockerEngine.Output said = engine.runAs(Integer.toString(user), node(), command);
+    DockerEngine.Output said = exec(Integer.toString(user), command);
     if (!said.succeeded()) {
       throw new IOException(String.join(" ", command) + " failed: " + said.output());
     }
@@ -321,6 +333,7 @@ public final class PeerContainers {
     } else {
       node.start();
     }
+    frozen = frozen && condition() == Condition.PAUSED;
     watch.started();
   }
 
@@ -332,7 +345,6 @@ public final class PeerContainers {
     if (isMade()) {
       watch.expectEnd();
       engine.kill(node());
-      noteThawed();
     }
   }
 
@@ -396,13 +408,7 @@ public final class PeerContainers {
     @Override
     public Optional<String> run(String user, String script)
         throws IOException, InterruptedException {
-      DockerEngine.Output said;
-      synchronized (freezing) {
-        if (frozen) {
-          throw new IOException("the container is paused");
-        }
-        said = engine.runAs(user, node(), "sh", "-c", script);
-      }
+      DockerEngine.Output said = exec(user, "sh", "-c", script);
       if (said.succeeded()) {
         return Optional.of(said.output());
       }

@@ -9,6 +9,7 @@ import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
 import io.holdfast.chaos.nemesis.Targets;
 import java.io.IOException;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** A descriptor's own fault. It runs alone, because the harness cannot know what it changes. */
@@ -33,6 +34,9 @@ record CommandNemesis(OwnFault fault) implements Nemesis {
       throws IOException, InterruptedException {
     HostCluster hosts = (HostCluster) cluster;
     int peer = Targets.shuffled(cluster.peers(), choices).get(0);
+    if (fault.hitsOnePeer()) {
+      Targets.endanger(choices, List.of(peer));
+    }
     Commands commands = fault.commands().get(peer - 1);
     Shell shell = hosts.shell(peer, fault.onHost());
     Guard guard =

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.hosts;
 
-import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.cluster.PacketFilter;
 import io.holdfast.chaos.hosts.Inventory.Commands;
 import io.holdfast.chaos.hosts.Inventory.Host;
@@ -60,7 +59,7 @@ final class DryRun {
 
   private void addService(String shell, Service service, List<Integer> ports) {
     add("find the server", shell, Scripts.find(service));
-    add("find the server among several processes", shell, Listeners.owners(ports, PROCESSES));
+    add("find the server among several processes", shell, Scripts.identify(ports, PROCESSES));
     add("start the server if it is down", shell, Scripts.start(service));
     add("stop the server if it was down before the run", shell, Scripts.command(service.stop()));
     if (Need.processes(faults)) {

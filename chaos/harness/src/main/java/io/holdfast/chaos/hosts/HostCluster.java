@@ -210,9 +210,15 @@ final class HostCluster implements ClusterUnderTest {
         at.getValue()
             .follow(
                 ports(system, inventory.host(peer)),
-                (aliveNanos, how) ->
+                ended ->
                     listener.accept(
-                        new Exit(peer, aliveNanos, System.nanoTime(), how, log(peer).orElse(""))));
+                        new Exit(
+                            peer,
+                            ended.aliveNanos(),
+                            System.nanoTime(),
+                            ended.how(),
+                            log(peer).orElse(""),
+                            ended.mayHaveDaemonized())));
       } catch (IOException e) {
         failure = Optional.of(String.valueOf(e.getMessage()));
       }

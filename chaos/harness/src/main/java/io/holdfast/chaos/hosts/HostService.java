@@ -1,7 +1,6 @@
 package io.holdfast.chaos.hosts;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Condition;
-import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.hosts.Guards.Guard;
 import io.holdfast.chaos.hosts.Inventory.Service;
 import io.holdfast.chaos.hosts.ProcessTable.Server;
@@ -10,7 +9,6 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,7 +30,7 @@ final class HostService {
 
   /** Receives the ends of the server that the harness did not cause. */
   interface Exits {
-    void ended(long aliveNanos, String how) throws InterruptedException;
+    void ended(ServerLife.Ended ended) throws InterruptedException;
   }
 
   /**
@@ -142,7 +140,7 @@ final class HostService {
         seen = server.map(it -> it.main().condition()).orElse(Condition.DOWN);
         return server;
       } finally {
-        compare(ProcessTable.identities(output), server, askedNanos, ready);
+        compare(ProcessTable.processes(output), server, askedNanos, ready);
       }
     } finally {
       long nowNanos = System.nanoTime();
@@ -165,7 +163,8 @@ final class HostService {
     return server;
   }
 
-  private void compare(Set<String> live, Optional<Server> server, long askedNanos, boolean ready)
+  private void compare(
+      List<ProcessTable.Entry> live, Optional<Server> server, long askedNanos, boolean ready)
       throws InterruptedException {
     Following follows = following;
     if (follows == null || live.isEmpty()) {
@@ -173,12 +172,12 @@ final class HostService {
     }
     Optional<ServerLife.Ended> ended = life.compare(live, server, askedNanos, ready);
     if (ended.isPresent()) {
-      follows.exits().ended(ended.get().aliveNanos(), ended.get().how());
+      follows.exits().ended(ended.get());
     }
     if (server.isPresent() && life.needsListener(server.get())) {
       try {
-        String script = Listeners.owners(follows.ports(), server.get().identities());
-        Listeners.oldest(shell.run("finding the listener", script)).ifPresent(life::listens);
+        String script = Scripts.identify(follows.ports(), server.get().identities());
+        life.identify(shell.run("finding the listener", script));
       } catch (IOException notNow) {
         // The next look tries again.
       }
@@ -299,7 +298,11 @@ final class HostService {
       Following follows = following;
       boolean isServers = e.isBySignal() || startWorks.get();
       if (follows != null && isServers && look().isEmpty() && !isReady.getAsBoolean()) {
-        follows.exits().ended(beganNanos, "it ended as it started: " + e.getMessage());
+        follows
+            .exits()
+            .ended(
+                new ServerLife.Ended(
+                    beganNanos, "it ended as it started: " + e.getMessage(), false));
       }
       throw e;
     }

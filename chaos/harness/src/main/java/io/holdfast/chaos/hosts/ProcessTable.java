@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -73,10 +72,10 @@ final class ProcessTable {
     return table.server(printed.strip(), Integer.parseInt(rest[0]));
   }
 
-  /** The identities of all live processes in the output of {@link Scripts#find}. */
-  static Set<String> identities(String output) {
-    return new ProcessTable(output.substring(output.lastIndexOf(Scripts.TABLE)))
-        .live.values().stream().map(Entry::identity).collect(Collectors.toSet());
+  /** All live processes in the output of {@link Scripts#find}. */
+  static List<Entry> processes(String output) {
+    return List.copyOf(
+        new ProcessTable(output.substring(output.lastIndexOf(Scripts.TABLE))).live.values());
   }
 
   /** What {@code find} wrote to standard error, such as that a stopped server has no pid file. */

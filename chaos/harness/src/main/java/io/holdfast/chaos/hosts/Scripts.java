@@ -1,5 +1,6 @@
 package io.holdfast.chaos.hosts;
 
+import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.cluster.PacketFilter;
 import io.holdfast.chaos.hosts.Inventory.Commands;
 import io.holdfast.chaos.hosts.Inventory.Service;
@@ -195,6 +196,11 @@ final class Scripts {
         done
         [ -z "$hf_up" ]"""
         .formatted(evaluate(service.find()));
+  }
+
+  /** Prints which of the processes listen on a port, and tells their command lines apart. */
+  static String identify(List<Integer> ports, String processes) {
+    return Listeners.owners(ports, processes) + "\n" + Listeners.commands(processes);
   }
 
   static Fault own(Commands commands) {

@@ -45,7 +45,7 @@ public interface Nemesis {
   /**
    * Whether a correct server may exit because of it, as on a full disk. Otherwise such an exit is a
    * violation. A kill or stop through the cluster is never one. By default, every fault may end a
-   * server unless its scope is the network or the clients.
+   * server unless its scope is the network or the clients. {@link Targets#endanger} says which.
    */
   default boolean mayEndServers() {
     return scope() != Scope.LINKS && scope() != Scope.INTERFACE && scope() != Scope.CLIENTS;

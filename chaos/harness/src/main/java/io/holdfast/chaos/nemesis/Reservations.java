@@ -85,6 +85,7 @@ public final class Reservations {
     private final Runnable onTargets;
     private volatile List<Integer> targets = List.of();
     private volatile Optional<Aim> aim = Optional.empty();
+    private volatile Optional<List<Integer>> endangered = Optional.empty();
 
     private Reservation(Scope scope, long seed, Runnable onTargets) {
       this.scope = scope;
@@ -95,6 +96,15 @@ public final class Reservations {
     /** The reserved peers. */
     public List<Integer> targets() {
       return targets;
+    }
+
+    /** Whether the fault may have hit a peer. One that has named no peers may have hit any. */
+    public boolean mayHit(int peer) {
+      return endangered.orElse(targets.isEmpty() ? peers : targets).contains(peer);
+    }
+
+    void endanger(List<Integer> only) {
+      endangered = Optional.of(List.copyOf(only));
     }
 
     /** Overrules the fault's choice of peers. Call it before the injection. */

@@ -76,6 +76,17 @@ public record Targets(Kind kind, List<Integer> peers, int leader) {
     return new Targets(kind, chosen.stream().sorted().toList(), leader.orElse(0));
   }
 
+  /**
+   * Says which servers the fault with these choices {@linkplain Nemesis#mayEndServers may end} from
+   * now on. Otherwise those are the peers that it has {@linkplain Scope#reservesTargets reserved},
+   * or all if it has reserved none.
+   */
+  public static void endanger(RandomGenerator choices, List<Integer> peers) {
+    if (choices instanceof Reservations.Reservation reservation) {
+      reservation.endanger(peers);
+    }
+  }
+
   /** Whether the other peers are a majority. */
   public boolean spareMajorityOf(ClusterUnderTest cluster) {
     return 2 * peers.size() < cluster.peers().size();

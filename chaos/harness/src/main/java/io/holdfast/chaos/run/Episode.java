@@ -151,7 +151,7 @@ final class Episode {
     String description = nemesis.name();
     String verified = null;
     String error = null;
-    ServerExits.Window window = stage.recovery().exits().open(nemesis, reservation::targets);
+    ServerExits.Window window = stage.recovery().exits().open(nemesis, reservation::mayHit);
     try {
       if (!nemesis.scope().reservesTargets()) {
         begin();
@@ -165,7 +165,7 @@ final class Episode {
       stage.progress().say(FaultDriver.at(startMillis) + label() + ": " + description);
       verified = isShort() ? lastBriefly(injection) : last(injection);
     } catch (NemesisException | IOException e) {
-      error = unlessServerEnded(String.valueOf(e.getMessage()));
+      error = unlessServerEnded(String.valueOf(e.getMessage()), reservation);
     } catch (RuntimeException e) {
       error = e.toString();
     } finally {
@@ -239,10 +239,12 @@ final class Episode {
   }
 
   /** A fault cannot hit a server that has exited. The exit is judged, and not the fault. */
-  private @Nullable String unlessServerEnded(String error) throws InterruptedException {
+  private @Nullable String unlessServerEnded(String error, Reservations.Reservation reservation)
+      throws InterruptedException {
     cluster.lookForExits();
+    long since = startMillis < 0 ? nowMillis() : startMillis;
     if (nemesis.mayEndServers()
-        || !stage.recovery().exits().isAnySince(startMillis < 0 ? nowMillis() : startMillis)) {
+        || !stage.recovery().exits().isAnySince(since, reservation::mayHit)) {
       return error;
     }
     voidWhy = "a server had ended by itself: " + error;
@@ -317,20 +319,38 @@ final class Episode {
     }
   }
 
-  private static @Nullable String heal(
-      Nemesis.@Nullable Injection injection, @Nullable String before) throws InterruptedException {
-    if (injection == null) {
-      return before;
-    }
+  private @Nullable String heal(Nemesis.@Nullable Injection injection, @Nullable String before)
+      throws InterruptedException {
     boolean interrupted = Thread.interrupted();
     try {
-      injection.heal();
+      if (injection == null) {
+        clearRemains();
+      } else {
+        injection.heal();
+      }
       return before;
     } catch (IOException | RuntimeException e) {
+      clearRemains();
       return before == null ? "it could not be healed: " + e.getMessage() : before;
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** A part of the fault may still be in place. {@link Recovery} starts and resumes the peers. */
+  private void clearRemains() throws InterruptedException {
+    stage.recovery().faultMayRemain(nemesis.name());
+    if (nemesis.scope() == Scope.LINKS || nemesis.scope() == Scope.CLUSTER) {
+      try {
+        if (cluster.links().unsupportedWhy().isEmpty()) {
+          cluster.links().heal();
+        }
+      } catch (IOException | RuntimeException e) {
+        stage
+            .progress()
+            .say(FaultDriver.at(nowMillis()) + "the links could not be healed: " + e.getMessage());
       }
     }
   }

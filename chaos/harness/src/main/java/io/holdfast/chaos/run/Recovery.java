@@ -20,7 +20,8 @@ import java.util.function.LongSupplier;
 /**
  * The one deadline for recovery. While no fault is active, every peer must become ready and the
  * service must grant a lock, within a limit from the end of the last fault. Meanwhile it starts the
- * peers that stay down. It demands nothing before the first fault of the cluster, exit or healing.
+ * peers that stay down, and resumes paused ones. It demands nothing before the first fault of the
+ * cluster, exit or healing.
  *
  * <p>Thread-safe. One thread calls {@link #check}.
  */
@@ -54,8 +55,8 @@ final class Recovery {
   /**
    * The deadline has passed.
    *
-   * @param violation empty if the harness could not start a peer, which may not be the service's
-   *     fault
+   * @param violation empty if the harness could not start a peer or undo a fault, so that the
+   *     service may not be to blame
    */
   record Failure(String how, Optional<Finding> violation) {}
 
@@ -71,6 +72,7 @@ final class Recovery {
 
   private final Set<Integer> unready = new TreeSet<>();
   private final Set<Integer> restarted = new TreeSet<>();
+  private final Set<String> remaining = new TreeSet<>();
   private int activeFaults;
 
   /** Counts the events after which an earlier look at a peer is worthless. */
@@ -136,6 +138,11 @@ final class Recovery {
     if (scope != Scope.CLIENTS) {
       demand();
     }
+  }
+
+  /** The harness cannot be sure that it has undone a fault of this kind. */
+  synchronized void faultMayRemain(String name) {
+    remaining.add(name);
   }
 
   /** Every peer must be seen ready again. A deadline that is running is not extended. */
@@ -214,9 +221,13 @@ final class Recovery {
 
   private void look(int peer, long began) throws InterruptedException {
     long askedMillis = nowMillis.getAsLong();
-    if (cluster.condition(peer) == Condition.DOWN) {
+    Condition condition = cluster.condition(peer);
+    if (condition == Condition.DOWN) {
       noteDown(peer, began);
       return;
+    }
+    if (condition == Condition.PAUSED) {
+      resume(peer, began);
     }
     runningMillis.put(peer, askedMillis);
     downMillis.remove(peer);
@@ -253,6 +264,19 @@ final class Recovery {
         downMillis.remove(peer);
         restart(peer);
       }
+    } finally {
+      restarting.unlock();
+    }
+  }
+
+  private void resume(int peer, long began) throws InterruptedException {
+    restarting.lockInterruptibly();
+    try {
+      if (isUnchanged(began)) {
+        cluster.resume(peer);
+      }
+    } catch (IOException | RuntimeException e) {
+      faultMayRemain("pause");
     } finally {
       restarting.unlock();
     }
@@ -309,7 +333,13 @@ final class Recovery {
     return Optional.empty();
   }
 
-  private Failure failure(Finding late) {
+  private synchronized Failure failure(Finding late) {
+    if (!remaining.isEmpty()) {
+      return new Failure(
+          "the cluster did not recover, but the harness may have failed to undo "
+              + String.join(", ", remaining),
+          Optional.empty());
+    }
     return startErrors.entrySet().stream()
         .findFirst()
         .map(

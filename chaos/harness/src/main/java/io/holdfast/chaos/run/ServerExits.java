@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * The server processes that ended although the harness did not end them. Each is a violation,
@@ -33,13 +33,13 @@ final class ServerExits {
   /** The time of one fault. */
   final class Window {
     private final Nemesis nemesis;
-    private final Supplier<List<Integer>> targets;
+    private final IntPredicate mayHit;
     private final long fromMillis = nowMillis.getAsLong();
     private volatile long untilMillis = Long.MAX_VALUE;
 
-    private Window(Nemesis nemesis, Supplier<List<Integer>> targets) {
+    private Window(Nemesis nemesis, IntPredicate mayHit) {
       this.nemesis = nemesis;
-      this.targets = targets;
+      this.mayHit = mayHit;
     }
 
     void close() {
@@ -47,7 +47,7 @@ final class ServerExits {
     }
 
     private boolean mayEnd(int peer) {
-      return nemesis.mayEndServers() && (targets.get().isEmpty() || targets.get().contains(peer));
+      return nemesis.mayEndServers() && mayHit.test(peer);
     }
   }
 
@@ -60,7 +60,9 @@ final class ServerExits {
   /** By peer and excuse. */
   private final Map<String, Integer> counts = new TreeMap<>();
 
-  private long lastMillis = Long.MIN_VALUE;
+  /** By peer. */
+  private final Map<Integer, Long> lastMillis = new TreeMap<>();
+
   private volatile Optional<String> unfollowedWhy = Optional.empty();
 
   /**
@@ -79,11 +81,20 @@ final class ServerExits {
     unfollowedWhy =
         cluster.followExits(
             exit -> {
+              if (exit.mayHaveDaemonized()) {
+                countReplaced(exit.peer());
+                return;
+              }
               long gone = onRunClock(exit.goneNanos());
               long unseen = (exit.goneNanos() - exit.aliveNanos()) / 1_000_000;
               add(exit.peer(), Math.max(0, gone - unseen), gone, exit.how(), exit.log());
               then.run();
             });
+  }
+
+  private synchronized void countReplaced(int peer) {
+    String what = " was replaced before it was ready, by daemonizing or after a crash";
+    counts.merge("peer " + peer + what, 1, Integer::sum);
   }
 
   private long onRunClock(long nanos) {
@@ -98,16 +109,16 @@ final class ServerExits {
   }
 
   /**
-   * @param targets the fault's peers as far as they are known; none if it may hit any
+   * @param mayHit the fault's peers, as far as they are known
    */
-  synchronized Window open(Nemesis nemesis, Supplier<List<Integer>> targets) {
-    Window window = new Window(nemesis, targets);
+  synchronized Window open(Nemesis nemesis, IntPredicate mayHit) {
+    Window window = new Window(nemesis, mayHit);
     windows.add(window);
     return window;
   }
 
   synchronized void add(int peer, long aliveMillis, long goneMillis, String how, String log) {
-    lastMillis = goneMillis;
+    lastMillis.put(peer, goneMillis);
     List<Window> met =
         windows.stream()
             .filter(it -> it.fromMillis <= goneMillis && aliveMillis <= it.untilMillis)
@@ -137,9 +148,10 @@ final class ServerExits {
     }
   }
 
-  /** Whether a server has ended since this time, or so shortly before that it may still be down. */
-  synchronized boolean isAnySince(long millis) {
-    return lastMillis >= millis - AFTERMATH_MILLIS;
+  /** Whether one of the servers has ended since this time, or may still have been down then. */
+  synchronized boolean isAnySince(long millis, IntPredicate peers) {
+    return lastMillis.entrySet().stream()
+        .anyMatch(it -> peers.test(it.getKey()) && it.getValue() >= millis - AFTERMATH_MILLIS);
   }
 
   synchronized List<Finding> violations() {

@@ -33,6 +33,9 @@ class ListenersTest {
 
     assertThat(found).matches(pid + ":\\d+");
     assertThat(run(owners)).isEmpty();
+    assertThat(Listeners.checksums(run(Listeners.commands(found + " 999999999:1 $$:1"))))
+        .containsKey(found)
+        .satisfies(it -> assertThat(it.values()).hasSize(2).doesNotHaveDuplicates());
     assertThat(run(Listeners.state(found))).isEqualTo("runs");
     assertThat(run(Listeners.state(found + "0"))).isEqualTo("gone");
     assertThat(run(Listeners.state("999999999:1"))).isEqualTo("gone");

@@ -16,6 +16,8 @@ import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
 import io.holdfast.chaos.nemesis.Readiness;
+import io.holdfast.chaos.nemesis.Reservations;
+import io.holdfast.chaos.nemesis.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -324,6 +326,19 @@ class HostClusterTest {
 
       assertThat(exits).singleElement().extracting(Exit::how).asString().contains("exited with 3");
       Files.delete(first.resolve("broken"));
+    }
+  }
+
+  @Test
+  void ownFaultOnAHostMayEndOnlyTheServerOfThatHost() throws Exception {
+    List<Nemesis> all = testbed().nemeses();
+    try (ClusterUnderTest cluster = cluster("mark");
+        Reservations.Reservation choices =
+            new Reservations(cluster.peers(), false).reserve(Scope.CLUSTER, 1, () -> {})) {
+      all.get(all.size() - 1).inject(cluster, choices);
+
+      int hit = Files.exists(first.resolve("mark")) ? 1 : 2;
+      assertThat(cluster.peers()).filteredOn(choices::mayHit).containsExactly(hit);
     }
   }
 

@@ -175,6 +175,18 @@ class RecoveryTest {
   }
 
   @Test
+  void peerThatAFaultLeftPausedIsResumed() throws Exception {
+    recovery.faultBegan();
+    cluster.pause(2);
+    assertThat(pass(60)).isEmpty();
+    assertThat(cluster.isReady(2)).as("during a fault").isFalse();
+    recovery.faultEnded(Scope.MACHINE);
+
+    assertThat(pass(200)).isEmpty();
+    assertThat(recovery.isRecovered()).isTrue();
+  }
+
+  @Test
   void peerThatTheHarnessCannotStartIsNoViolation() throws Exception {
     starts = false;
     cluster.kill(3);

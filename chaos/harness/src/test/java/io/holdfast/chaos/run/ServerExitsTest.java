@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.containers.ContainerTestbed;
 import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
+import io.holdfast.chaos.nemesis.Reservations;
+import io.holdfast.chaos.nemesis.Scope;
+import io.holdfast.chaos.nemesis.Targets;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +34,7 @@ class ServerExitsTest {
     nowMillis = 100_000;
     Nemesis nemesis =
         builtIn().stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
-    ServerExits.Window window = exits.open(nemesis, () -> List.of(1));
+    ServerExits.Window window = exits.open(nemesis, peer -> peer == 1);
     nowMillis = 105_000;
     window.close();
   }
@@ -73,6 +78,35 @@ class ServerExitsTest {
                 "2",
                 "peer 2 ended by itself after it was last seen at 0.5 s: it exited with code 134. The end of its log:\nABORT"));
     assertThat(exits.fact().value()).isEqualTo("peer 2 by itself (50 times)");
+  }
+
+  @Test
+  void serverThatMayHaveDaemonizedIsCountedButNoViolation() throws InterruptedException {
+    exits.follow(
+        new FakeCluster(3) {
+          @Override
+          public Optional<String> followExits(Consumer<Exit> listener) {
+            listener.accept(new Exit(2, 0, 0, "it is gone", "", true));
+            return Optional.empty();
+          }
+        },
+        () -> {});
+
+    assertThat(exits.violations()).isEmpty();
+    assertThat(exits.fact().value()).startsWith("peer 2 was replaced before it was ready");
+  }
+
+  @Test
+  void faultThatRunsAloneMayEndEveryServerUntilItNamesItsPeers() throws InterruptedException {
+    List<Integer> peers = List.of(1, 2, 3);
+    try (Reservations.Reservation choices =
+        new Reservations(peers, false).reserve(Scope.CLUSTER, 1, () -> {})) {
+      assertThat(peers).allMatch(choices::mayHit);
+      Targets.endanger(choices, List.of());
+      assertThat(peers).noneMatch(choices::mayHit);
+      Targets.endanger(choices, List.of(2));
+      assertThat(peers).filteredOn(choices::mayHit).containsExactly(2);
+    }
   }
 
   @Test

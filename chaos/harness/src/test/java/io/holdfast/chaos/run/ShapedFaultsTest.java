@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,12 +31,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ShapedFaultsTest {
   private final long origin = System.nanoTime();
+  private final AtomicLong skippedNanos = new AtomicLong();
   private final List<String> events = new CopyOnWriteArrayList<>();
   private final Peers cluster = new Peers();
   private final Recovery recovery = new FakeGrants(() -> now() / 1_000_000).recovery(cluster);
 
   private long now() {
-    return System.nanoTime() - origin;
+    return System.nanoTime() - origin + skippedNanos.get();
   }
 
   private List<FaultDriver.Made> run(Planned... faults) throws IOException, InterruptedException {
@@ -125,12 +128,48 @@ class ShapedFaultsTest {
   }
 
   @Test
-  void faultDoesNotFailBecauseItsServerHasExited() throws Exception {
-    cluster.refuses = true;
-    assertThat(run(fault("pause", 0, Shape.BRIEF, false)).get(0).error()).isEqualTo("no process");
-    recovery.exits().add(1, 0, now() / 1_000_000, "it exited", "");
+  void cutThatWasNotHealedIsTriedAgainAndIsNotHeldAgainstTheService() throws Exception {
+    cluster.refusesHeal.set(true);
 
-    FaultDriver.Made made = run(fault("pause", 0, Shape.BRIEF, false)).get(0);
+    List<FaultDriver.Made> made = run(fault("partition", 0, Shape.ALL_PEERS, false));
+
+    assertThat(made.get(0).error()).isEqualTo("it could not be healed: no shell");
+    assertThat(cluster.isCut).isFalse();
+    assertThat(failureOfAPeerThatIsNeverReady())
+        .isEqualTo(
+            new Recovery.Failure(
+                "the cluster did not recover, but the harness may have failed to undo partition",
+                Optional.empty()));
+  }
+
+  @Test
+  void cutThatWasHealedExcusesNothing() throws Exception {
+    run(fault("partition", 0, Shape.ALL_PEERS, false));
+
+    assertThat(failureOfAPeerThatIsNeverReady().violation()).isPresent();
+  }
+
+  private Recovery.Failure failureOfAPeerThatIsNeverReady() throws Exception {
+    cluster.probesLeft.put(1, Integer.MAX_VALUE);
+    recovery.demand();
+    return Readiness.catchMoment(
+            Duration.ofMinutes(1),
+            () -> {
+              skippedNanos.addAndGet(Duration.ofSeconds(25).toNanos());
+              return recovery.check();
+            })
+        .orElseThrow();
+  }
+
+  @Test
+  void faultDoesNotFailBecauseItsOwnServerHasExited() throws Exception {
+    cluster.refuses = true;
+    Planned ofLeader = fault("pause", 0, Shape.NEW_LEADER, false);
+    recovery.exits().add(1, 0, now() / 1_000_000, "it exited", "");
+    assertThat(run(ofLeader).get(0).error()).isEqualTo("no process");
+    recovery.exits().add(cluster.leader, 0, now() / 1_000_000, "it exited", "");
+
+    FaultDriver.Made made = run(ofLeader).get(0);
 
     assertThat(made.error()).isNull();
     assertThat(made.exposure().harmlessWhy()).contains("a server had ended by itself");
@@ -142,6 +181,8 @@ class ShapedFaultsTest {
     private volatile int probesUntilReady;
     private volatile long lost = 1;
     private volatile boolean refuses;
+    private volatile boolean isCut;
+    private final AtomicBoolean refusesHeal = new AtomicBoolean();
 
     /** Each kill waits until so many have begun. */
     private volatile Phaser together = new Phaser(1);
@@ -187,6 +228,7 @@ class ShapedFaultsTest {
 
     @Override
     public void cut(Set<Link> oneWay) {
+      isCut = true;
       events.add(
           "cut " + oneWay.size() + " links, ready: " + peers().stream().allMatch(this::isReady));
     }
@@ -202,7 +244,12 @@ class ShapedFaultsTest {
     }
 
     @Override
-    public void heal() {}
+    public void heal() throws IOException {
+      if (refusesHeal.getAndSet(false)) {
+        throw new IOException("no shell");
+      }
+      isCut = false;
+    }
 
     @Override
     public Links links() {

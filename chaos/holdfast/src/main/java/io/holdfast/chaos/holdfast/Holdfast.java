@@ -16,6 +16,7 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.processes.ProcessTestbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
+import io.holdfast.server.config.ConfigKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -93,10 +94,9 @@ public final class Holdfast implements SystemUnderTest {
     return true;
   }
 
-  /** The groups of a night suggest only keys of Holdfast. */
   @Override
   public boolean takesNightlySetting(String key) {
-    return true;
+    return ConfigKeys.ALL.stream().anyMatch(it -> it.name().equals(key));
   }
 
   @Override

@@ -58,6 +58,7 @@ record UpgradeNemesis(Path former) implements Nemesis {
       throw new IOException("upgrade needs peers that are processes");
     }
     List<Integer> order = Targets.shuffled(cluster.peers(), choices);
+    Targets.endanger(choices, List.of());
     int first = order.get(0);
     int last = order.get(order.size() - 1);
     List<String> late = new ArrayList<>();
@@ -69,7 +70,7 @@ record UpgradeNemesis(Path former) implements Nemesis {
       late.addAll(replace(processes, first, Optional.empty()));
       late.addAll(replace(processes, last, Optional.empty()));
     }
-    return new Upgraded(processes, order, late, former);
+    return new Upgraded(processes, order, late, former, choices);
   }
 
   /** Returns what went wrong. */
@@ -85,7 +86,11 @@ record UpgradeNemesis(Path former) implements Nemesis {
   }
 
   private record Upgraded(
-      ProcessCluster cluster, List<Integer> order, List<String> problems, Path former)
+      ProcessCluster cluster,
+      List<Integer> order,
+      List<String> problems,
+      Path former,
+      RandomGenerator choices)
       implements Injection {
     /** A peer that cannot read its data ends, or says why it takes no part. */
     private boolean refuses() {
@@ -108,6 +113,7 @@ record UpgradeNemesis(Path former) implements Nemesis {
         throw new NemesisException("upgrade: " + String.join("; ", problems));
       }
       cluster.stop(last());
+      Targets.endanger(choices, List.of(last()));
       cluster.install(last(), Optional.of(former));
       cluster.start(last());
       try {

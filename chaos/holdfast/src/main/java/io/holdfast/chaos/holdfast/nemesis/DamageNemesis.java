@@ -116,6 +116,9 @@ record DamageNemesis(String name, String description, Others others) implements 
           case HALF_DOWN, HALF_DAMAGED -> rest.subList(0, rest.size() / 2);
           case ALL_DAMAGED -> rest;
         };
+    List<Integer> damaged = new ArrayList<>(others == Others.HALF_DOWN ? List.of() : struck);
+    damaged.add(victim);
+    Targets.endanger(choices, damaged);
     Crash crash = Crash.values()[choices.nextInt(Crash.values().length)];
     String besides = others == Others.HALF_DOWN ? " while %s were down" : " and of %s";
     return new Made(
@@ -123,14 +126,13 @@ record DamageNemesis(String name, String description, Others others) implements 
             + target.describe()
             + (struck.isEmpty() ? "" : besides.formatted("peers " + struck))
             + crash.text,
-        Made.Proof.now(name, () -> attack(cluster, victim, struck, crash)),
+        Made.Proof.now(name, () -> attack(cluster, victim, struck, damaged, crash)),
         cluster::startStopped);
   }
 
-  private String attack(HoldfastCluster cluster, int victim, List<Integer> struck, Crash crash)
+  private String attack(
+      HoldfastCluster cluster, int victim, List<Integer> struck, List<Integer> damaged, Crash crash)
       throws NemesisException, IOException, InterruptedException {
-    List<Integer> damaged = new ArrayList<>(others == Others.HALF_DOWN ? List.of() : struck);
-    damaged.add(victim);
     cluster.kill(victim);
     for (int peer : struck) {
       cluster.kill(peer);
