@@ -219,7 +219,8 @@ public final class Conductor {
         long limit = settings.timeLimit().toMillis();
         long healed = Long.MAX_VALUE;
         String digest = "not compared";
-        try (RecoveryWatch unusedWatch = new RecoveryWatch(recovery, this::stop)) {
+        RecoveryWatch watch = new RecoveryWatch(recovery, this::stop);
+        try (watch) {
           warmUp(recorder, clock);
           // Some peers talk to each other only when they have clients.
           List<Nemesis> usable = usable(cluster, unsupported);

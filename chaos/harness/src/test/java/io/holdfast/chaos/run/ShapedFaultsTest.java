@@ -42,7 +42,8 @@ class ShapedFaultsTest {
 
   private List<FaultDriver.Made> run(Planned... faults) throws IOException, InterruptedException {
     Recorder recorder = new Recorder(Writer.nullWriter(), this::now);
-    try (RecoveryWatch unused = new RecoveryWatch(recovery, failure -> {});
+    RecoveryWatch watch = new RecoveryWatch(recovery, failure -> {});
+    try (watch;
         FaultDriver driver =
             new FaultDriver(
                 cluster, recorder, new Spans(), recovery, this::now, Progress.to(line -> {}))) {
