@@ -1,12 +1,14 @@
 package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
+import io.holdfast.chaos.holdfast.cluster.FrequentSnapshots;
 import io.holdfast.chaos.holdfast.nemesis.HoldfastNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,7 +51,11 @@ public final class ProcessTestbed implements Testbed {
 
   @Override
   public ClusterUnderTest create(int peers, Path work, List<String> settings) throws IOException {
-    return ProcessCluster.plan(peers, work, settings, planted);
+    List<String> all = new ArrayList<>(settings);
+    if (settings.stream().noneMatch(it -> it.strip().startsWith("snapshot."))) {
+      FrequentSnapshots.KEYS.forEach((key, value) -> all.add(key + " = " + value));
+    }
+    return ProcessCluster.plan(peers, work, all, planted);
   }
 
   @Override
