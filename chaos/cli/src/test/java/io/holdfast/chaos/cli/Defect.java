@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** A defect of chaos/defects/server.py, and how a run must show it. */
 enum Defect {
-  NEVER_EXPIRES("crash", Needs.RESTART, "could not be acquired"),
+  NEVER_EXPIRES("crash", Needs.RESTART, Shows.STUCK),
   FORGETS_HOLDS("crash", Needs.RESTART, Shows.TWO_HOLDERS),
   FORGETS_TOKENS("crash", Needs.RESTART, Shows.OLD_TOKEN),
   FORGETS_IDLE_TOKENS("crash", Needs.NOTHING, "races/idle.*(" + Shows.OLD_TOKEN + ")"),
@@ -40,6 +40,7 @@ enum Defect {
   }
 
   private static final class Shows {
+    static final String STUCK = "lease-expiry";
     static final String TWO_HOLDERS = "(grant before expiry|double grant)";
     static final String OLD_TOKEN = "token regression|token reuse";
     static final String REVIVAL = "renewal after the end|" + TWO_HOLDERS;
@@ -95,7 +96,10 @@ enum Defect {
         .findFirst();
   }
 
-  /** A counterexample may accuse an early operation, so the time of its latest one counts. */
+  /**
+   * A counterexample may accuse an early operation, so the time of its latest one counts. A stuck
+   * lock is dated at the end of its lease, which may precede the restart that revived it.
+   */
   private static double firstCompleteMillis(RunRecord run) {
     DoubleStream violations =
         run.judged().stream()
@@ -106,8 +110,10 @@ enum Defect {
                         .mapToDouble(it -> Math.max(it.invokedMillis(), it.returnedMillis()))
                         .max()
                         .orElseThrow());
-    return DoubleStream.concat(violations, run.findings().stream().mapToDouble(Finding::atMillis))
-        .min()
-        .orElse(-1);
+    DoubleStream others =
+        run.findings().stream()
+            .filter(it -> !it.check().equals(Shows.STUCK))
+            .mapToDouble(Finding::atMillis);
+    return DoubleStream.concat(violations, others).min().orElse((double) run.outcome().endMillis());
   }
 }

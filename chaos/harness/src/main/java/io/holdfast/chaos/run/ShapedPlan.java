@@ -165,7 +165,9 @@ final class ShapedPlan {
   /** Up to a TTL. Half are even in their logarithm, since few even draws would be milliseconds. */
   private long anyMillis() {
     long most = Math.max(2, Math.min(terms.ttlMillis(), terms.everyMillis() / 2));
-    return random.nextBoolean() ? Math.round(logUniform(most)) : random.nextLong(1, most + 1);
+    return random.nextBoolean()
+        ? Math.round(logUniform((double) most))
+        : random.nextLong(1, most + 1);
   }
 
   private double logUniform(double most) {
@@ -178,7 +180,7 @@ final class ShapedPlan {
         DoubleStream.generate(() -> logUniform(GAP_SPREAD)).limit(all.size() + 1L).toArray();
     double free =
         Math.max(
-            terms.wholeMillis() - all.stream().mapToLong(Series::millis).sum(),
+            (double) (terms.wholeMillis() - all.stream().mapToLong(Series::millis).sum()),
             weights.length * GAP_MIN * Math.min(terms.everyMillis(), terms.wholeMillis()));
     double millisPerWeight = free / DoubleStream.of(weights).sum();
     List<Planned> planned = new ArrayList<>();

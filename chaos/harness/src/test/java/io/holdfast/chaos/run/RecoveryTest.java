@@ -102,7 +102,8 @@ class RecoveryTest {
     for (int round = 0; round < 300; round++) {
       stuck.add(1 + random.nextInt(3));
       grants.serves = random.nextBoolean();
-      fault(Scope.values()[random.nextInt(Scope.values().length)], random.nextInt(200));
+      fault(
+          List.of(Scope.values()).get(random.nextInt(Scope.values().length)), random.nextInt(200));
       assertThat(pass(random.nextInt(120))).isEmpty();
       if (random.nextBoolean()) {
         stuck.clear();

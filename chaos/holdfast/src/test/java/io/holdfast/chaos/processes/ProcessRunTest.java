@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
+import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.chaos.run.Conductor;
+import io.holdfast.chaos.run.FaultPlan;
+import io.holdfast.chaos.run.FaultPlan.Planned;
 import io.holdfast.chaos.run.Progress;
 import io.holdfast.chaos.run.RunSettings;
+import io.holdfast.chaos.run.Schedule;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
 import java.nio.charset.StandardCharsets;
@@ -44,18 +48,35 @@ class ProcessRunTest {
   @TempDir Path root;
 
   @Test
-  void locksHoldUnderKillPauseAndPartition() throws Exception {
+  void locksHoldUnderKillPauseAndPartitionOfSeveralShapes() throws Exception {
+    // A drawn plan has a dozen faults, and the wait for each recovery would triple the time.
+    FaultPlan plan =
+        new FaultPlan(
+            List.of(
+                new Planned("pause", 1_000, 2_500, 1, 0, Shape.SPACED, false),
+                new Planned("kill", 4_000, 2_500, 2, 0, Shape.SPACED, false),
+                new Planned("partition", 7_000, 100, 3, 0, Shape.NEW_LEADER, false),
+                new Planned("pause", 7_110, 100, 4, 0, Shape.NEW_LEADER, true),
+                new Planned("kill", 8_000, 10, 5, 0, Shape.ALL_PEERS, false)));
+
     RunRecord record =
-        run(List.of("fenced-lock", "guarded-set"), List.of("kill", "pause", "partition"), 20);
+        run(
+            new ProcessTestbed(),
+            List.of("fenced-lock", "guarded-set"),
+            plan.nemeses(),
+            10,
+            new Schedule.Replayed(plan));
 
     assertThat(record.reasons()).isEmpty();
     assertThat(record.conclusion()).isEqualTo("valid");
-    assertThat(record.faults().stream().map(Fault::nemesis))
-        .containsExactlyInAnyOrder("kill", "pause", "partition");
-    assertThat(record.failovers())
+    assertThat(record.faults()).hasSize(5).allMatch(it -> it.verified() != null);
+    assertThat(record.faults().get(3).shape()).isIn("new-leader", "other-peer");
+    assertThat(record.faults().get(4).description()).isEqualTo("killed peers 1, 2, 3 (all)");
+    assertThat(record.fact(RunRecord.EXITS)).contains("none that the harness did not cause");
+    assertThat(record.failovers().subList(0, 2))
         .allMatch(it -> it.leases() > 0 && it.tries() > 0)
         .map(RunRecord.Failover::fault)
-        .contains("kill", "pause");
+        .containsExactly("pause", "kill");
     assertThat(record.outcome().digest()).contains("are equal");
     assertThat(Files.readString(root.resolve("run/report.html")))
         .contains("Verification", "the kernel shows");
@@ -94,7 +115,8 @@ class ProcessRunTest {
     String output = new String(pack.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(pack.waitFor()).as(output).isZero();
     Testbed testbed = new ProcessTestbed().upgradingFrom(former);
-    RunRecord record = run(testbed, List.of("fenced-lock"), List.of("upgrade"), 12);
+    RunRecord record =
+        run(testbed, List.of("fenced-lock"), List.of("upgrade"), 12, Schedule.DEFAULT);
 
     assertThat(record.reasons()).isEmpty();
     assertThat(record.conclusion()).isEqualTo("valid");
@@ -107,10 +129,11 @@ class ProcessRunTest {
   }
 
   private RunRecord run(List<String> workloads, List<String> faults, int seconds) throws Exception {
-    return run(new ProcessTestbed(), workloads, faults, seconds);
+    return run(new ProcessTestbed(), workloads, faults, seconds, Schedule.DEFAULT);
   }
 
-  private RunRecord run(Testbed testbed, List<String> workloads, List<String> faults, int seconds)
+  private RunRecord run(
+      Testbed testbed, List<String> workloads, List<String> faults, int seconds, Schedule schedule)
       throws Exception {
     Stream<Workload> chosen =
         workloads.stream().map(name -> HoldfastWorkloads.ALL.named(name).orElseThrow());
@@ -129,6 +152,6 @@ class ProcessRunTest {
             root.resolve("run"),
             "none",
             List.of());
-    return new Conductor(testbed, settings, SILENT).run();
+    return new Conductor(testbed, settings, schedule, SILENT).run();
   }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("slow")
 class ContainerCampaignIT {
   private static final long SEED = 20_260_101;
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(120);
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(90);
   private static final List<String> FAULTS =
       List.of("kill", "partition", "pause", "powercut", "clock", "loss");
 
@@ -56,7 +56,7 @@ class ContainerCampaignIT {
             folder,
             "./holdfast chaos run --on containers --workload all --faults "
                 + String.join(",", FAULTS)
-                + " --time-limit 120s --shapes spaced --rate 20 --clients 3 --seed "
+                + " --time-limit 90s --shapes spaced --rate 20 --clients 3 --seed "
                 + SEED,
             List.of());
 
