@@ -257,7 +257,7 @@ public final class FaultDriver implements AutoCloseable {
   }
 
   private void awaitLocks(OverdueLocks overdue) throws InterruptedException {
-    if (overdue.postponesFault()) {
+    if (overdue.postponesFault(stage.recovery().isOutage())) {
       stage.progress().say(at(stage.nowMillis().getAsLong()) + "waiting for an overdue lock");
       stage.gate().awaitLocks(overdue, stage.halted()::get);
     }

@@ -58,7 +58,7 @@ final class HoldGate {
   /** Waits until the overdue locks have been granted, or have had the time to prove stuck. */
   void awaitLocks(OverdueLocks overdue, BooleanSupplier stopped) throws InterruptedException {
     long due = scheduleMillis();
-    while (!stopped.getAsBoolean() && overdue.postponesFault()) {
+    while (!stopped.getAsBoolean() && overdue.postponesFault(recovery.isOutage())) {
       pause(due);
     }
   }

@@ -14,6 +14,9 @@ final class OverdueLocks {
   /** All waits together. One stuck lock needs less, and a late service must not prolong the run. */
   private static final int DEADLINES_MAX = 2;
 
+  /** The waits may also take one in this many parts of the run, or a long one would run out. */
+  private static final int PARTS_OF_RUN = 4;
+
   private final List<Leases> workloads;
   private final LongSupplier nowMillis;
   private long waitedMillis;
@@ -28,15 +31,21 @@ final class OverdueLocks {
     this.nowMillis = nowMillis;
   }
 
-  /** Whether a fault that is due must wait. The caller asks again until it need not. */
-  boolean postponesFault() {
+  /**
+   * Whether a fault that is due must wait. The caller asks again until it need not.
+   *
+   * @param isOutage the service grants no lock at all, which says nothing of a single one
+   */
+  boolean postponesFault(boolean isOutage) {
     long now = nowMillis.getAsLong();
     waitedMillis += waiting ? now - polledMillis : 0;
     polledMillis = now;
+    long charged = waitedMillis - now / PARTS_OF_RUN;
     waiting =
-        workloads.stream()
-            .filter(it -> waitedMillis < DEADLINES_MAX * it.deadline().toMillis())
-            .anyMatch(it -> it.isAnyLockOverdue(now * 1_000_000));
+        !isOutage
+            && workloads.stream()
+                .filter(it -> charged < DEADLINES_MAX * it.deadline().toMillis())
+                .anyMatch(it -> it.isAnyLockOverdue(now * 1_000_000));
     return waiting;
   }
 }

@@ -121,6 +121,9 @@ final class Recovery {
     restarting.lockInterruptibly();
     try {
       synchronized (this) {
+        if (activeFaults == 0 && isRecovered()) {
+          remaining.clear();
+        }
         activeFaults++;
         epoch++;
       }
@@ -140,7 +143,7 @@ final class Recovery {
     }
   }
 
-  /** The harness cannot be sure that it has undone a fault of this kind. */
+  /** The harness cannot be sure that it has undone this fault, until the cluster has recovered. */
   synchronized void faultMayRemain(String name) {
     remaining.add(name);
   }

@@ -82,7 +82,7 @@ final class ServerExits {
         cluster.followExits(
             exit -> {
               if (exit.mayHaveDaemonized()) {
-                countReplaced(exit.peer());
+                countReplaced(exit.peer(), onRunClock(exit.goneNanos()));
                 return;
               }
               long gone = onRunClock(exit.goneNanos());
@@ -92,9 +92,10 @@ final class ServerExits {
             });
   }
 
-  private synchronized void countReplaced(int peer) {
+  private synchronized void countReplaced(int peer, long goneMillis) {
     String what = " was replaced before it was ready, by daemonizing or after a crash";
     counts.merge("peer " + peer + what, 1, Integer::sum);
+    progress.say(FaultDriver.at(goneMillis) + "peer " + peer + what);
   }
 
   private long onRunClock(long nanos) {

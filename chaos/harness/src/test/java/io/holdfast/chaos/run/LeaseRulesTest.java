@@ -182,11 +182,13 @@ class LeaseRulesTest {
   }
 
   @Test
-  void serviceThatIsLaterThanItSaysPostponesFaultsOnlyForTwoDeadlines() throws IOException {
+  void serviceThatIsLaterThanItSaysPostponesFaultsOnlyForALimitedTime() throws IOException {
     service.frees = ttl -> ttl + 12 * SECOND;
     start("{}", ALL);
 
-    assertThat(followDefaultPlan(1, number -> {})).isBetween(42_000L, 43_000L);
+    long postponedMillis = followDefaultPlan(1, number -> {});
+
+    assertThat(postponedMillis).isBetween(43_000L, 42_100 + millis() / 4);
     assertThat(finish().reasons()).isEmpty();
   }
 
@@ -213,7 +215,7 @@ class LeaseRulesTest {
       }
       for (FaultPlan.Planned planned : series) {
         service.pass((planned.atMillis() - endMillis) * MILLISECOND);
-        while (!planned.follows() && overdue.postponesFault()) {
+        while (!planned.follows() && overdue.postponesFault(false)) {
           service.pass(20 * MILLISECOND);
           postponedMillis += 20;
         }

@@ -59,6 +59,20 @@ class RecoveryTest {
   }
 
   @Test
+  void failedFaultExcusesNoDeathAfterTheClusterHasRecovered() throws Exception {
+    recovery.faultBegan();
+    recovery.faultMayRemain("partition");
+    recovery.faultEnded(Scope.LINKS);
+    assertThat(pass(8)).isEmpty();
+    assertThat(recovery.isRecovered()).isTrue();
+
+    stuck.addAll(cluster.peers());
+    fault(Scope.MACHINE, 1);
+
+    assertThat(pass(200).orElseThrow().violation()).isPresent();
+  }
+
+  @Test
   void deadClusterFailsOneLimitAfterItsFaultWhateverPhaseBeginsMeanwhile() throws Exception {
     grants.serves = false;
     stuck.addAll(cluster.peers());

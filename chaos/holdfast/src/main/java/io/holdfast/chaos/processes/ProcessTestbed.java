@@ -1,7 +1,6 @@
 package io.holdfast.chaos.processes;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest;
-import io.holdfast.chaos.holdfast.cluster.FrequentSnapshots;
 import io.holdfast.chaos.holdfast.nemesis.HoldfastNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
@@ -14,6 +13,13 @@ import java.util.Optional;
 
 /** Peers as processes of this machine: needs nothing but a Unix with {@code /proc}. */
 public final class ProcessTestbed implements Testbed {
+  /**
+   * With a peer's defaults, a run ends before the first snapshot, so no restart would load one. The
+   * fault mid-snapshot needs them more often still, and so stays the user's choice.
+   */
+  private static final List<String> FREQUENT_SNAPSHOTS =
+      List.of("snapshot.log-entries = 2500", "snapshot.entries-kept = 200");
+
   private final Optional<Path> planted;
   private final List<Nemesis> nemeses;
 
@@ -53,7 +59,7 @@ public final class ProcessTestbed implements Testbed {
   public ClusterUnderTest create(int peers, Path work, List<String> settings) throws IOException {
     List<String> all = new ArrayList<>(settings);
     if (settings.stream().noneMatch(it -> it.strip().startsWith("snapshot."))) {
-      FrequentSnapshots.KEYS.forEach((key, value) -> all.add(key + " = " + value));
+      all.addAll(FREQUENT_SNAPSHOTS);
     }
     return ProcessCluster.plan(peers, work, all, planted);
   }

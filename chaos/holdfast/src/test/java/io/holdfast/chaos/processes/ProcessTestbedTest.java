@@ -15,7 +15,7 @@ class ProcessTestbedTest {
 
   @Test
   void peersTakeSnapshotsWithinRunUnlessUserSetsTheirPolicy() throws Exception {
-    assertThat(entriesBetweenSnapshots("data.heal = true")).contains("2000");
+    assertThat(entriesBetweenSnapshots("data.heal = true")).contains("2500");
     assertThat(entriesBetweenSnapshots("snapshot.log-entries = 5000")).contains("5000");
     assertThat(entriesBetweenSnapshots("snapshot.log-bytes = 100000")).isEmpty();
   }

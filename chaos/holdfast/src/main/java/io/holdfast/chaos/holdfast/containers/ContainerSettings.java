@@ -1,6 +1,5 @@
 package io.holdfast.chaos.holdfast.containers;
 
-import io.holdfast.chaos.holdfast.cluster.FrequentSnapshots;
 import io.holdfast.chaos.system.SystemUnderTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,19 +18,20 @@ public final class ContainerSettings {
   static final int PEER_PORT = 7800;
   static final String JVM_OPTIONS = "-Xmx192m -XX:TieredStopAtLevel=1";
 
-  /** Timers for a busy machine. */
+  /** Timers for a busy machine, and frequent snapshots. */
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "raft.heartbeat-millis", "100",
           "raft.election-timeout-min-millis", "800",
-          "raft.election-timeout-max-millis", "1600");
+          "raft.election-timeout-max-millis", "1600",
+          "snapshot.log-entries", "2000",
+          "snapshot.entries-kept", "200");
 
   private ContainerSettings() {}
 
   /** The harness's configuration keys, overridden by the user's. */
   static Map<String, String> configuration(Map<String, String> settings) {
     Map<String, String> keys = new TreeMap<>(DEFAULTS);
-    keys.putAll(FrequentSnapshots.KEYS);
     keys.putAll(settings);
     return keys;
   }
