@@ -98,7 +98,8 @@ enum Defect {
 
   /**
    * A counterexample may accuse an early operation, so the time of its latest one counts. A stuck
-   * lock is dated at the end of its lease, which may precede the restart that revived it.
+   * lock is dated at the end of its lease, which may precede the restart that revived it by up to
+   * the deadline of a lease.
    */
   private static double firstCompleteMillis(RunRecord run) {
     DoubleStream violations =
@@ -112,8 +113,7 @@ enum Defect {
                         .orElseThrow());
     DoubleStream others =
         run.findings().stream()
-            .filter(it -> !it.check().equals(Shows.STUCK))
-            .mapToDouble(Finding::atMillis);
+            .mapToDouble(it -> it.atMillis() + (it.check().equals(Shows.STUCK) ? 21_000 : 0));
     return DoubleStream.concat(violations, others).min().orElse((double) run.outcome().endMillis());
   }
 }

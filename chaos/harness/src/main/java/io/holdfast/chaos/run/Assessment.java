@@ -151,12 +151,12 @@ public final class Assessment {
     if (subject.system().isPresent()) {
       TermLeaders.judge(folder, subject.system().get()).ifPresent(judged::add);
     }
-    stuckLocks(history, draft, subject).ifPresent(judged::add);
     for (HoldKind kind : counting.holdKinds()) {
       judged.add(judge.judge(kind));
     }
     Optional<Failovers> failovers = Failovers.of(folder, draft);
     failovers.flatMap(Failovers::verdict).ifPresent(judged::add);
+    stuckLocks(history, draft, subject).ifPresent(judged::add);
     StoredEvidence stored = new StoredEvidence(folder, course, history);
     stored.keepViolations(judged);
     stored.lack().ifPresent(lacks::add);
@@ -179,7 +179,10 @@ public final class Assessment {
     return record;
   }
 
-  /** A simulation checks the end of leases by its own invariants. */
+  /**
+   * A simulation checks the end of leases by its own invariants. A run of an earlier version gains
+   * a verdict only if it is invalid.
+   */
   private static Optional<Judged> stuckLocks(History history, RunRecord run, Subject subject) {
     if (run.simulated() || !subject.capabilities().contains(Capability.LEASES)) {
       return Optional.empty();
@@ -189,7 +192,9 @@ public final class Assessment {
             .flatMap(it -> subject.workloads().named(it).stream())
             .toList();
     Duration ttl = Duration.ofMillis(run.settings().sessionTtlMillis());
-    return new StuckLocks(history, run.faults(), ttl, subject.expiry()).verdict(run, workloads);
+    return new StuckLocks(history, run.faults(), ttl, subject.expiry())
+        .verdict(run, workloads)
+        .filter(it -> !EarlierCounting.predatesLeaseChecks(run) || !it.findings().isEmpty());
   }
 
   private static List<ReportContext.Fact> facts(RunRecord record) {

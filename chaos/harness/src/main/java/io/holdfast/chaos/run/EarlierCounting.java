@@ -94,4 +94,9 @@ final class EarlierCounting {
     }
     return untested;
   }
+
+  /** Whether the run has no ordinary holds. They came with the record of server exits. */
+  static boolean predatesLeaseChecks(RunRecord run) {
+    return run.fact(RunRecord.EXITS).isEmpty();
+  }
 }

@@ -121,9 +121,7 @@ final class Recovery {
     restarting.lockInterruptibly();
     try {
       synchronized (this) {
-        if (activeFaults == 0 && isRecovered()) {
-          remaining.clear();
-        }
+        forgetRemainsIfRecovered();
         activeFaults++;
         epoch++;
       }
@@ -146,6 +144,12 @@ final class Recovery {
   /** The harness cannot be sure that it has undone this fault, until the cluster has recovered. */
   synchronized void faultMayRemain(String name) {
     remaining.add(name);
+  }
+
+  private synchronized void forgetRemainsIfRecovered() {
+    if (activeFaults == 0 && isRecovered()) {
+      remaining.clear();
+    }
   }
 
   /** Every peer must be seen ready again. A deadline that is running is not extended. */
@@ -212,6 +216,7 @@ final class Recovery {
       if (activeFaults > 0 || grantsFromMillis == NEVER) {
         return Optional.empty();
       }
+      forgetRemainsIfRecovered();
       long last = grants.lastMillis();
       if (last >= 0
           && nowMillis.getAsLong() - Math.max(last, faultEndMillis) > PROBE_AFTER_MILLIS) {

@@ -116,9 +116,12 @@ final class Trials {
     };
   }
 
-  /** The first hold has the ordinary TTL itself. No fault threatens the long TTL of the others. */
+  /**
+   * The first hold has the ordinary TTL itself. No fault threatens the long TTL of the others, but
+   * a run of an earlier version has no other evidence, and keeps its cells.
+   */
   private Trial lease(@Nullable Fault fault) {
-    if (fault == null || run.simulated()) {
+    if (fault == null || run.simulated() || EarlierCounting.predatesLeaseChecks(run)) {
       return hold(HoldKind.EXCLUSIVE, fault);
     }
     HoldEvidence evidence = Objects.requireNonNull(holds.get(HoldKind.EXCLUSIVE));

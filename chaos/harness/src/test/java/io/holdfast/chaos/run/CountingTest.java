@@ -40,7 +40,8 @@ class CountingTest {
   private final Recorder recorder = new Recorder(text, () -> millis.get() * 1_000_000);
   private long token;
   private List<Fact> unsupported = List.of();
-  private List<Fact> facts = List.of(new Fact(RunRecord.COUNTING, "any"));
+  private List<Fact> facts =
+      List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(RunRecord.EXITS, "none"));
   private List<String> storedReasons = List.of();
   private String on = "processes";
 
@@ -54,7 +55,7 @@ class CountingTest {
 
     assertThat(run.conclusion()).isEqualTo("valid");
     assertThat(run.faults().get(0).note()).contains("the hold spanned it");
-    assertThat(run.judged()).map(RunRecord.Judged::workload).endsWith("fault-holds");
+    assertThat(run.judged()).map(RunRecord.Judged::workload).contains("fault-holds");
   }
 
   @Test
@@ -160,6 +161,12 @@ class CountingTest {
 
     assertThat(cell(run, "exclusion", "kill")).startsWith("held");
     assertThat(cell(run, "leases", "kill")).startsWith("not tested: no holder with the ordinary");
+
+    facts = List.of(facts.get(0));
+    RunRecord earlier = judged(around("kill", "1", 5, 9));
+    assertThat(cell(earlier, "leases", "kill")).startsWith("held");
+    assertThat(run.judged()).map(RunRecord.Judged::workload).contains(StuckLocks.NAME);
+    assertThat(earlier.judged()).map(RunRecord.Judged::workload).doesNotContain(StuckLocks.NAME);
   }
 
   /** A lease from 4 s to 7 s, which its holder claims again at 5.1 s and at 6.2 s. */

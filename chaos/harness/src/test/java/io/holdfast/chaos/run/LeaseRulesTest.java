@@ -192,6 +192,16 @@ class LeaseRulesTest {
     assertThat(finish().reasons()).isEmpty();
   }
 
+  @Test
+  void overdueLockPostponesNoFaultDuringAnOutage() throws IOException {
+    service.frees = ttl -> ttl + 12 * SECOND;
+    start("{}", ALL);
+    OverdueLocks overdue = new OverdueLocks(watched, this::millis);
+    service.runUntil(() -> overdue.postponesFault(false));
+
+    assertThat(overdue.postponesFault(true)).isFalse();
+  }
+
   /**
    * Faults of all peers, and half of the others, stop the service and restart its leases. So do
    * short elections in the gaps, which the run does not record.
@@ -431,7 +441,8 @@ class LeaseRulesTest {
     RunFolder folder = new RunFolder(root);
     Files.writeString(folder.history(), history.toString());
     Files.writeString(folder.samples(), "");
-    List<Fact> facts = List.of(new Fact(Counting.NO_HOLDS, "a test"));
+    List<Fact> facts =
+        List.of(new Fact(Counting.NO_HOLDS, "a test"), new Fact(RunRecord.EXITS, "none"));
     return new Assessment(settings, folder, problems.all())
         .assess(
             "t",
