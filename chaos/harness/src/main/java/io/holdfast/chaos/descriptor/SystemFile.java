@@ -133,7 +133,7 @@ public final class SystemFile implements SystemUnderTest {
     ready = new ReadyProbe(file, new Probe(root.get("ready"), directory));
     leader = leader(root.get("leader"), directory);
     elections = root.get("elections").flag(true);
-    mayExit = mayExit(root.get("mayExit"));
+    mayExit = ExitField.read(root, installed);
     driver = installed.isPresent() ? "" : root.get("driver").shellCommand();
     promises = installed.isPresent() ? PromiseFields.NONE : PromiseFields.read(root);
     if (isForExistingMachines()) {
@@ -151,21 +151,6 @@ public final class SystemFile implements SystemUnderTest {
       throw field.expected("one of the installed systems " + names);
     }
     return Optional.of(all.get(names.indexOf(field.text())));
-  }
-
-  private static Predicate<List<String>> mayExit(Field field) {
-    if (!field.isGiven() || field.value().isBoolean()) {
-      boolean always = field.flag(false);
-      return faults -> always;
-    }
-    if (!field.value().isArray()) {
-      throw field.expected("true, or an array of the faults under which a server may exit");
-    }
-    List<String> named =
-        field.elements().stream()
-            .map(it -> it.text("[a-z][a-z0-9-]*", "the name of a fault"))
-            .toList();
-    return faults -> !Collections.disjoint(faults, named);
   }
 
   /** 0 if only {@code --endpoints} names the ports. */

@@ -61,21 +61,16 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     Targets targets = Targets.draw(cluster, choices, kinds);
-    if (Aim.of(choices).filter(Aim::isAll).isPresent()) {
+    if (targets.peers().size() > 1) {
       return strikeAtOnce(cluster, targets);
     }
-    for (int peer : targets.peers()) {
-      blow.strike().to(cluster, peer);
-    }
+    int peer = targets.peers().get(0);
+    blow.strike().to(cluster, peer);
     return new Made(
         blow.done() + " " + targets.describe(),
         targets.spareMajorityOf(cluster),
         () -> seen(cluster, targets.peers()),
-        () -> {
-          for (int peer : targets.peers()) {
-            blow.undo().to(cluster, peer);
-          }
-        });
+        () -> blow.undo().to(cluster, peer));
   }
 
   /** One after the other, the last peer would have time to notice, or to flush its writes. */
@@ -83,6 +78,7 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
     Optional<Throwable> failure = atOnce(cluster, targets, blow.strike());
     return new Made(
         blow.done() + " " + targets.describe(),
+        targets.spareMajorityOf(cluster),
         () -> {
           if (failure.isPresent()) {
             throw new IOException(failure.get().getMessage(), failure.get());

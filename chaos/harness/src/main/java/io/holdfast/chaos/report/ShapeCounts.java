@@ -4,6 +4,7 @@ import io.holdfast.chaos.nemesis.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Says which shapes the faults of a run had. */
 public final class ShapeCounts {
@@ -12,6 +13,8 @@ public final class ShapeCounts {
 
   /** The recorded shape of a fault that was to hit the new leader, when none was known. */
   public static final String OTHER_PEER = "other-peer";
+
+  private static final int SLOW_SECONDS = 2;
 
   private ShapeCounts() {}
 
@@ -25,7 +28,7 @@ public final class ShapeCounts {
     for (Shape shape : Shape.values()) {
       long count = count(record, shape.title());
       if (count > 0) {
-        met.add(count + " " + shape.title());
+        met.add(count + " " + shape.title() + (shape == Shape.BRIEF ? slowBriefs(record) : ""));
       } else {
         missed.add(shape.title());
       }
@@ -40,9 +43,21 @@ public final class ShapeCounts {
             + (missed.isEmpty() ? "" : "; not met: " + String.join(", ", missed)));
   }
 
+  /** On a slow machine or over SSH, making and undoing a fault can take longer than the fault. */
+  private static String slowBriefs(RunRecord record) {
+    long slow =
+        counted(record, Shape.BRIEF.title())
+            .filter(it -> it.stopMillis() - it.startMillis() > SLOW_SECONDS * 1_000L)
+            .count();
+    return slow == 0 ? "" : " (" + slow + " took more than " + SLOW_SECONDS + " s)";
+  }
+
   private static long count(RunRecord record, String shape) {
+    return counted(record, shape).count();
+  }
+
+  private static Stream<RunRecord.Fault> counted(RunRecord record, String shape) {
     return record.faults().stream()
-        .filter(it -> shape.equals(it.shape()) && it.error() == null && it.counts())
-        .count();
+        .filter(it -> shape.equals(it.shape()) && it.error() == null && it.counts());
   }
 }

@@ -57,6 +57,10 @@ class SystemFileTest {
     assertThat(with("\"mayExit\": true").mayExit(List.of())).isTrue();
     assertThat(underPause.mayExit(List.of("kill", "pause"))).isTrue();
     assertThat(underPause.mayExit(List.of("kill"))).isFalse();
+    for (var fault : new ContainerTestbed(underPause).nemeses()) {
+      assertThat(with("\"mayExit\": [\"" + fault.name() + "\"]").mayExit(List.of(fault.name())))
+          .isTrue();
+    }
   }
 
   @Test
@@ -92,6 +96,7 @@ class SystemFileTest {
           "elections": "no"                   | 'elections' is "no"; expected true or false
           "mayExit": "pause"                  | 'mayExit' is "pause"; expected true, or an array
           "mayExit": [1]                      | 'mayExit[0]' is 1; expected the name of a fault
+          "mayExit": ["paus"]                 | 'mayExit[0]' is "paus"; expected one of the faults
           "port": "7000"                      | 'port' is "7000"
           "command": "toy"                    | 'command' is "toy"; expected an array
           "command": ["toy", 1]               | 'command[1]' is 1; expected a string

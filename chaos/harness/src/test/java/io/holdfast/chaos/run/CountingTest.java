@@ -331,6 +331,20 @@ class CountingTest {
         .contains("shapes met: 1 same-peer; not met: spaced, brief, long, new-leader, all-peers");
   }
 
+  @ParameterizedTest
+  @CsvSource({"5100, '1 brief;'", "9000, '1 brief (1 took more than 2 s);'"})
+  void reportSaysIfABriefFaultTookLong(long stopMillis, String line) throws IOException {
+    grants(0, 1_000);
+    hold("1", 4, 120);
+    answer("1", 10);
+    Exposure held = new Exposure("1", null, null);
+
+    judged(
+        new Fault("kill", 1, 5_000, stopMillis, "", "seen", null, 0, 0, null, held, null, "brief"));
+
+    assertThat(root.resolve("report.html")).content().contains("shapes met: " + line);
+  }
+
   @Test
   void tableSaysHeldOnlyOfWhatWasTriedAcrossThatFault() throws IOException {
     grants(0, 1_000);
