@@ -294,7 +294,7 @@ public final class RunPage {
     for (Judged judged : record.judged()) {
       if (!judged.sentences().isEmpty()) {
         body.append("<details").append(markers.isEmpty() ? " open" : "").append("><summary>");
-        body.append(Html.text("Messages of " + judged.rule() + " for " + judged.workload()));
+        body.append(Html.text("Messages of " + judged.workload() + " (" + judged.rule() + ")"));
         body.append("</summary>");
         list("ul", judged.sentences());
         body.append("</details>\n");
