@@ -165,6 +165,6 @@ final class ServerExits {
     unfollowedWhy.ifPresent(why -> parts.add("may go unnoticed: " + why));
     return new Fact(
         RunRecord.EXITS,
-        parts.isEmpty() ? "none that the harness did not cause" : String.join("; ", parts));
+        parts.isEmpty() ? "none seen that the harness did not cause" : String.join("; ", parts));
   }
 }

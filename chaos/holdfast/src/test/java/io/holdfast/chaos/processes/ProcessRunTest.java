@@ -72,7 +72,7 @@ class ProcessRunTest {
     assertThat(record.faults()).hasSize(5).allMatch(it -> it.verified() != null);
     assertThat(record.faults().get(3).shape()).isIn("new-leader", "other-peer");
     assertThat(record.faults().get(4).description()).isEqualTo("killed peers 1, 2, 3 (all)");
-    assertThat(record.fact(RunRecord.EXITS)).contains("none that the harness did not cause");
+    assertThat(record.fact(RunRecord.EXITS)).contains("none seen that the harness did not cause");
     assertThat(record.failovers().subList(0, 2))
         .allMatch(it -> it.leases() > 0 && it.tries() > 0)
         .map(RunRecord.Failover::fault)
