@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * pipe, they are read only once. Thread-safe.
  */
 public final class Reread<T> implements Supplier<T> {
-  /** If one read hangs, as on a network file system, the others go on with the last content. */
-  private static final long OTHER_READ_MILLIS_MAX = 250;
+  /**
+   * If one read takes this long, as on a network file system that hangs, the others go on with the
+   * last content. A read that is only slow must be awaited, or they would present old credentials.
+   */
+  private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   /** Reads the files; for one thread at a time. Messages name the file and never quote it. */
   interface Source<T> {
@@ -36,6 +39,9 @@ public final class Reread<T> implements Supplier<T> {
   private final @Nullable String firstFlaw;
   private final ReentrantLock reading = new ReentrantLock();
   private volatile T content;
+
+  /** When the running read began; null if there is none. */
+  private volatile @Nullable Long beganNanos;
 
   /** The last failure, so that it is reported once. Guarded by {@link #reading}. */
   private @Nullable String failure;
@@ -57,10 +63,12 @@ public final class Reread<T> implements Supplier<T> {
   @Override
   public T get() {
     try {
-      if (repeatable && reading.tryLock(OTHER_READ_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+      if (repeatable && reading.tryLock(patienceNanos(), TimeUnit.NANOSECONDS)) {
         try {
+          beganNanos = System.nanoTime();
           read();
         } finally {
+          beganNanos = null;
           reading.unlock();
         }
       }
@@ -68,6 +76,11 @@ public final class Reread<T> implements Supplier<T> {
       Thread.currentThread().interrupt();
     }
     return content;
+  }
+
+  private long patienceNanos() {
+    Long began = beganNanos;
+    return READ_NANOS_MAX - (began == null ? 0 : System.nanoTime() - began);
   }
 
   private void read() {

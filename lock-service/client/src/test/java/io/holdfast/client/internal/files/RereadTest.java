@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -84,5 +87,48 @@ class RereadTest {
     Files.copy(renewed.keyFile(), own.key(), REPLACE_EXISTING);
     assertThat(tls.get()).isNotSameAs(first);
     assertThat(warnings).hasSize(1);
+  }
+
+  @Test
+  void slowReadIsAwaitedAndOneThatHangsIsNot() throws Exception {
+    Path file = Files.writeString(folder.resolve("token"), "old");
+    Semaphore mayRead = new Semaphore(1);
+    Reread.Source<String> source =
+        new Reread.Source<>() {
+          @Override
+          public List<Path> files() {
+            return List.of(file);
+          }
+
+          @Override
+          public String read() throws IOException {
+            mayRead.acquireUninterruptibly();
+            return Files.readString(file);
+          }
+
+          @Override
+          public String flaw(String content) {
+            return null;
+          }
+        };
+    Reread<String> token = new Reread<>(source, warnings::add);
+
+    Files.writeString(file, "new");
+    beginRead(token, mayRead);
+    CompletableFuture.delayedExecutor(400, TimeUnit.MILLISECONDS, task -> new Thread(task).start())
+        .execute(() -> mayRead.release(2));
+    assertThat(token.get()).isEqualTo("new");
+
+    Files.writeString(file, "newest");
+    beginRead(token, mayRead);
+    assertThat(token.get()).isEqualTo("new");
+    mayRead.release();
+  }
+
+  private static void beginRead(Reread<String> token, Semaphore mayRead) {
+    new Thread(token::get).start();
+    while (!mayRead.hasQueuedThreads()) {
+      Thread.onSpinWait();
+    }
   }
 }
