@@ -21,7 +21,7 @@ public final class Reread<T> implements Supplier<T> {
    * If one read takes this long, as on a network file system that hangs, the others go on with the
    * last content. A read that is only slow must be awaited, or they would present old credentials.
    */
-  private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+  private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   /** Reads the files; for one thread at a time. Messages name the file and never quote it. */
   interface Source<T> {
@@ -35,6 +35,7 @@ public final class Reread<T> implements Supplier<T> {
 
   private final Source<T> source;
   private final Consumer<String> warn;
+  private final long readNanosMax;
   private final boolean repeatable;
   private final @Nullable String firstFlaw;
   private final ReentrantLock reading = new ReentrantLock();
@@ -47,6 +48,11 @@ public final class Reread<T> implements Supplier<T> {
   private @Nullable String failure;
 
   Reread(Source<T> source, Consumer<String> warn) throws IOException {
+    this(source, warn, READ_NANOS_MAX);
+  }
+
+  Reread(Source<T> source, Consumer<String> warn, long readNanosMax) throws IOException {
+    this.readNanosMax = readNanosMax;
     this.source = source;
     this.warn = warn;
     this.repeatable = source.files().stream().allMatch(Files::isRegularFile);
@@ -80,7 +86,7 @@ public final class Reread<T> implements Supplier<T> {
 
   private long patienceNanos() {
     Long began = beganNanos;
-    return READ_NANOS_MAX - (began == null ? 0 : System.nanoTime() - began);
+    return readNanosMax - (began == null ? 0 : System.nanoTime() - began);
   }
 
   private void read() {

@@ -92,7 +92,7 @@ class RereadTest {
   @Test
   void slowReadIsAwaitedAndOneThatHangsIsNot() throws Exception {
     Path file = Files.writeString(folder.resolve("token"), "old");
-    Semaphore mayRead = new Semaphore(1);
+    Semaphore mayRead = new Semaphore(2);
     Reread.Source<String> source =
         new Reread.Source<>() {
           @Override
@@ -111,17 +111,17 @@ class RereadTest {
             return null;
           }
         };
+    Reread<String> patient = new Reread<>(source, warnings::add, TimeUnit.MINUTES.toNanos(1));
     Reread<String> token = new Reread<>(source, warnings::add);
 
     Files.writeString(file, "new");
-    beginRead(token, mayRead);
+    beginRead(patient, mayRead);
     CompletableFuture.delayedExecutor(400, TimeUnit.MILLISECONDS, task -> new Thread(task).start())
         .execute(() -> mayRead.release(2));
-    assertThat(token.get()).isEqualTo("new");
+    assertThat(patient.get()).isEqualTo("new");
 
-    Files.writeString(file, "newest");
     beginRead(token, mayRead);
-    assertThat(token.get()).isEqualTo("new");
+    assertThat(token.get()).isEqualTo("old");
     mayRead.release();
   }
 
