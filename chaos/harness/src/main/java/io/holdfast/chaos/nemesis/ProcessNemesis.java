@@ -61,16 +61,22 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
   public Injection inject(ClusterUnderTest cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     Targets targets = Targets.draw(cluster, choices, kinds);
-    if (targets.peers().size() > 1) {
+    // Other faults keep their order, because the commands of a user's peers may not overlap.
+    if (Aim.of(choices).isPresent() && targets.peers().size() > 1) {
       return strikeAtOnce(cluster, targets);
     }
-    int peer = targets.peers().get(0);
-    blow.strike().to(cluster, peer);
+    for (int peer : targets.peers()) {
+      blow.strike().to(cluster, peer);
+    }
     return new Made(
         blow.done() + " " + targets.describe(),
         targets.spareMajorityOf(cluster),
         () -> seen(cluster, targets.peers()),
-        () -> blow.undo().to(cluster, peer));
+        () -> {
+          for (int peer : targets.peers()) {
+            blow.undo().to(cluster, peer);
+          }
+        });
   }
 
   /** One after the other, the last peer would have time to notice, or to flush its writes. */
