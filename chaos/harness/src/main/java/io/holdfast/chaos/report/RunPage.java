@@ -406,8 +406,8 @@ public final class RunPage {
           record.outcome().leaderChanges().stream()
               .map(
                   it ->
-                      "peer %s at %s (term %s)"
-                          .formatted(it.peer(), Html.time(it.atMillis()), it.term()))
+                      "peer %s at %s".formatted(it.peer(), Html.time(it.atMillis()))
+                          + (it.term() > 0 ? " (term " + it.term() + ")" : ""))
               .collect(Collectors.joining(", ")));
     }
     body.append("</table>\n<p>Files: ");

@@ -664,7 +664,7 @@ public record RunRecord(
    * @param operations those that contradict each other; the last one exposes the anomaly
    */
   public record Violation(String key, String title, String summary, List<Call> operations) {
-    /** From its first invocation to the operation that exposes the anomaly. */
+    /** From the first to the last event of its operations. */
     public Finding finding() {
       return ViolationTimes.finding(this);
     }

@@ -1,9 +1,11 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.nemesis.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Says which shapes the faults of a run had. */
@@ -14,11 +16,27 @@ public final class ShapeCounts {
   /** The recorded shape of a fault that was to hit the new leader, when none was known. */
   public static final String OTHER_PEER = "other-peer";
 
+  /** Name of the fact that lists the shapes that the user selected; absent for the default. */
+  private static final String SELECTED = "Selected shapes";
+
   private static final int SLOW_SECONDS = 2;
 
   private ShapeCounts() {}
 
-  /** The shapes of the faults that count, and the others; empty if the run recorded none. */
+  /** Records that a run has only these shapes, so that no other is reported as not met. */
+  public static Fact selection(Set<Shape> shapes) {
+    return new Fact(
+        SELECTED, String.join(", ", shapes.stream().sorted().map(Shape::title).toList()));
+  }
+
+  private static boolean isSelected(RunRecord record, Shape shape) {
+    return record.fact(SELECTED).map(it -> it.contains(shape.title())).orElse(true);
+  }
+
+  /**
+   * The shapes of the faults that count, and the other selected ones; empty if the run recorded
+   * none.
+   */
   public static Optional<String> line(RunRecord record) {
     if (record.faults().stream().allMatch(it -> it.shape() == null)) {
       return Optional.empty();
@@ -29,7 +47,7 @@ public final class ShapeCounts {
       long count = count(record, shape.title());
       if (count > 0) {
         met.add(count + " " + shape.title() + (shape == Shape.BRIEF ? slowBriefs(record) : ""));
-      } else {
+      } else if (isSelected(record, shape)) {
         missed.add(shape.title());
       }
     }

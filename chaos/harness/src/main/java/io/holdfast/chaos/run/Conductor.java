@@ -16,6 +16,7 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
+import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
 import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
@@ -176,6 +177,9 @@ public final class Conductor {
 
   private Course attack(ClusterUnderTest cluster) throws IOException, InterruptedException {
     List<Fact> facts = Provenance.facts(settings.name(), settings.system().getClass());
+    if (schedule instanceof Schedule.Drawn drawn && !drawn.shapes().isEmpty()) {
+      facts.add(ShapeCounts.selection(drawn.shapes()));
+    }
     cluster.startAll(START_PATIENCE);
     for (Nemesis nemesis : testbed.nemeses()) {
       if (settings.faults().contains(nemesis.name())) {

@@ -1,16 +1,21 @@
 package io.holdfast.chaos.run;
 
+import static io.holdfast.checker.verdict.Violation.GRANT_BEFORE_EXPIRY;
+import static io.holdfast.checker.verdict.Violation.TOKEN_REGRESSION;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Violation;
 import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
 import io.holdfast.checker.verdict.Verdict;
+import io.holdfast.pages.Html;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +26,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Converts the checker's counterexamples for the record of a run. */
 final class Counterexamples {
@@ -65,8 +72,7 @@ final class Counterexamples {
       if (partition.evidence() instanceof Evidence.Counterexample why
           && why.accused() >= 0
           && violations.size() < KEPT_MAX) {
-        List<Call> calls =
-            Arrays.stream(why.contradicting()).mapToObj(id -> call(narrator, id)).toList();
+        List<Call> calls = operations(why).mapToObj(id -> call(narrator, why, id)).toList();
         violations.add(
             new Violation(partition.key(), why.violation().title(), why.summary(), calls));
       }
@@ -74,9 +80,46 @@ final class Counterexamples {
     return violations;
   }
 
-  private Call call(Narrator narrator, int id) {
+  /**
+   * A release or renewal is enough to show that a token existed. But tokens went back at some time
+   * since its grant, so that belongs to the events too.
+   */
+  private IntStream operations(Evidence.Counterexample why) {
+    int[] shown = why.contradicting();
+    if (why.violation() != TOKEN_REGRESSION) {
+      return Arrays.stream(shown);
+    }
+    IntStream grants =
+        Arrays.stream(shown)
+            .flatMap(id -> grantOfInput(id).stream())
+            .filter(grant -> Arrays.stream(shown).noneMatch(id -> id == grant))
+            .distinct();
+    return IntStream.concat(grants, Arrays.stream(shown));
+  }
+
+  private OptionalInt grantOfInput(int id) {
+    long token = LockValue.tokenOf(history.operation(id).input());
+    return token == LockValue.NONE
+        ? OptionalInt.empty()
+        : Arrays.stream(history.operationsOfKey(history.keyId(id)))
+            .filter(it -> LockValue.tokenOf(history.operation(it).output()) == token)
+            .findFirst();
+  }
+
+  /** Until when an operation claimed the lease that the accused one cut short. */
+  private String claim(Evidence.Counterexample why, int id) {
+    return why.violation() == GRANT_BEFORE_EXPIRY
+            && id != why.accused()
+            && history.operation(id).output() instanceof LockValue lease
+            && lease.ttlMillis() != LockValue.NONE
+        ? ", with a lease until "
+            + Html.time(history.invokedNanos(id) / 1_000_000 + lease.ttlMillis())
+        : "";
+  }
+
+  private Call call(Narrator narrator, Evidence.Counterexample why, int id) {
     return new Call(
-        narrator.brief(id),
+        narrator.brief(id) + claim(why, id),
         history.invokedNanos(id) / 1e6,
         history.outcome(id) == Outcome.UNKNOWN ? -1 : history.returnedNanos(id) / 1e6,
         peers.get(id),

@@ -126,12 +126,12 @@ class RunPageTest {
   }
 
   @Test
-  void tokenRegressionShowsAtTheLaterGrantWhicheverIsAccused() {
+  void tokenRegressionSpansBothGrantsWhicheverIsAccused() {
     RunRecord.Call high = new RunRecord.Call("token 9", 650, 700, "1", 1);
     RunRecord.Call low = new RunRecord.Call("token 2", 1_500, 1_600, "2", 3);
 
     assertThat(new RunRecord.Violation("k", "token regression", "", List.of(low, high)).finding())
-        .isEqualTo(new Finding("k: token regression", 1_500, 1_600, "2", ""));
+        .isEqualTo(new Finding("k: token regression", 650, 1_600, "2", ""));
     assertThat(new RunRecord.Violation("k", "token regression", "", List.of(high, low)).finding())
         .isEqualTo(new Finding("k: token regression", 650, 1_600, "2", ""));
   }

@@ -3,48 +3,27 @@ package io.holdfast.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
-import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.hold.HoldKind;
 import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
-import io.holdfast.chaos.report.RunRecord.Cell;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.input.HistoryReader;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stored runs of 30 s with one workload, whose history and faults each test writes. */
-class CountingTest {
-  private static final String LOCK = "fenced-lock/a";
-
-  @TempDir Path root;
-  private final StringWriter text = new StringWriter();
-  private final AtomicLong millis = new AtomicLong();
-  private final Recorder recorder = new Recorder(text, () -> millis.get() * 1_000_000);
-  private long token;
-  private List<Fact> unsupported = List.of();
-  private List<Fact> facts =
-      List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(RunRecord.EXITS, "none"));
-  private List<String> storedReasons = List.of();
-  private String on = "processes";
-
+/** Which faults and workloads count for a verdict. */
+class CountingTest extends WrittenRun {
   @Test
   void faultCountsIfTheRivalIsRefusedBeforeAndAfterIt() throws IOException {
     grants(0, 1_000);
@@ -95,34 +74,6 @@ class CountingTest {
   }
 
   @Test
-  void holdThatEndedAtACapOfTheTtlIsNoViolationAndTestsNothing() throws IOException {
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    millis.set(10_000);
-    probe("1");
-    recorder.invoke(3, "tryAcquire", "fault-holds/1.1/held", null).ok(Value.lease(++token, 3_000));
-    assertThat(judged(around("kill", "1", 5, 9)).conclusion()).isEqualTo("invalid");
-
-    recorder.mark("harness", "ttl-capped", "fault-holds/1.1/held");
-    RunRecord run = judged(around("kill", "1", 5, 9));
-
-    assertThat(run.conclusion()).isEqualTo("valid");
-    assertThat(cell(run, "exclusion", "kill")).startsWith("not tested").contains("caps the TTL");
-  }
-
-  @Test
-  void errorThatSaysNothingOfTheLockIsNoRefusal() throws IOException {
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    millis.set(10_000);
-    probe("1");
-    recorder.invoke(3, "tryAcquire", "fault-holds/1.1/held", null).fail("unsupported");
-
-    assertThat(cell(judged(around("kill", "1", 5, 9)), "exclusion", "kill"))
-        .startsWith("not tested");
-  }
-
-  @Test
   void faultOfARunWithoutLocksCountsBetweenSuccesses() throws IOException {
     facts = List.of(facts.get(0), new Fact(Counting.NO_HOLDS, "any"));
     grants(2_000, 20_000);
@@ -131,73 +82,6 @@ class CountingTest {
 
     assertThat(run.faults()).map(Fault::counts).containsExactly(true, false);
     assertThat(run.conclusion()).isEqualTo("valid");
-  }
-
-  @Test
-  void lossOfAHoldBelongsToItsFaultAlthoughTheHolderClaimedItAgainAfterwards() throws IOException {
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    millis.set(10_000);
-    recorder
-        .invoke(2, "keepAlive", "fault-holds/1.1/held", Value.token(token))
-        .ok(Value.lease(token, 114_000));
-    millis.set(11_000);
-    probe("1");
-    recorder.invoke(3, "tryAcquire", "fault-holds/1.1/held", null).ok(Value.lease(++token, 3_000));
-
-    RunRecord run = judged(around("kill", "1", 5, 9));
-
-    assertThat(cell(run, "leases", "kill")).startsWith("broken");
-    assertThat(cell(run, "leases", Cell.NO_FAULT)).doesNotStartWith("broken");
-  }
-
-  @Test
-  void longLeaseShowsExclusionButNotThatLeasesHeld() throws IOException {
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    answer("1", 10);
-
-    RunRecord run = judged(around("kill", "1", 5, 9));
-
-    assertThat(cell(run, "exclusion", "kill")).startsWith("held");
-    assertThat(cell(run, "leases", "kill")).startsWith("not tested: no holder with the ordinary");
-
-    facts = List.of(facts.get(0));
-    RunRecord earlier = judged(around("kill", "1", 5, 9));
-    assertThat(cell(earlier, "leases", "kill")).startsWith("held");
-    assertThat(run.judged()).map(RunRecord.Judged::workload).contains(StuckLocks.NAME);
-    assertThat(earlier.judged()).map(RunRecord.Judged::workload).doesNotContain(StuckLocks.NAME);
-  }
-
-  /** A lease from 4 s to 7 s, which its holder claims again at 5.1 s and at 6.2 s. */
-  @ParameterizedTest
-  @CsvSource({
-    "6, 800, 'not tested: it ended before the lease was renewed or expired'",
-    "6, 850, 'not tested: it ended before the lease was renewed or expired'",
-    "6, 2900, 'not tested: it ended before the lease was renewed or expired'",
-    "6, 2500, 'held: the lease of fault-holds/1-lease.1.1/held was renewed during the kill'",
-    "9, 800, 'held: the lease of fault-holds/1-lease.1.1/held expired during the kill'"
-  })
-  void leasesHeldOnlyIfAnOrdinaryLeaseWasRenewedOrExpiredDuringTheFault(
-      long stopSeconds, long lastClaimMillis, String cell) throws IOException {
-    String lock = "fault-holds/1-lease.1.1/held";
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    hold("1-lease.1", 4, 3);
-    millis.set(5_100);
-    recorder.invoke(2, "keepAlive", lock, Value.token(token)).ok(Value.lease(token, 1_900));
-    millis.set(6_200);
-    recorder
-        .invoke(2, "keepAlive", lock, Value.token(token))
-        .ok(Value.lease(token, lastClaimMillis));
-    answer("1", stopSeconds + 1);
-    assertThat(cell(judged(around("kill", "1", 5, stopSeconds)), "leases", "kill"))
-        .startsWith("not tested: the service did not answer");
-    millis.addAndGet(3_000);
-    recorder.invoke(3, "tryAcquire", lock, null).ok(Value.lease(++token, 3_000));
-
-    assertThat(cell(judged(around("kill", "1", 5, stopSeconds)), "leases", "kill"))
-        .startsWith(cell);
   }
 
   @Test
@@ -298,102 +182,6 @@ class CountingTest {
   }
 
   @Test
-  void faultsOfMillisecondsCountOrAreLeftOutAndTheReportNamesTheShapes() throws IOException {
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    answer("1", 10);
-    Exposure held = new Exposure("1", null, null);
-
-    RunRecord run =
-        judged(
-            new Fault(
-                "kill", 1, 5_000, 5_001, "", "seen", null, 0, 0, null, held, null, "first-of-pair"),
-            new Fault(
-                "kill", 2, 5_002, 5_002, "", "seen", null, 0, 0, null, held, null, "same-peer"),
-            new Fault(
-                "partition",
-                3,
-                6_000,
-                6_001,
-                "",
-                null,
-                null,
-                0,
-                0,
-                null,
-                new Exposure("1", null, "not seen"),
-                null,
-                "brief"));
-
-    assertThat(run.conclusion()).isEqualTo("valid");
-    assertThat(root.resolve("report.html"))
-        .content()
-        .contains("shapes met: 1 same-peer; not met: spaced, brief, long, new-leader, all-peers");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"5100, '1 brief;'", "9000, '1 brief (1 took more than 2 s);'"})
-  void reportSaysIfABriefFaultTookLong(long stopMillis, String line) throws IOException {
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    answer("1", 10);
-    Exposure held = new Exposure("1", null, null);
-
-    judged(
-        new Fault("kill", 1, 5_000, stopMillis, "", "seen", null, 0, 0, null, held, null, "brief"));
-
-    assertThat(root.resolve("report.html")).content().contains("shapes met: " + line);
-  }
-
-  @Test
-  void tableSaysHeldOnlyOfWhatWasTriedAcrossThatFault() throws IOException {
-    grants(0, 1_000);
-    hold("1", 4, 120);
-    answer("1", 10);
-    hold("2", 11, 3);
-    answer("2", 20);
-    unsupported = List.of(new Fact("delay", "no netem"));
-
-    RunRecord run = judged(around("kill", "1", 5, 9), around("pause", "2", 12, 19));
-
-    assertThat(cell(run, "exclusion", "kill"))
-        .startsWith("held")
-        .contains("fault-holds/1.1/held")
-        .endsWith("judged/fault-holds.html");
-    assertThat(cell(run, "exclusion", "pause")).startsWith("not tested: the hold could not span");
-    assertThat(cell(run, "tokens", "pause")).startsWith("held");
-    assertThat(cell(run, "reads", "kill")).startsWith("not tested: no read succeeded");
-    assertThat(cell(run, "shared", "kill")).contains("needs the workload shared-exclusive");
-    assertThat(cell(run, "tokens", "delay")).startsWith("not tested: no netem");
-    assertThat(new RunFolder(root).read().promises()).isEqualTo(run.promises());
-  }
-
-  @Test
-  void tablePutsAViolationUnderItsPromiseAndItsFaultOrUnderNoFault() throws IOException {
-    hold("1", 4, 120);
-    answer("1", 10);
-    hold("2", 11, 120);
-    millis.set(20_000);
-    probe("2");
-    recorder.invoke(3, "tryAcquire", "fault-holds/2.1/held", null).ok(Value.lease(++token, 3_000));
-    grants(22_000, 22_100);
-    token--;
-    grants(22_100, 22_200);
-
-    RunRecord run = judged(around("pause", "1", 5, 9), around("kill", "2", 12, 19));
-
-    assertThat(cell(run, "exclusion", "kill")).startsWith("broken").endsWith("#violation-1");
-    assertThat(cell(run, "exclusion", "pause")).startsWith("held");
-    assertThat(cell(run, "tokens", "kill")).startsWith("held");
-    assertThat(cell(run, "tokens", "no fault"))
-        .startsWith("broken")
-        .contains("3.1 s after the end of kill");
-    assertThat(root.resolve("report.html"))
-        .content()
-        .contains("href=\"#violation-1\"", "id=\"violation-1\"");
-  }
-
-  @Test
   void runWhoseFaultsAreAllUnsupportedIsUnknown() throws IOException {
     grants(0, 33_000);
     unsupported = List.of(new Fact("delay", "no netem"));
@@ -485,95 +273,5 @@ class CountingTest {
         .mapToObj(
             id -> it.invokedLine(id) + " " + it.returnedLine(id) + it.error(id) + it.details(id))
         .toList();
-  }
-
-  /** Ten grants a second. */
-  private void grants(long fromMillis, long toMillis) {
-    for (long at = fromMillis; at < toMillis; at += 100) {
-      millis.set(at);
-      recorder.invoke(1, "acquire", LOCK, null).ok(Value.lease(++token, 3_000));
-      recorder.invoke(1, "release", LOCK, Value.token(token)).ok(null);
-    }
-  }
-
-  /** A grant to the holder, and a refusal of the rival. */
-  private void hold(String name, long atSeconds, long ttlSeconds) {
-    millis.set(atSeconds * 1_000);
-    String lock = HoldKind.EXCLUSIVE.prefix() + name + ".1/held";
-    probe(name);
-    recorder.invoke(2, "acquire", lock, null).ok(Value.lease(++token, ttlSeconds * 1_000));
-    recorder.invoke(3, "tryAcquire", lock, null).fail();
-  }
-
-  /** The rival gets another lock, and is refused the holder's. */
-  private void answer(String name, long atSeconds) {
-    millis.set(atSeconds * 1_000);
-    String prefix = HoldKind.EXCLUSIVE.prefix() + name + ".1/";
-    probe(name);
-    recorder.invoke(3, "tryAcquire", prefix + "held", null).fail();
-  }
-
-  private void probe(String name) {
-    String lock = HoldKind.EXCLUSIVE.prefix() + name + ".1/probe";
-    recorder.invoke(3, "acquire", lock, null).ok(Value.lease(++token, 3_000));
-    recorder.invoke(3, "release", lock, Value.token(token)).ok(null);
-  }
-
-  private static String cell(RunRecord run, String promise, String fault) {
-    return run.promises().stream()
-        .filter(it -> it.promise().equals(promise) && it.fault().equals(fault))
-        .map(it -> it.result() + ": " + it.why() + " -> " + it.evidence())
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static Fault fault(String name, long fromSeconds, long toSeconds) {
-    return exposed(name, fromSeconds, toSeconds, Exposure.NONE);
-  }
-
-  private static Fault around(String name, String hold, long fromSeconds, long toSeconds) {
-    return exposed(name, fromSeconds, toSeconds, new Exposure(hold, null, null));
-  }
-
-  private static Fault exposed(String name, long fromSeconds, long toSeconds, Exposure exposure) {
-    return new Fault(
-        name,
-        1,
-        fromSeconds * 1_000,
-        toSeconds * 1_000,
-        name,
-        "seen",
-        null,
-        0,
-        0,
-        null,
-        exposure,
-        null);
-  }
-
-  private History history() throws IOException {
-    Path file = Files.writeString(root.resolve("history.jsonl"), text.toString());
-    return HistoryReader.read(file, Optional.empty()).history();
-  }
-
-  private RunRecord judged(Fault... faults) throws IOException {
-    RunFolder folder = new RunFolder(root);
-    Files.writeString(folder.history(), text.toString());
-    List<String> names = Stream.of(faults).map(Fault::nemesis).toList();
-    RunFolder.writeJson(
-        folder.record(),
-        new RunRecord(
-            "id",
-            "t",
-            "c",
-            "valid",
-            storedReasons,
-            List.of(),
-            new RunRecord.Settings(
-                on, 3, List.of("fenced-lock"), names, unsupported, 1, 30_000, 20, 1, 1, facts),
-            new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, List.of(), "equal", 1L),
-            List.of(faults),
-            List.of()));
-    return Conductor.judgeAgain(folder);
   }
 }
