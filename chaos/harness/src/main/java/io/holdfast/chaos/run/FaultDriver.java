@@ -226,11 +226,10 @@ public final class FaultDriver implements AutoCloseable {
 
   /** A fault and those that follow it. To their hold they are one fault. */
   private void runSeries(List<Planned> series, Shared shared) throws InterruptedException {
+    // A plan without shapes keeps to its times, whether it is drawn or replayed.
     if (series.get(0).shape() != null && !shared.overlapping()) {
       stage.gate().awaitRecovery(stage.halted()::get);
-    }
-    if (!shared.overlapping()) {
-      awaitLocks(shared.overdue());
+      stage.gate().awaitLocks(shared.overdue(), stage.halted()::get, this::announceWait);
     }
     Episode last = null;
     try {
@@ -256,11 +255,10 @@ public final class FaultDriver implements AutoCloseable {
     }
   }
 
-  private void awaitLocks(OverdueLocks overdue) throws InterruptedException {
-    if (overdue.postponesFault(stage.recovery().isOutage())) {
-      stage.progress().say(at(stage.nowMillis().getAsLong()) + "waiting for an overdue lock");
-      stage.gate().awaitLocks(overdue, stage.halted()::get);
-    }
+  private void announceWait(String lock) {
+    stage
+        .progress()
+        .say(at(stage.nowMillis().getAsLong()) + "waiting for the overdue lock " + lock);
   }
 
   static String at(long millis) {

@@ -40,7 +40,8 @@ public record FaultPlan(List<Planned> faults) {
    * @param lastsMillis until it is healed
    * @param seed of its random choices
    * @param lane from 0; lanes run concurrently
-   * @param shape null in a plan of spaced faults only, which do not wait for every peer to be ready
+   * @param shape null in a plan of spaced faults only, which wait neither for every peer to be
+   *     ready nor for overdue locks
    * @param follows whether it is the second of a pair. It then waits for nothing but the planned
    *     gap after the fault before it in its lane
    */

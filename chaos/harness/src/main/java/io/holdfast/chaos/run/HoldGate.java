@@ -2,12 +2,15 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.nemesis.Nemesis;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -55,10 +58,21 @@ final class HoldGate {
     }
   }
 
-  /** Waits until the overdue locks have been granted, or have had the time to prove stuck. */
-  void awaitLocks(OverdueLocks overdue, BooleanSupplier stopped) throws InterruptedException {
+  /**
+   * Waits until the overdue locks have been granted, or have had the time to prove stuck.
+   *
+   * @param onWait gets each lock that it waits for, once
+   */
+  void awaitLocks(OverdueLocks overdue, BooleanSupplier stopped, Consumer<String> onWait)
+      throws InterruptedException {
     long due = scheduleMillis();
-    while (!stopped.getAsBoolean() && overdue.postponesFault(recovery.isOutage())) {
+    Set<String> awaited = new HashSet<>();
+    while (!stopped.getAsBoolean()) {
+      Optional<String> lock = overdue.awaited(recovery.isOutage());
+      if (lock.isEmpty()) {
+        return;
+      }
+      lock.filter(awaited::add).ifPresent(onWait);
       pause(due);
     }
   }

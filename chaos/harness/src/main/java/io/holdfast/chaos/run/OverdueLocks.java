@@ -2,13 +2,14 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.workload.Leases;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Postpones the next fault while a lock is {@linkplain Leases#isAnyLockOverdue overdue}. Any fault
- * may restart the leases, and a schedule's own gaps are too short to show that a lock is
- * {@linkplain StuckLocks stuck}. A correct service frees the lock within one lease, so it loses
- * little time. For one thread.
+ * Postpones the next fault while a lock is {@linkplain Leases#overdueLock overdue}. Any fault may
+ * restart the leases, and a schedule's own gaps are too short to show that a lock is {@linkplain
+ * StuckLocks stuck}. A correct service frees the lock within one lease, so it loses little time.
+ * For one thread.
  */
 final class OverdueLocks {
   /** All waits together. One stuck lock needs less, and a late service must not prolong the run. */
@@ -32,20 +33,21 @@ final class OverdueLocks {
   }
 
   /**
-   * Whether a fault that is due must wait. The caller asks again until it need not.
+   * The lock that a due fault must wait for. The caller asks again until there is none.
    *
    * @param isOutage the service grants no lock at all, which says nothing of a single one
    */
-  boolean postponesFault(boolean isOutage) {
+  Optional<String> awaited(boolean isOutage) {
     long now = nowMillis.getAsLong();
     waitedMillis += waiting ? now - polledMillis : 0;
     polledMillis = now;
     long charged = waitedMillis - now / PARTS_OF_RUN;
-    waiting =
-        !isOutage
-            && workloads.stream()
-                .filter(it -> charged < DEADLINES_MAX * it.deadline().toMillis())
-                .anyMatch(it -> it.isAnyLockOverdue(now * 1_000_000));
-    return waiting;
+    Optional<String> lock =
+        workloads.stream()
+            .filter(it -> !isOutage && charged < DEADLINES_MAX * it.deadline().toMillis())
+            .flatMap(it -> it.overdueLock(now * 1_000_000).stream())
+            .findFirst();
+    waiting = lock.isPresent();
+    return lock;
   }
 }

@@ -54,7 +54,7 @@ public final class ChosenTtl {
   /** For clients that keep one TTL for the whole run: at least this one, without a first trial. */
   static ChosenTtl atLeast(Duration least, WorkloadContext context) {
     ChosenTtl chosen = new ChosenTtl(context);
-    chosen.ttl = chosen.ordinary.compareTo(least) < 0 ? least : chosen.ordinary;
+    chosen.ttl = Leases.longer(chosen.ordinary, least);
     return chosen;
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.driver.Expiry;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -62,18 +63,18 @@ public final class Leases {
   }
 
   /**
-   * Whether clients have asked for some lock in vain for twice the time after which the service
-   * frees it. Only a time without faults can show whether it is stuck.
+   * A lock that clients have asked for in vain for twice the time after which the service frees it.
+   * Only a time without faults can show whether it is stuck.
    */
-  public boolean isAnyLockOverdue(long nowNanos) {
-    return refusals.isAnyLongerThan(2 * freedAfter(ordinaryTtl).toNanos(), nowNanos);
+  public Optional<String> overdueLock(long nowNanos) {
+    return refusals.longerThan(2 * freedAfter(ordinaryTtl).toNanos(), nowNanos);
   }
 
   Refusals refusals() {
     return refusals;
   }
 
-  private static Duration longer(Duration one, Duration other) {
+  static Duration longer(Duration one, Duration other) {
     return one.compareTo(other) < 0 ? other : one;
   }
 }

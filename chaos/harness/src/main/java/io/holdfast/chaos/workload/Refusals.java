@@ -1,7 +1,9 @@
 package io.holdfast.chaos.workload;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The locks that clients keep asking for, although no client is known to hold them. Thread-safe.
@@ -9,6 +11,8 @@ import java.util.Map;
 final class Refusals {
   /** A lock that nobody asks for during this time has been given up. */
   private static final long IDLE_NANOS_MAX = 3_000_000_000L;
+
+  private static final int SWEEP_SIZE_MIN = 1_024;
 
   private record Asking(long sinceNanos, long untilNanos) {
     boolean isOver(long nowNanos) {
@@ -18,21 +22,41 @@ final class Refusals {
 
   private final Map<String, Asking> locks = new HashMap<>();
 
+  /** Nobody may ever ask for the overdue lock, so the map is also swept when it has doubled. */
+  private int sweepSize = SWEEP_SIZE_MIN;
+
   synchronized void asked(String lock, long nowNanos, long timeoutNanos) {
-    locks.values().removeIf(it -> it.isOver(nowNanos));
     locks.merge(
         lock,
         new Asking(nowNanos, nowNanos + timeoutNanos),
         (first, next) ->
-            new Asking(first.sinceNanos(), Math.max(first.untilNanos(), next.untilNanos())));
+            first.isOver(nowNanos)
+                ? next
+                : new Asking(first.sinceNanos(), Math.max(first.untilNanos(), next.untilNanos())));
+    if (locks.size() >= sweepSize) {
+      sweep(nowNanos);
+    }
   }
 
   synchronized void held(String lock) {
     locks.remove(lock);
   }
 
-  synchronized boolean isAnyLongerThan(long nanos, long nowNanos) {
-    return locks.values().stream()
-        .anyMatch(it -> !it.isOver(nowNanos) && nowNanos - it.sinceNanos() > nanos);
+  /** The lock that has been refused for longest, if that is longer than this. */
+  synchronized Optional<String> longerThan(long nanos, long nowNanos) {
+    sweep(nowNanos);
+    return locks.entrySet().stream()
+        .filter(it -> nowNanos - it.getValue().sinceNanos() > nanos)
+        .min(Comparator.comparingLong(it -> it.getValue().sinceNanos()))
+        .map(Map.Entry::getKey);
+  }
+
+  synchronized int size() {
+    return locks.size();
+  }
+
+  private void sweep(long nowNanos) {
+    locks.values().removeIf(it -> it.isOver(nowNanos));
+    sweepSize = Math.max(SWEEP_SIZE_MIN, 2 * locks.size());
   }
 }

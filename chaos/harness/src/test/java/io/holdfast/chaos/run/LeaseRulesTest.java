@@ -197,9 +197,9 @@ class LeaseRulesTest {
     service.frees = ttl -> ttl + 12 * SECOND;
     start("{}", ALL);
     OverdueLocks overdue = new OverdueLocks(watched, this::millis);
-    service.runUntil(() -> overdue.postponesFault(false));
+    service.runUntil(() -> overdue.awaited(false).isPresent());
 
-    assertThat(overdue.postponesFault(true)).isFalse();
+    assertThat(overdue.awaited(true)).isEmpty();
   }
 
   /**
@@ -225,7 +225,7 @@ class LeaseRulesTest {
       }
       for (FaultPlan.Planned planned : series) {
         service.pass((planned.atMillis() - endMillis) * MILLISECOND);
-        while (!planned.follows() && overdue.postponesFault(false)) {
+        while (!planned.follows() && overdue.awaited(false).isPresent()) {
           service.pass(20 * MILLISECOND);
           postponedMillis += 20;
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.cluster.Links;
 import io.holdfast.chaos.cluster.PeerStatus;
+import io.holdfast.chaos.driver.Expiry;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.hold.Holds;
 import io.holdfast.chaos.nemesis.Aim;
@@ -11,6 +12,8 @@ import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Readiness;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.run.FaultPlan.Planned;
+import io.holdfast.chaos.workload.Leases;
+import io.holdfast.chaos.workload.Overdue;
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Duration;
@@ -36,6 +39,17 @@ class ShapedFaultsTest {
   private final Peers cluster = new Peers();
   private final Recovery recovery = new FakeGrants(() -> now() / 1_000_000).recovery(cluster);
 
+  private final Leases leases = new Leases(Duration.ofSeconds(3), Expiry.PROMPT);
+  private final List<String> waits = new CopyOnWriteArrayList<>();
+
+  /** Lets the clients give up the lock that a fault waits for. */
+  private void hear(String line) {
+    if (line.contains("waiting for")) {
+      waits.add(line);
+      skippedNanos.addAndGet(Duration.ofHours(2).toNanos());
+    }
+  }
+
   private long now() {
     return System.nanoTime() - origin + skippedNanos.get();
   }
@@ -46,7 +60,8 @@ class ShapedFaultsTest {
     try (watch;
         FaultDriver driver =
             new FaultDriver(
-                cluster, recorder, new Spans(), recovery, this::now, Progress.to(line -> {}))) {
+                cluster, recorder, new Spans(), recovery, this::now, Progress.to(this::hear))) {
+      driver.watch(leases);
       driver.start(new FaultPlan(List.of(faults)), CommonNemeses.all(), false);
       assertThat(
               Readiness.catchMoment(
@@ -113,6 +128,18 @@ class ShapedFaultsTest {
         .map(FaultDriver.Made::description)
         .containsExactly("killed peers 1, 2, 3 (all)", "cut every peer off");
     assertThat(events).contains("cut 6 links, ready: true");
+  }
+
+  @Test
+  void onlyAPlanWithShapesWaitsForAnOverdueLockAndNamesIt() throws Exception {
+    Overdue.ask(leases, "w/stuck", now(), Duration.ofHours(1));
+    skippedNanos.addAndGet(Duration.ofSeconds(7).toNanos());
+
+    assertThat(run(new Planned("pause", 0, 1, 7, 0))).hasSize(1);
+    assertThat(waits).isEmpty();
+
+    assertThat(run(fault("pause", 0, Shape.BRIEF, false))).hasSize(1);
+    assertThat(waits).singleElement().asString().endsWith("waiting for the overdue lock w/stuck");
   }
 
   @Test
