@@ -258,7 +258,7 @@ final class HostFields {
                         expand.apply(field.get("verify")),
                         expand.apply(field.get("end"))))
             .toList(),
-        field.get("endsServers").flag(true));
+        Optional.of(field.get("endsServers")).filter(Field::isGiven).map(it -> it.flag(true)));
   }
 
   private List<Integer> peerPorts() {

@@ -26,7 +26,12 @@ record CommandNemesis(OwnFault fault) implements Nemesis {
 
   @Override
   public boolean mayEndServers() {
-    return fault.endsServers();
+    return fault.endsServers().orElse(true);
+  }
+
+  @Override
+  public boolean declaresExits() {
+    return fault.endsServers().isPresent();
   }
 
   @Override

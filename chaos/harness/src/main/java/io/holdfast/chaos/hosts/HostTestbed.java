@@ -82,7 +82,7 @@ public final class HostTestbed implements Testbed {
   @Override
   public List<Nemesis> nemeses() {
     List<Nemesis> all = new ArrayList<>();
-    for (Nemesis nemesis : CommonNemeses.all()) {
+    for (Nemesis nemesis : CommonNemeses.onUsersMachines()) {
       if (Need.of(nemesis.name()).filter(it -> it.missingIn(inventory).isEmpty()).isPresent()) {
         all.add(nemesis);
       }

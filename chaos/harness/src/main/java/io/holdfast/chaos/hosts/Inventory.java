@@ -44,13 +44,13 @@ public record Inventory(
    * A fault of the descriptor's own.
    *
    * @param commands for each peer
-   * @param endsServers whether a server may end because of it
+   * @param endsServers whether a server may end because of it; empty if the descriptor does not say
    */
   public record OwnFault(
-      String name, boolean onHost, List<Commands> commands, boolean endsServers) {
-    /** A fault that may end servers. */
+      String name, boolean onHost, List<Commands> commands, Optional<Boolean> endsServers) {
+    /** A fault that may end any server. */
     public OwnFault(String name, boolean onHost, List<Commands> commands) {
-      this(name, onHost, commands, true);
+      this(name, onHost, commands, Optional.empty());
     }
 
     /** Whether it matters which peer is drawn. */

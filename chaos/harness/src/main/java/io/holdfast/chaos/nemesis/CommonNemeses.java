@@ -55,6 +55,13 @@ public final class CommonNemeses {
             "Restarts each peer in turn with SIGTERM, and waits until it is ready."));
   }
 
+  /** The same for machines that belong to the user, which are all killed only on request. */
+  public static List<Nemesis> onUsersMachines() {
+    return all().stream()
+        .map(it -> it instanceof ProcessNemesis process ? process.onUsersMachines() : it)
+        .toList();
+  }
+
   /** The faults that wait for a moment in the protocol. */
   public static List<Nemesis> aimed() {
     return List.of(new ElectionNemesis());

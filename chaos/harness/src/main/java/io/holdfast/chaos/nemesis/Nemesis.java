@@ -52,6 +52,14 @@ public interface Nemesis {
   }
 
   /**
+   * Whether its author has said which servers it may end. If not, the exit of any server during the
+   * fault is a warning instead of a violation.
+   */
+  default boolean declaresExits() {
+    return true;
+  }
+
+  /**
    * Whether a schedule may give it any shape. It must then work if it lasts a millisecond, on a
    * peer that is still starting, and on all peers, and it must take its peers from {@link
    * Targets#draw}.
@@ -62,6 +70,19 @@ public interface Nemesis {
 
   /** Whether it hits a majority or more even if a shape aims it at one peer. */
   default boolean alwaysHitsMajority() {
+    return false;
+  }
+
+  /** Whether it hits every peer, whatever its shape. */
+  default boolean alwaysHitsAll() {
+    return false;
+  }
+
+  /**
+   * Whether it gets the shape all-peers only if the user selects that shape, or a fault of this
+   * sort that {@linkplain #alwaysHitsAll always hits all}.
+   */
+  default boolean hitsAllOnlyOnRequest() {
     return false;
   }
 

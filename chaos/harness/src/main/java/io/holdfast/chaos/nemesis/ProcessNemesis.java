@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** Sends a signal to some processes, and undoes it later. */
-record ProcessNemesis(String name, String description, Blow blow, List<Kind> kinds)
+record ProcessNemesis(
+    String name, String description, Blow blow, List<Kind> kinds, boolean hitsAllOnlyOnRequest)
     implements Nemesis {
   /** SIGKILL, and a restart with the files as they are. */
   static final Blow KILL =
@@ -21,6 +22,15 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
   static final Blow PAUSE =
       new Blow(
           "paused", "stopped", Condition.PAUSED, ClusterUnderTest::pause, ClusterUnderTest::resume);
+
+  ProcessNemesis(String name, String description, Blow blow, List<Kind> kinds) {
+    this(name, description, blow, kinds, false);
+  }
+
+  /** A pause of all peers destroys nothing, but a kill may. */
+  ProcessNemesis onUsersMachines() {
+    return new ProcessNemesis(name, description, blow, kinds, blow.equals(KILL));
+  }
 
   /**
    * An action on a process, and how to undo it.
@@ -55,6 +65,11 @@ record ProcessNemesis(String name, String description, Blow blow, List<Kind> kin
   @Override
   public boolean alwaysHitsMajority() {
     return kinds.stream().allMatch(Kind::isMajority);
+  }
+
+  @Override
+  public boolean alwaysHitsAll() {
+    return kinds.equals(List.of(Kind.ALL));
   }
 
   @Override

@@ -3,11 +3,11 @@ package io.holdfast.chaos.run;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.PeerStatus;
 import io.holdfast.chaos.nemesis.Aim;
+import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
 import io.holdfast.chaos.nemesis.Targets;
 import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.run.FaultPlan.Planned;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +49,16 @@ final class Aims {
     };
   }
 
+  /**
+   * The aim of a fault that always hits all peers, which makes it hit them at once. A plan without
+   * shapes has no aims, so that its recordings replay as they ran.
+   */
+  static Optional<Aim> atAll(ClusterUnderTest cluster, Planned planned, Nemesis nemesis) {
+    return planned.shape() != null && nemesis.alwaysHitsAll()
+        ? Optional.of(new Aim(cluster.peers(), 0))
+        : Optional.empty();
+  }
+
   private static Aim one(List<Integer> order, Optional<Integer> leader, boolean atLeader) {
     return new Aim(List.of(leader.filter(it -> atLeader).orElse(order.get(0))), leader.orElse(0));
   }
@@ -74,8 +84,7 @@ final class Aims {
   }
 
   /** What a user should know about faults of all peers before the first one. */
-  static Optional<String> notice(Schedule schedule, FaultPlan plan, RunSettings run) {
-    List<String> parts = new ArrayList<>();
+  static Optional<String> notice(FaultPlan plan) {
     List<String> hitting =
         plan.faults().stream()
             .filter(it -> it.shape() == Shape.ALL_PEERS)
@@ -83,19 +92,11 @@ final class Aims {
             .distinct()
             .sorted()
             .toList();
-    if (!hitting.isEmpty()) {
-      parts.add(
-          String.join(", ", hitting)
-              + " will also hit all peers at once, unless --shapes leaves out all-peers");
-    }
-    if (schedule instanceof Schedule.Drawn drawn
-        && drawn.shapes().isEmpty()
-        && plan.faults().stream().anyMatch(it -> it.shape() != null)
-        && run.peers() > 1
-        && !drawn.neverKillingAll(run).isEmpty()) {
-      parts.add("no kill will hit all hosts, unless you add the fault kill-all or --shapes all");
-    }
-    return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
+    return hitting.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            String.join(", ", hitting)
+                + " will also hit all peers at once, unless --shapes leaves out all-peers");
   }
 
   /** The shape that a fault really had, as a run records it. */

@@ -18,12 +18,10 @@ import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
-import io.holdfast.chaos.workload.Leases;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext;
-import io.holdfast.pages.Html;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -33,13 +31,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Runs one attack: warm-up, faults, healing, drain, final reads, comparison of the replicas,
@@ -57,13 +51,6 @@ public final class Conductor {
   private static final long RECOVERY_MILLIS_MIN = 120_000;
   private static final long RECOVERY_POLL_MILLIS = 50;
   private static final long SETTLE_MILLIS = 3_000;
-  private static final long DRAIN_MILLIS_MAX = 60_000;
-  private static final long FINISH_MILLIS_MAX = 180_000;
-
-  /**
-   * On top of these: a client may wait for one lease, and then for a lock whose deadline restarts.
-   */
-  private static final int PHASE_DEADLINES_MAX = 4;
 
   private final Testbed testbed;
   private final RunSettings settings;
@@ -71,7 +58,6 @@ public final class Conductor {
   private final Progress progress;
   private final RunFolder folder;
   private final Problems problems = new Problems();
-  private final List<Leases> leases = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Stop> stop = new CompletableFuture<>();
 
   /** What the harness itself found, apart from the workloads' problems. */
@@ -82,11 +68,6 @@ public final class Conductor {
    * problems may follow from that, so they do not count.
    */
   private record Stop(String how, List<Problem> earlier, Optional<RunRecord.Finding> violation) {}
-
-  /** Ends the phases of a run after a {@link Stop}. */
-  private static final class Stopped extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
 
   /** A run that has not begun. */
   public Conductor(Testbed testbed, RunSettings settings, Progress progress) {
@@ -199,13 +180,14 @@ public final class Conductor {
                 cluster.clientAddresses(), settings.driver(), settings.seed(), this::broken)) {
       facts.add(Provenance.timeZero(environment.nowNanos()));
       Recorder recorder = new Recorder(history, environment::nowNanos);
-      Clock clock = new Clock(environment, recorder, progress, stop);
+      RunClock clock = new RunClock(environment, recorder, progress, stop);
       FaultHolds holds =
           new FaultHolds(
               new WorkloadContext(
                   environment, recorder, settings.load(), HoldKind.EXCLUSIVE.prefix(), problems),
               HoldKind.of(settings.workloads().stream().map(Workload::name).toList()),
               environment);
+      RunningWorkloads workloads = new RunningWorkloads(settings, clock, problems);
       ServerExits exits = new ServerExits(settings.system()::mayExit, clock::nowMillis, progress);
       Recovery recovery =
           new Recovery(
@@ -213,13 +195,13 @@ public final class Conductor {
               new GrantProbe(environment, recorder, settings.load()),
               exits,
               clock::nowMillis,
-              this::recoveryMillis,
+              () -> recoveryMillis(workloads),
               progress);
       exits.follow(cluster, recovery::demand);
       FaultDriver driver =
           new FaultDriver(cluster, recorder, holds, recovery, environment::nowNanos, progress);
       try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos)) {
-        List<Workload.Running> running = startWorkloads(environment, recorder, driver);
+        workloads.start(driver::watch);
         long limit = settings.timeLimit().toMillis();
         long healed = Long.MAX_VALUE;
         String digest = "not compared";
@@ -251,20 +233,22 @@ public final class Conductor {
           long from = plan.faults().isEmpty() ? began : clock.nowMillis();
           clock.waitUntil(from + limit - plan.endMillis());
           recorder.mark("harness", "phase", "heal");
-          healed = heal(cluster, clock);
+          // If a peer stays cut off, the run is at fault. It is judged all the same.
+          recovery.healLinks().ifPresent(why -> problem(environment.nowNanos(), why));
+          healed = clock.nowMillis();
           awaitRecovery(recovery, clock);
           clock.waitUntil(clock.nowMillis() + SETTLE_MILLIS);
           if (healthy.isPresent()) {
             environment.inside(() -> healthy.get().finish(driver.peerFaults())).write(folder);
-            boolean unused = clock.await(healthy.get()::close, DRAIN_MILLIS_MAX);
+            boolean unused = clock.await(healthy.get()::close, RunningWorkloads.DRAIN_MILLIS_MAX);
           }
-          boolean unused = clock.await(holds::finish, FINISH_MILLIS_MAX);
-          finish(environment, recorder, running, clock);
+          boolean unused = clock.await(holds::finish, RunningWorkloads.FINISH_MILLIS_MAX);
+          workloads.finish();
           cluster.lookForExits();
           while (!recovery.isReady()) {
             clock.waitUntil(clock.nowMillis() + RECOVERY_POLL_MILLIS);
           }
-        } catch (Stopped stopped) {
+        } catch (RunClock.Stopped stopped) {
           // Recorded below.
         }
         if (!stop.isDone()) {
@@ -339,6 +323,7 @@ public final class Conductor {
     FaultPlan plan;
     if (schedule instanceof Schedule.Drawn drawn) {
       plan = drawn.plan(usable, settings, lead);
+      drawn.notice(usable, settings, lead).ifPresent(progress::say);
     } else {
       plan = ((Schedule.Replayed) schedule).plan();
       List<String> missing = plan.nemeses().stream().filter(name -> !names.contains(name)).toList();
@@ -347,11 +332,11 @@ public final class Conductor {
       }
     }
     RunFolder.writeJson(folder.schedule(), plan);
-    Aims.notice(schedule, plan, settings).ifPresent(progress::say);
+    Aims.notice(plan).ifPresent(progress::say);
     return plan;
   }
 
-  private void warmUp(Recorder recorder, Clock clock) throws InterruptedException {
+  private void warmUp(Recorder recorder, RunClock clock) throws InterruptedException {
     recorder.mark("harness", "phase", "warm-up");
     while (recorder.lastTrafficMillis() < 0 && clock.nowMillis() < WARM_UP_MILLIS_MAX) {
       clock.waitUntil(clock.nowMillis() + WARM_UP_POLL_MILLIS);
@@ -361,60 +346,18 @@ public final class Conductor {
     recorder.mark("harness", "phase", "faults");
   }
 
-  private void makeFaults(FaultPlan plan, List<Nemesis> usable, FaultDriver driver, Clock clock)
+  private void makeFaults(FaultPlan plan, List<Nemesis> usable, FaultDriver driver, RunClock clock)
       throws InterruptedException {
     try (driver) {
       driver.start(plan, usable, schedule instanceof Schedule.Drawn);
       while (!driver.isDone()) {
-        clock.waitUntil(clock.nowMillis() + Clock.TICK_MILLIS);
+        clock.waitUntil(clock.nowMillis() + RunClock.TICK_MILLIS);
       }
     }
   }
 
-  private Leases newLeases() {
-    return new Leases(settings.load().sessionTtl(), settings.system().expiry());
-  }
-
-  /** By when the service must free a dead client's lock, judging by the leases granted so far. */
-  private Duration leaseDeadline() {
-    return leases.stream()
-        .map(Leases::deadline)
-        .max(Comparator.naturalOrder())
-        .orElseGet(() -> newLeases().deadline());
-  }
-
-  private List<Workload.Running> startWorkloads(
-      RealEnvironment environment, Recorder recorder, FaultDriver driver)
-      throws InterruptedException {
-    List<Workload.Running> running = new ArrayList<>();
-    for (Workload workload : settings.workloads()) {
-      Leases own = newLeases();
-      leases.add(own);
-      if (workload.recordsEveryHold() && environment.capabilities().contains(Capability.LEASES)) {
-        driver.watch(own);
-      }
-      WorkloadContext context =
-          new WorkloadContext(
-              environment, recorder, settings.load(), workload.prefix(), problems, own);
-      running.add(environment.inside(() -> workload.start(context)));
-    }
-    return running;
-  }
-
-  /** Repairs what the faults left, and returns the time. {@link Recovery} starts the peers. */
-  private long heal(ClusterUnderTest cluster, Clock clock)
-      throws IOException, InterruptedException {
-    healLinks(cluster, clock);
-    for (int peer : cluster.peers()) {
-      if (cluster.condition(peer) == Condition.PAUSED) {
-        cluster.resume(peer);
-      }
-    }
-    return clock.nowMillis();
-  }
-
-  /** Ends with the recovery, or with its deadline. */
-  private void awaitRecovery(Recovery recovery, Clock clock) throws InterruptedException {
+  /** Ends with the recovery, which starts and resumes peers, or with its deadline. */
+  private void awaitRecovery(Recovery recovery, RunClock clock) throws InterruptedException {
     long began = clock.nowMillis();
     recovery.demand();
     while (!recovery.isRecovered()) {
@@ -428,15 +371,15 @@ public final class Conductor {
   }
 
   /** A service may let the old leases end before it grants new ones. */
-  private long recoveryMillis() {
-    return Math.max(RECOVERY_MILLIS_MIN, leaseDeadline().toMillis());
+  private static long recoveryMillis(RunningWorkloads workloads) {
+    return Math.max(RECOVERY_MILLIS_MIN, workloads.leaseDeadline().toMillis());
   }
 
   private void stop(Recovery.Failure failure) {
     stop.complete(new Stop(failure.how(), problems.all(), failure.violation()));
   }
 
-  private void noteEnd(ServerExits exits, Recovery recovery, List<Fact> facts, Clock clock) {
+  private void noteEnd(ServerExits exits, Recovery recovery, List<Fact> facts, RunClock clock) {
     findings.addAll(exits.violations());
     facts.add(exits.fact());
     recovery.restarts().ifPresent(facts::add);
@@ -445,59 +388,6 @@ public final class Conductor {
       facts.add(new Fact(RunRecord.STOPPED, stop.join().how()));
       progress.say(FaultDriver.at(clock.nowMillis()) + "stopped: " + stop.join().how());
     }
-  }
-
-  /** If a peer stays cut off, the run is at fault. It is judged all the same. */
-  private void healLinks(ClusterUnderTest cluster, Clock clock) throws InterruptedException {
-    if (cluster.links().unsupportedWhy().isEmpty()) {
-      try {
-        cluster.links().heal();
-      } catch (IOException e) {
-        problem(clock.nowMillis() * 1_000_000, "the links could not be healed: " + e.getMessage());
-      }
-    }
-  }
-
-  private void finish(
-      RealEnvironment environment, Recorder recorder, List<Workload.Running> running, Clock clock)
-      throws InterruptedException, IOException {
-    recorder.mark("harness", "phase", "drain");
-    long began = environment.nowNanos();
-    // All at once, because a round may last for several leases.
-    awaitWorkloads(
-        () ->
-            CompletableFuture.allOf(
-                running.stream().map(Workload.Running::drain).toArray(CompletableFuture[]::new)),
-        DRAIN_MILLIS_MAX,
-        "clients did not finish",
-        clock);
-    recorder.mark("harness", "phase", "final reads");
-    for (Workload.Running each : running) {
-      awaitWorkloads(each::finish, FINISH_MILLIS_MAX, "final reads did not end", clock);
-    }
-    progress.say(
-        FaultDriver.at(TimeUnit.NANOSECONDS.toMillis(environment.nowNanos()))
-            + "clients drained and final reads completed in "
-            + TimeUnit.NANOSECONDS.toMillis(environment.nowNanos() - began)
-            + " ms");
-    recorder.flush();
-  }
-
-  private void awaitWorkloads(
-      Supplier<CompletableFuture<Void>> phase, long baseMillis, String failure, Clock clock)
-      throws InterruptedException {
-    long began = clock.nowMillis();
-    CompletableFuture<Void> end = clock.environment().inside(phase);
-    // The first grant may come only now, and extend the time.
-    for (long waited = 0;
-        waited < baseMillis + PHASE_DEADLINES_MAX * leaseDeadline().toMillis();
-        waited = clock.nowMillis() - began) {
-      if (clock.await(() -> end, Clock.TICK_MILLIS)) {
-        return;
-      }
-    }
-    String waited = Html.seconds(clock.nowMillis() - began);
-    problem(clock.nowMillis() * 1_000_000, failure + " in " + waited + " after the faults ended");
   }
 
   private void saveMetrics(ClusterUnderTest cluster) throws IOException {
@@ -517,50 +407,5 @@ public final class Conductor {
 
   private void broken(Throwable thrown) {
     problem(0, "a workload threw an exception: " + thrown);
-  }
-
-  /** Waits, and reports the progress of the run meanwhile. A stop ends every wait. */
-  private record Clock(
-      RealEnvironment environment,
-      Recorder recorder,
-      Progress progress,
-      CompletableFuture<Stop> stop) {
-    private static final long TICK_MILLIS = 500;
-
-    long nowMillis() {
-      return TimeUnit.NANOSECONDS.toMillis(environment.nowNanos());
-    }
-
-    boolean await(Supplier<CompletableFuture<Void>> task, long millis) throws InterruptedException {
-      boolean ended =
-          environment.await(
-              () -> CompletableFuture.anyOf(task.get(), stop).thenRun(() -> {}), millis);
-      endIfStopped();
-      return ended;
-    }
-
-    void endIfStopped() {
-      if (stop.isDone()) {
-        throw new Stopped();
-      }
-    }
-
-    void waitUntil(long millis) throws InterruptedException {
-      long left = millis - nowMillis();
-      while (left > 0) {
-        TimeUnit.MILLISECONDS.sleep(Math.min(left, TICK_MILLIS));
-        endIfStopped();
-        Recorder.Counts counts = recorder.counts();
-        progress.tick(
-            "%s%s operations, %s ok, %s refused, %s unknown"
-                .formatted(
-                    FaultDriver.at(nowMillis()),
-                    counts.invoked(),
-                    counts.ok(),
-                    counts.fail(),
-                    counts.unknown()));
-        left = millis - nowMillis();
-      }
-    }
   }
 }

@@ -123,7 +123,7 @@ final class Episode {
       }
       if (nemesis.takesShapes()) {
         aim = Aims.of(cluster, planned, first == null ? Optional.empty() : first.aim);
-        aim.ifPresent(reservation::aimAt);
+        aim.or(() -> Aims.atAll(cluster, planned, nemesis)).ifPresent(reservation::aimAt);
       }
       stage.recovery().faultBegan();
       injectAndHeal(reservation);
@@ -343,15 +343,10 @@ final class Episode {
   private void clearRemains() throws InterruptedException {
     stage.recovery().faultMayRemain(nemesis.name());
     if (nemesis.scope() == Scope.LINKS || nemesis.scope() == Scope.CLUSTER) {
-      try {
-        if (cluster.links().unsupportedWhy().isEmpty()) {
-          cluster.links().heal();
-        }
-      } catch (IOException | RuntimeException e) {
-        stage
-            .progress()
-            .say(FaultDriver.at(nowMillis()) + "the links could not be healed: " + e.getMessage());
-      }
+      stage
+          .recovery()
+          .healLinks()
+          .ifPresent(why -> stage.progress().say(FaultDriver.at(nowMillis()) + why));
     }
   }
 

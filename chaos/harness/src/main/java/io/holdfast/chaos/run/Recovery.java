@@ -146,6 +146,18 @@ final class Recovery {
     remaining.add(name);
   }
 
+  /** Removes every cut, if the cluster can have any, and returns what went wrong. */
+  Optional<String> healLinks() throws InterruptedException {
+    try {
+      if (cluster.links().unsupportedWhy().isEmpty()) {
+        cluster.links().heal();
+      }
+      return Optional.empty();
+    } catch (IOException | RuntimeException e) {
+      return Optional.of("the links could not be healed: " + e.getMessage());
+    }
+  }
+
   private synchronized void forgetRemainsIfRecovered() {
     if (activeFaults == 0 && isRecovered()) {
       remaining.clear();

@@ -1,12 +1,12 @@
 package io.holdfast.chaos.run;
 
-import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -54,7 +54,7 @@ public sealed interface Schedule {
       Map<Shape, List<String>> possible = new EnumMap<>(Shape.class);
       for (Shape shape : possible(run, limit - fromMillis)) {
         List<String> firsts =
-            nemeses.stream().filter(it -> mayBegin(it, shape, run)).map(Nemesis::name).toList();
+            nemeses.stream().filter(it -> mayBegin(it, shape, nemeses)).map(Nemesis::name).toList();
         if (!firsts.isEmpty()) {
           possible.put(shape, firsts);
         }
@@ -72,20 +72,27 @@ public sealed interface Schedule {
               .toList());
     }
 
-    private boolean mayBegin(Nemesis nemesis, Shape shape, RunSettings run) {
+    private boolean mayBegin(Nemesis nemesis, Shape shape, List<Nemesis> all) {
       return nemesis.takesShapes()
           && !(shape == Shape.NEW_LEADER && nemesis.alwaysHitsMajority())
-          && !(shape == Shape.ALL_PEERS && neverKillingAll(run).contains(nemesis.name()));
+          && !(shape == Shape.ALL_PEERS && isDeniedAllPeers(nemesis, all));
+    }
+
+    private boolean isDeniedAllPeers(Nemesis nemesis, List<Nemesis> all) {
+      return nemesis.hitsAllOnlyOnRequest()
+          && !shapes.contains(Shape.ALL_PEERS)
+          && all.stream().noneMatch(it -> it.hitsAllOnlyOnRequest() && it.alwaysHitsAll());
     }
 
     /**
-     * The faults that are denied the shape all-peers: a user's own hosts all die only on request.
+     * Says so if the {@linkplain #plan plan} lacks faults of all peers that a user could request.
      */
-    List<String> neverKillingAll(RunSettings run) {
-      boolean isAsked = shapes.contains(Shape.ALL_PEERS) || run.faults().contains("kill-all");
-      return isAsked || !run.on().equals(HostTestbed.ON)
-          ? List.of()
-          : run.faults().stream().filter(List.of("kill", "kill-majority")::contains).toList();
+    Optional<String> notice(List<Nemesis> nemeses, RunSettings run, long fromMillis) {
+      return possible(run, run.timeLimit().toMillis() - fromMillis).contains(Shape.ALL_PEERS)
+              && nemeses.stream().anyMatch(it -> isDeniedAllPeers(it, nemeses))
+          ? Optional.of(
+              "no kill will hit all hosts, unless you add the fault kill-all or --shapes all")
+          : Optional.empty();
     }
 
     private Set<Shape> possible(RunSettings run, long wholeMillis) {

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 
 /**
  * The server processes that ended although the harness did not end them. Each is a violation,
- * unless a fault that may end servers hit that peer, or the system ends by design. Thread-safe.
+ * unless a fault that may end servers hit that peer, the system ends by design, or a fault does not
+ * say which servers it ends. Thread-safe.
  */
 final class ServerExits {
   /** The check that its findings name. */
@@ -29,6 +30,10 @@ final class ServerExits {
 
   /** A crash loop would bury the other findings. */
   private static final int LISTED_PER_PEER_MAX = 3;
+
+  private static final String UNDECLARED =
+      "under NAME, which hit another peer (warning: this may hide a crash; name NAME in \"mayExit\""
+          + " if it may end any server, or give it \"endsServers\": true if only the one that it hits)";
 
   /** The time of one fault. */
   final class Window {
@@ -131,6 +136,13 @@ final class ServerExits {
             .map(it -> "under " + it.nemesis.name() + ", which may end a server");
     if (excuse.isEmpty() && isByDesign.test(met.stream().map(it -> it.nemesis.name()).toList())) {
       excuse = Optional.of("by design");
+    }
+    if (excuse.isEmpty()) {
+      excuse =
+          met.stream()
+              .filter(it -> !it.nemesis.declaresExits())
+              .findFirst()
+              .map(it -> UNDECLARED.replace("NAME", it.nemesis.name()));
     }
     int count = counts.merge("peer " + peer + " " + excuse.orElse("by itself"), 1, Integer::sum);
     String what = "peer " + peer + " ended " + excuse.orElse("by itself");

@@ -116,12 +116,24 @@ class HostFieldsTest {
   }
 
   @Test
+  void killsHitAllHostsOnlyOnRequest() throws IOException {
+    assertThat(testbed("").nemeses())
+        .filteredOn(Nemesis::hitsAllOnlyOnRequest)
+        .map(Nemesis::name)
+        .containsExactly("kill", "kill-majority", "kill-all");
+  }
+
+  @Test
   void ownFaultMayEndServersUnlessItSaysOtherwise() throws IOException {
     String fault = "{\"on\": \"host\", \"begin\": \"a\", \"verify\": \"b\", \"end\": \"c\"";
     String faults = "\"faults\": {\"any\": %1$s}, \"delay\": %1$s, \"endsServers\": false}}";
 
     assertThat(testbed(faults.formatted(fault)).nemeses())
         .filteredOn(Nemesis::mayEndServers)
+        .map(Nemesis::name)
+        .containsExactly("any");
+    assertThat(testbed(faults.formatted(fault)).nemeses())
+        .filteredOn(it -> !it.declaresExits())
         .map(Nemesis::name)
         .containsExactly("any");
   }

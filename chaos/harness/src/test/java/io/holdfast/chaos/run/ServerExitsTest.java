@@ -3,17 +3,22 @@ package io.holdfast.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.containers.ContainerTestbed;
+import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.nemesis.Scope;
 import io.holdfast.chaos.nemesis.Targets;
 import io.holdfast.chaos.report.RunRecord.Finding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,6 +65,31 @@ class ServerExitsTest {
 
     assertThat(exits.fact().value()).isEqualTo("peer " + peer + " " + cause + " (1 time)");
     assertThat(exits.violations()).hasSize(cause.equals("by itself") ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 1, 'which may end a server', 0",
+    "'', 2, 'warning: this may hide a crash; name own in \"mayExit\"', 0",
+    "', \"endsServers\": true', 1, 'which may end a server', 0",
+    "', \"endsServers\": true', 2, by itself, 1",
+    "', \"endsServers\": false', 1, by itself, 1"
+  })
+  void ownFaultThatDeclaresNothingExcusesEveryExitWithAWarning(
+      String declared, int peer, String cause, int violations, @TempDir Path folder)
+      throws IOException {
+    String descriptor =
+        """
+        {"name": "toy", "driver": "cat", "promises": [], "hosts": ["a", "b"], "port": 1,
+         "faults": {"own": {"begin": "a {{name}}", "verify": "b", "end": "c"%s}}}"""
+            .formatted(declared);
+    SystemFile system = SystemFile.read(Files.writeString(folder.resolve("toy.json"), descriptor));
+    exits.open(system.testbeds().get(0).nemeses().get(0), it -> it == 1);
+
+    exits.add(peer, 0, 0, "it exited", "");
+
+    assertThat(exits.fact().value()).contains(cause);
+    assertThat(exits.violations()).hasSize(violations);
   }
 
   @Test

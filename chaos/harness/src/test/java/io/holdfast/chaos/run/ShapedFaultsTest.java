@@ -131,6 +131,19 @@ class ShapedFaultsTest {
   }
 
   @Test
+  void killAllIsSimultaneousInAnyShapeButKeepsItsOrderInAPlanWithoutShapes() throws Exception {
+    run(new Planned("kill-all", 0, 1, 7, 0));
+    assertThat(events)
+        .containsSequence("kill 1", "kill 2", "kill 3", "start 1", "start 2", "start 3");
+
+    cluster.together = new Phaser(3);
+
+    assertThat(run(fault("kill-all", 0, Shape.BRIEF, false)))
+        .map(FaultDriver.Made::description)
+        .containsExactly("killed peers 1, 2, 3 (all)");
+  }
+
+  @Test
   void onlyAPlanWithShapesWaitsForAnOverdueLockAndNamesIt() throws Exception {
     Overdue.ask(leases, "w/stuck", now(), Duration.ofHours(1));
     skippedNanos.addAndGet(Duration.ofSeconds(7).toNanos());

@@ -3,7 +3,6 @@ package io.holdfast.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.descriptor.SystemFile;
-import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
@@ -29,7 +28,7 @@ class ShapedPlanTest {
 
   @TempDir private Path folder;
   private SystemFile system;
-  private String on = "memory";
+  private List<Nemesis> known = CommonNemeses.all();
   private int peers = 3;
   private long limitSeconds = 60;
   private List<String> kinds = USUAL;
@@ -46,7 +45,7 @@ class ShapedPlanTest {
     return new RunSettings(
         system,
         system.driver(),
-        on,
+        "memory",
         peers,
         List.of(),
         kinds,
@@ -60,9 +59,12 @@ class ShapedPlanTest {
   }
 
   private FaultPlan plan(long seed, int overlap, String... shapes) {
-    List<Nemesis> nemeses =
-        CommonNemeses.all().stream().filter(it -> kinds.contains(it.name())).toList();
-    return new Schedule.Drawn(overlap, Shape.named(List.of(shapes))).plan(nemeses, run(seed), LEAD);
+    return new Schedule.Drawn(overlap, Shape.named(List.of(shapes)))
+        .plan(nemeses(), run(seed), LEAD);
+  }
+
+  private List<Nemesis> nemeses() {
+    return known.stream().filter(it -> kinds.contains(it.name())).toList();
   }
 
   private static Stream<Planned> of(FaultPlan plan, Shape shape) {
@@ -157,15 +159,21 @@ class ShapedPlanTest {
 
   @Test
   void usersOwnHostsAreAllKilledOnlyOnRequest() {
-    on = HostTestbed.ON;
-    assertThat(Aims.notice(Schedule.DEFAULT, plan(1, 1), run(1)))
+    assertThat(new Schedule.Drawn(1).notice(nemeses(), run(1), LEAD)).isEmpty();
+    known = CommonNemeses.onUsersMachines();
+    assertThat(Aims.notice(plan(1, 1)))
         .contains(
-            "partition, pause will also hit all peers at once, unless --shapes leaves out all-peers; no kill will hit all hosts, unless you add the fault kill-all or --shapes all");
+            "partition, pause will also hit all peers at once, unless --shapes leaves out all-peers");
+    assertThat(new Schedule.Drawn(1).notice(nemeses(), run(1), LEAD))
+        .contains("no kill will hit all hosts, unless you add the fault kill-all or --shapes all");
+    assertThat(new Schedule.Drawn(2).notice(nemeses(), run(1), LEAD)).isEmpty();
     for (long seed = 0; seed < 100; seed++) {
       kinds = List.of("kill", "kill-majority", "pause", "partition");
       assertThat(of(plan(seed, 1), Shape.ALL_PEERS))
           .map(Planned::nemesis)
           .containsOnly("pause", "partition");
+      kinds = List.of("kill", "pause-all");
+      assertThat(of(plan(seed, 1), Shape.ALL_PEERS)).map(Planned::nemesis).doesNotContain("kill");
       kinds = List.of("kill");
       assertThat(of(plan(seed, 1), Shape.ALL_PEERS)).isEmpty();
       assertThat(of(plan(seed, 1, "brief", "all-peers"), Shape.ALL_PEERS)).isNotEmpty();

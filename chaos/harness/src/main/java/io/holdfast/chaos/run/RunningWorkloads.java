@@ -1,0 +1,127 @@
+package io.holdfast.chaos.run;
+
+import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.history.Recorder;
+import io.holdfast.chaos.workload.Leases;
+import io.holdfast.chaos.workload.Problems;
+import io.holdfast.chaos.workload.Problems.Problem;
+import io.holdfast.chaos.workload.Workload;
+import io.holdfast.chaos.workload.WorkloadContext;
+import io.holdfast.pages.Html;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The workloads of a run, from their start to their final reads. For one thread, except {@link
+ * #leaseDeadline}.
+ */
+final class RunningWorkloads {
+  static final long DRAIN_MILLIS_MAX = 60_000;
+  static final long FINISH_MILLIS_MAX = 180_000;
+
+  /**
+   * On top of these: a client may wait for one lease, and then for a lock whose deadline restarts.
+   */
+  private static final int PHASE_DEADLINES_MAX = 4;
+
+  private final RunSettings settings;
+  private final RunClock clock;
+  private final RealEnvironment environment;
+  private final Recorder recorder;
+  private final Problems problems;
+  private final List<Leases> leases = new CopyOnWriteArrayList<>();
+  private final List<Workload.Running> running = new ArrayList<>();
+
+  RunningWorkloads(RunSettings settings, RunClock clock, Problems problems) {
+    this.settings = settings;
+    this.clock = clock;
+    this.environment = clock.environment();
+    this.recorder = clock.recorder();
+    this.problems = problems;
+  }
+
+  private Leases newLeases() {
+    return new Leases(settings.load().sessionTtl(), settings.system().expiry());
+  }
+
+  /** By when the service must free a dead client's lock, judging by the leases granted so far. */
+  Duration leaseDeadline() {
+    return leases.stream()
+        .map(Leases::deadline)
+        .max(Comparator.naturalOrder())
+        .orElseGet(() -> newLeases().deadline());
+  }
+
+  /**
+   * Starts the clients of every workload.
+   *
+   * @param watch gets the leases of the workloads whose overdue locks postpone faults
+   */
+  void start(Consumer<Leases> watch) throws InterruptedException {
+    for (Workload workload : settings.workloads()) {
+      Leases own = newLeases();
+      leases.add(own);
+      if (workload.recordsEveryHold() && environment.capabilities().contains(Capability.LEASES)) {
+        watch.accept(own);
+      }
+      WorkloadContext context =
+          new WorkloadContext(
+              environment, recorder, settings.load(), workload.prefix(), problems, own);
+      running.add(environment.inside(() -> workload.start(context)));
+    }
+  }
+
+  /** Drains the clients, and then makes the final reads. */
+  void finish() throws InterruptedException, IOException {
+    recorder.mark("harness", "phase", "drain");
+    long began = environment.nowNanos();
+    // All at once, because a round may last for several leases.
+    awaitWorkloads(
+        () ->
+            CompletableFuture.allOf(
+                running.stream().map(Workload.Running::drain).toArray(CompletableFuture[]::new)),
+        DRAIN_MILLIS_MAX,
+        "clients did not finish");
+    recorder.mark("harness", "phase", "final reads");
+    for (Workload.Running each : running) {
+      awaitWorkloads(each::finish, FINISH_MILLIS_MAX, "final reads did not end");
+    }
+    clock
+        .progress()
+        .say(
+            FaultDriver.at(TimeUnit.NANOSECONDS.toMillis(environment.nowNanos()))
+                + "clients drained and final reads completed in "
+                + TimeUnit.NANOSECONDS.toMillis(environment.nowNanos() - began)
+                + " ms");
+    recorder.flush();
+  }
+
+  private void awaitWorkloads(
+      Supplier<CompletableFuture<Void>> phase, long baseMillis, String failure)
+      throws InterruptedException {
+    long began = clock.nowMillis();
+    CompletableFuture<Void> end = environment.inside(phase);
+    // The first grant may come only now, and extend the time.
+    for (long waited = 0;
+        waited < baseMillis + PHASE_DEADLINES_MAX * leaseDeadline().toMillis();
+        waited = clock.nowMillis() - began) {
+      if (clock.await(() -> end, RunClock.TICK_MILLIS)) {
+        return;
+      }
+    }
+    String waited = Html.seconds(clock.nowMillis() - began);
+    problems.add(
+        new Problem(
+            "harness",
+            environment.nowNanos(),
+            failure + " in " + waited + " after the faults ended"));
+  }
+}
