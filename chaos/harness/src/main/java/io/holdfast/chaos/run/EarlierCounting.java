@@ -95,8 +95,13 @@ final class EarlierCounting {
     return untested;
   }
 
-  /** Whether the run has no ordinary holds. They came with the record of server exits. */
+  /**
+   * Whether the run has no ordinary holds. They came with the record of server exits and with the
+   * shape of each fault, so a run that has lost one of those still shows by the others that it is
+   * new.
+   */
   static boolean predatesLeaseChecks(RunRecord run) {
-    return run.fact(RunRecord.EXITS).isEmpty();
+    return run.fact(RunRecord.EXITS).isEmpty()
+        && run.faults().stream().allMatch(it -> it.shape() == null);
   }
 }

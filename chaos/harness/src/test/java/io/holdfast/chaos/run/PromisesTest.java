@@ -7,6 +7,8 @@ import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Cell;
+import io.holdfast.chaos.report.RunRecord.Exposure;
+import io.holdfast.chaos.report.RunRecord.Fault;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -154,6 +156,22 @@ class PromisesTest extends WrittenRun {
     assertThat(cell(earlier, "leases", "kill")).startsWith("held");
     assertThat(run.judged()).map(RunRecord.Judged::workload).contains(StuckLocks.NAME);
     assertThat(earlier.judged()).map(RunRecord.Judged::workload).doesNotContain(StuckLocks.NAME);
+  }
+
+  @Test
+  void newRunThatLosesItsRecordOfExitsGainsNoCell() throws IOException {
+    grants(0, 1_000);
+    hold("1", 4, 120);
+    answer("1", 10);
+    facts = List.of(facts.get(0));
+    Exposure hold = new Exposure("1", null, null);
+
+    RunRecord run =
+        judged(
+            new Fault(
+                "kill", 1, 5_000, 9_000, "kill", "seen", null, 0, 0, null, hold, null, "spaced"));
+
+    assertThat(cell(run, "leases", "kill")).startsWith("not tested: no holder with the ordinary");
   }
 
   /** A lease from 4 s to 7 s, which its holder claims again at 5.1 s and at 6.2 s. */
