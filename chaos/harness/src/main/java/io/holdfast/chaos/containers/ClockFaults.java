@@ -35,6 +35,10 @@ public final class ClockFaults {
             : Optional.of(
                 system.name()
                     + " does not promise 'clocks'; add that, or name the fault in --faults");
+    return all(unpromised);
+  }
+
+  static List<Nemesis> all(Optional<String> unpromised) {
     return List.of(
         fault(
             "clock",

@@ -7,7 +7,6 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,16 +37,22 @@ public final class ContainerTestbed implements Testbed {
 
   @Override
   public List<Nemesis> nemeses() {
-    List<Nemesis> all = new ArrayList<>(CommonNemeses.all());
-    all.addAll(containerFaults());
     // A system's own fault may have the name of a clock fault.
     List<String> own = system.nemeses().stream().map(Nemesis::name).toList();
-    ClockFaults.of(system).stream().filter(it -> !own.contains(it.name())).forEach(all::add);
-    if (system.electsLeaders()) {
-      all.addAll(CommonNemeses.aimed());
-    }
-    all.addAll(system.nemeses());
-    return List.copyOf(all);
+    List<Nemesis> clocks =
+        ClockFaults.of(system).stream().filter(it -> !own.contains(it.name())).toList();
+    return Stream.concat(builtIn(clocks, system.electsLeaders()), system.nemeses().stream())
+        .toList();
+  }
+
+  /** The names of the faults that containers offer to any system that supports them. */
+  public static List<String> faultNames() {
+    return builtIn(ClockFaults.all(Optional.empty()), true).map(Nemesis::name).toList();
+  }
+
+  private static Stream<Nemesis> builtIn(List<Nemesis> clocks, boolean electsLeaders) {
+    List<Nemesis> aimed = electsLeaders ? CommonNemeses.aimed() : List.of();
+    return Stream.of(CommonNemeses.all(), containerFaults(), clocks, aimed).flatMap(List::stream);
   }
 
   /** The faults that need containers and work with every system. */

@@ -2,8 +2,6 @@ package io.holdfast.chaos.descriptor;
 
 import io.holdfast.chaos.clients.ClientFault;
 import io.holdfast.chaos.containers.ContainerTestbed;
-import io.holdfast.chaos.nemesis.CommonNemeses;
-import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.system.SystemUnderTest;
 import java.util.Collections;
 import java.util.List;
@@ -11,13 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Reads the field {@code mayExit} of a descriptor. */
 final class ExitField {
-  /** They are built for a system, which a descriptor that is being read is not yet. */
-  private static final List<String> CLOCK_FAULTS = List.of("clock", "clock-rate", "clock-strobe");
-
   private ExitField() {}
 
   /** As {@link SystemUnderTest#mayExit}. */
@@ -44,15 +38,8 @@ final class ExitField {
   }
 
   private static Set<String> faultNames(Field root, Optional<SystemUnderTest> installed) {
-    Set<String> names = new TreeSet<>(CLOCK_FAULTS);
-    Stream.of(
-            CommonNemeses.all(),
-            CommonNemeses.aimed(),
-            ContainerTestbed.containerFaults(),
-            installed.map(SystemUnderTest::nemeses).orElse(List.of()))
-        .flatMap(List::stream)
-        .map(Nemesis::name)
-        .forEach(names::add);
+    Set<String> names = new TreeSet<>(ContainerTestbed.faultNames());
+    installed.ifPresent(system -> system.nemeses().forEach(it -> names.add(it.name())));
     ClientFault.all().forEach(it -> names.add(it.faultName()));
     names.addAll(root.get("faults").members().keySet());
     return names;
