@@ -32,8 +32,11 @@ final class RecheckCommand implements Callable<Integer> {
     for (Path path : folders) {
       RunFolder folder = new RunFolder(path);
       if (!Files.isRegularFile(folder.record())) {
-        throw new CommandLine.ParameterException(
-            spec.commandLine(), path + " is not a run directory: it has no run.json");
+        String why =
+            Files.exists(folder.history())
+                ? " has a history but no run.json: the run was interrupted or has not ended, so it cannot be judged"
+                : " is not a run directory: it has no run.json";
+        throw new CommandLine.ParameterException(spec.commandLine(), path + why);
       }
       try {
         RunRecord record = Conductor.judgeAgain(folder);

@@ -5,6 +5,7 @@ import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.planted.PlantedBugException;
+import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.run.Conductor;
 import io.holdfast.chaos.run.RunSettings;
@@ -272,14 +273,18 @@ final class RunCommand implements Callable<Integer> {
       noteFailure(brokenOff.get() ? "the run was interrupted" : broken.getMessage());
       err.println(
           brokenOff.get()
-              ? "interrupted; all processes of the run have stopped. No report was written; the history so far is in "
-                  + settings.folder()
+              ? interrupted(new RunFolder(settings.folder()))
               : "holdfast chaos: " + broken.getMessage());
       return RunExit.UNKNOWN;
     } finally {
       cleanedUp.countDown();
       removeHook(hook);
     }
+  }
+
+  private static String interrupted(RunFolder folder) {
+    return "interrupted; all processes of the run have stopped. No report was written"
+        + (Files.exists(folder.history()) ? "; the history so far is in " + folder.path() : "");
   }
 
   /** On Ctrl-C the run heals its faults and ends its processes, then this process ends. */
