@@ -76,6 +76,11 @@ public interface ClusterUnderTest extends AutoCloseable {
     peers().forEach(this::condition);
   }
 
+  /** Which exits {@link #followExits} could not see so far, as a phrase for the report. */
+  default Optional<String> unseenExits() {
+    return Optional.empty();
+  }
+
   /**
    * A server process that the harness did not end. Times are those of {@link System#nanoTime}.
    *

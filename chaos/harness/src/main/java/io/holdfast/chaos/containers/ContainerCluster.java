@@ -364,6 +364,13 @@ public class ContainerCluster implements ClusterUnderTest {
   }
 
   @Override
+  public Optional<String> unseenExits() {
+    return containers.values().stream().anyMatch(peer -> peer.watch().isSupervised())
+        ? Optional.of("a server that is not process 1 of its container and lives only for a moment")
+        : Optional.empty();
+  }
+
+  @Override
   public boolean isReady(int peer) {
     return system.isReady(peer, clientAddress(peer));
   }

@@ -116,6 +116,32 @@ final class DockerEngine {
     }
   }
 
+  /**
+   * Starts a script as this user, and does not wait for its end. Unlike one of {@link #launch}, it
+   * does not become a child of the container's process 1.
+   *
+   * @return whether the engine confirmed the start in time
+   */
+  boolean detach(String user, ContainerState container, String script)
+      throws IOException, InterruptedException {
+    try {
+      String id =
+          client
+              .execCreateCmd(container.getContainerId())
+              .withUser(user)
+              .withCmd("sh", "-c", script)
+              .exec()
+              .getId();
+      return client
+          .execStartCmd(id)
+          .withDetach(true)
+          .start()
+          .awaitCompletion(EXEC_PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    } catch (RuntimeException e) {
+      throw new IOException("Docker refused a command: " + e, e);
+    }
+  }
+
   /** Starts a script in a container, as root, and does not wait for it. */
   void launch(ContainerState container, String script) throws IOException, InterruptedException {
     must(container, "sh", "-c", "(" + script + ") </dev/null >/dev/null 2>&1 &");

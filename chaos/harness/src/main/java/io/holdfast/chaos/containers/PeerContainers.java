@@ -237,15 +237,24 @@ public final class PeerContainers {
     frozen = false;
   }
 
-  /** Every command in the peer's own container must go through here, so that none meets a pause. */
+  /** Runs a command in the peer's own container, unless that is paused. */
   DockerEngine.Output exec(String user, String... command)
       throws IOException, InterruptedException {
+    return unlessFrozen(() -> engine.runAs(user, node(), command));
+  }
+
+  private interface Command<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  /** Every command in the peer's own container must go through here, so that none meets a pause. */
+  private <T> T unlessFrozen(Command<T> command) throws IOException, InterruptedException {
     freezing.readLock().lockInterruptibly();
     try {
       if (frozen) {
         throw new IOException("the container of peer " + plan.peer() + " is paused");
       }
-      return engine.runAs(user, node(), command);
+      return command.run();
     } finally {
       freezing.readLock().unlock();
     }
@@ -416,6 +425,11 @@ public final class PeerContainers {
         return Optional.empty();
       }
       throw new IOException(said.output());
+    }
+
+    @Override
+    public void launch(String user, String script) throws IOException, InterruptedException {
+      boolean unused = unlessFrozen(() -> engine.detach(user, node(), script));
     }
 
     @Override

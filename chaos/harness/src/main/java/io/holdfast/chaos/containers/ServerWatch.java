@@ -2,9 +2,11 @@ package io.holdfast.chaos.containers;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Exit;
 import io.holdfast.chaos.cluster.Listeners;
+import io.holdfast.chaos.hosts.StartSampler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notices when the server in a peer's container ends. It follows the container, and the process
- * that listens on the client port if that is not process 1, as under a supervisor. Thread-safe.
+ * that listens on the client port if that is not process 1, as under a supervisor. There, a {@link
+ * StartSampler} records each restart. Thread-safe.
  */
 final class ServerWatch {
   /** Each look starts a process in the container. */
@@ -31,6 +34,9 @@ final class ServerWatch {
      */
     Optional<String> run(String user, String script) throws IOException, InterruptedException;
 
+    /** As {@link #run}, but does not wait for the script. */
+    void launch(String user, String script) throws IOException, InterruptedException;
+
     String log() throws IOException;
   }
 
@@ -39,6 +45,9 @@ final class ServerWatch {
   private final Container container;
   private final AtomicReference<Life> life = new AtomicReference<>();
   private volatile @Nullable Consumer<Exit> listener;
+
+  /** The user of the last server that was not process 1. Only that user may inspect the next. */
+  private volatile @Nullable String supervisedUser;
 
   ServerWatch(int peer, int port, Container container) {
     this.peer = peer;
@@ -60,6 +69,11 @@ final class ServerWatch {
       thread.setDaemon(true);
       thread.start();
     }
+  }
+
+  /** Whether a server was not process 1, so that it can end while its container runs. */
+  boolean isSupervised() {
+    return supervisedUser != null;
   }
 
   /** The harness is about to end the container. */
@@ -126,6 +140,10 @@ final class ServerWatch {
   private final class Life {
     private volatile long aliveNanos = System.nanoTime();
     private volatile long serverNanos;
+    private final long beganNanos = System.nanoTime();
+
+    /** The id of the sampler, until its record is read. Only the watch's thread uses it. */
+    private @Nullable String sampler;
 
     /** The process that listens, if it is known and not process 1. */
     private final AtomicReference<String> server = new AtomicReference<>();
@@ -136,12 +154,41 @@ final class ServerWatch {
 
     private void run() {
       try {
+        beginSampler();
         while (isCurrent() && (server.get() != null || findServer())) {
           TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
           checkServer();
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
+      }
+    }
+
+    private void beginSampler() throws InterruptedException {
+      String user = supervisedUser;
+      if (user == null) {
+        return;
+      }
+      String id = UUID.randomUUID().toString();
+      try {
+        container.launch(user, StartSampler.inContainer(id));
+        sampler = id;
+      } catch (IOException notNow) {
+        // The container has ended or is paused.
+      }
+    }
+
+    /** Reports a server that has exited before the first one that listens. */
+    private void readSampler(String user, String first) throws IOException, InterruptedException {
+      String id = sampler;
+      if (id == null) {
+        return;
+      }
+      Optional<String> how =
+          container.run(user, StartSampler.read(id, ports, first)).flatMap(StartSampler::exitIn);
+      sampler = null;
+      if (how.isPresent() && isCurrent()) {
+        report(beganNanos, how.get());
       }
     }
 
@@ -158,8 +205,10 @@ final class ServerWatch {
         Optional<String> found =
             container.run(user, Listeners.owners(ports, "/proc/[0-9]*")).flatMap(Listeners::oldest);
         if (found.isPresent() && Listeners.pid(found.get()) != 1) {
+          readSampler(user, found.get());
           serverNanos = askedNanos;
           server.set(found.get());
+          supervisedUser = user;
           return true;
         }
         // If nobody owned the socket, either it is hidden or the server has just ended.

@@ -64,6 +64,9 @@ final class DryRun {
     add("stop the server if it was down before the run", shell, Scripts.command(service.stop()));
     if (Need.processes(faults)) {
       add("check the permission to signal", shell, Scripts.maySignal(PROCESSES));
+      add("record new processes, before each start", shell, StartSampler.begin(ID, ID));
+      add("read that record", shell, StartSampler.read(ID, ports, PROCESSES));
+      add("remove that record", shell, StartSampler.end(ID));
     }
     if (Need.KILL.isIn(faults)) {
       add("kill", shell, Scripts.kill(service, PROCESSES));

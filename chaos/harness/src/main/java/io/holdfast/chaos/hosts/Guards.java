@@ -113,8 +113,13 @@ final class Guards {
      * @throws IOException also if the fault was undone, but had not lasted until now
      */
     String end() throws IOException, InterruptedException {
+      return end("");
+    }
+
+    /** As {@link #end()}, after these lines of script in the same connection. */
+    String end(String first) throws IOException, InterruptedException {
       boolean isRetry = ended.getCount() == 0;
-      String printed = undo();
+      String printed = undo(first);
       if (!isRetry && printed.endsWith(Scripts.OVER)) {
         throw new IOException(
             ("on %s, %s ended early: a supervisor or a firewall reload undid it, or the host did"
@@ -133,15 +138,15 @@ final class Guards {
     /** Undoes the fault after an error, to which a further error is added. */
     void abandon(Exception cause) throws InterruptedException {
       try {
-        undo();
+        undo("");
       } catch (IOException e) {
         cause.addSuppressed(e);
       }
     }
 
-    private String undo() throws IOException, InterruptedException {
+    private String undo(String first) throws IOException, InterruptedException {
       try {
-        String printed = shell.run("the end of " + what, Scripts.end(id, fault)).strip();
+        String printed = shell.run("the end of " + what, first + Scripts.end(id, fault)).strip();
         open.remove(this);
         return printed;
       } finally {

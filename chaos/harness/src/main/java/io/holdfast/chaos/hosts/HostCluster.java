@@ -247,6 +247,13 @@ final class HostCluster implements ClusterUnderTest {
   }
 
   @Override
+  public Optional<String> unseenExits() {
+    return services.values().stream().anyMatch(HostService::missedStart)
+        ? Optional.of("a crash during a restart, because a host had no record of new processes")
+        : Optional.empty();
+  }
+
+  @Override
   public Links links() {
     return links;
   }
@@ -319,11 +326,32 @@ final class HostCluster implements ClusterUnderTest {
   public void close() {
     boolean interrupted = Thread.interrupted();
     List<String> errors = new ArrayList<>();
+    Set<Integer> cleaned = new HashSet<>();
+    // Ctrl-C may come while a run that has failed cleans up. It interrupts only once.
+    if (!cleanUp(cleaned, errors)) {
+      interrupted = true;
+      if (!cleanUp(cleaned, errors)) {
+        errors.add("the clean-up was interrupted");
+      }
+    }
+    started.clear();
+    controlsProcesses = false;
+    errors.forEach(error -> System.err.println("chaos: check the hosts: " + error));
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** False if it was interrupted. Another call does the rest. */
+  private boolean cleanUp(Set<Integer> cleaned, List<String> errors) {
     try {
       errors.addAll(guards.endAll());
       for (Map.Entry<Integer, HostService> at : services.entrySet()) {
+        if (cleaned.contains(at.getKey())) {
+          continue;
+        }
         try {
-          if (started.remove(at.getKey())) {
+          if (started.contains(at.getKey())) {
             at.getValue().stopForGood();
           } else if (controlsProcesses) {
             at.getValue().start();
@@ -331,15 +359,12 @@ final class HostCluster implements ClusterUnderTest {
         } catch (IOException e) {
           errors.add(String.valueOf(e.getMessage()));
         }
+        at.getValue().endSampler();
+        cleaned.add(at.getKey());
       }
+      return true;
     } catch (InterruptedException e) {
-      interrupted = true;
-      errors.add("the clean-up was interrupted");
-    }
-    controlsProcesses = false;
-    errors.forEach(error -> System.err.println("chaos: check the hosts: " + error));
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+      return false;
     }
   }
 }

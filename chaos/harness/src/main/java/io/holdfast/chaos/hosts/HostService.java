@@ -38,6 +38,9 @@ final class HostService {
    */
   private record Following(List<Integer> ports, Exits exits) {}
 
+  /** A start of the server that a {@link StartSampler} records. */
+  private record Sampled(String id, long beganNanos) {}
+
   private final Shell shell;
   private final Service service;
   private final Guards guards;
@@ -58,6 +61,14 @@ final class HostService {
 
   /** Guarded by {@link #looking}. */
   private final ServerLife life = new ServerLife();
+
+  /** The last start, until its record is read. */
+  private volatile @Nullable Sampled sampled;
+
+  /** Whether an end since that start is the harness's own, or has been reported. */
+  private volatile boolean isEndKnown;
+
+  private volatile boolean missedStart;
 
   private volatile @Nullable Following following;
 
@@ -172,6 +183,9 @@ final class HostService {
     }
     Optional<ServerLife.Ended> ended = life.compare(live, server, askedNanos, ready);
     if (ended.isPresent()) {
+      if (!ended.get().mayHaveDaemonized()) {
+        isEndKnown = true;
+      }
       follows.exits().ended(ended.get());
     }
     if (server.isPresent() && life.needsListener(server.get())) {
@@ -181,6 +195,62 @@ final class HostService {
       } catch (IOException notNow) {
         // The next look tries again.
       }
+    }
+    if (server.isPresent() && ready) {
+      readSampler(follows, server.get());
+    }
+  }
+
+  /** Lines that begin a sampler for the start that follows them. */
+  private String beginSampler(long beganNanos) {
+    if (following == null) {
+      return "";
+    }
+    Sampled former = sampled;
+    String id = Guards.newId();
+    sampled = new Sampled(id, beganNanos);
+    isEndKnown = false;
+    return StartSampler.begin(id, former == null ? Guards.newId() : former.id()) + "\n";
+  }
+
+  private void readSampler(Following follows, Server server) throws InterruptedException {
+    Sampled start = sampled;
+    if (start == null) {
+      return;
+    }
+    String output;
+    try {
+      String script = StartSampler.read(start.id(), follows.ports(), server.identities());
+      output = shell.run("reading the record of the start", script);
+    } catch (IOException notNow) {
+      // The next look tries again.
+      return;
+    }
+    sampled = null;
+    if (!StartSampler.hasRecord(output)) {
+      missedStart = true;
+    }
+    Optional<String> how = StartSampler.exitIn(output);
+    if (how.isPresent() && !isEndKnown) {
+      follows.exits().ended(new ServerLife.Ended(start.beganNanos(), how.get(), false));
+    }
+  }
+
+  /** Whether the host had no record of a start. */
+  boolean missedStart() {
+    return missedStart;
+  }
+
+  /** Leaves nothing of the last start on the host. */
+  void endSampler() throws InterruptedException {
+    Sampled start = sampled;
+    sampled = null;
+    try {
+      if (start != null) {
+        shell.run("removing the record of the start", StartSampler.end(start.id()));
+      }
+    } catch (IOException unreachable) {
+      // The sampler removes it later.
     }
   }
 
@@ -216,6 +286,7 @@ final class HostService {
   }
 
   private Guard end(String what, Scripts.Fault fault) throws IOException, InterruptedException {
+    isEndKnown = true;
     changeLife(life::suspend);
     try {
       return strike(what, fault, Condition.DOWN);
@@ -236,6 +307,7 @@ final class HostService {
 
   /** Stops a server that the run has started, and leaves it stopped. */
   void stopForGood() throws IOException, InterruptedException {
+    isEndKnown = true;
     changeLife(life::suspend);
     shell.run("the command 'stop'", Scripts.command(service.stop()));
     await(EnumSet.of(Condition.DOWN), "the command 'stop'", "");
@@ -289,7 +361,10 @@ final class HostService {
           undo(
               () -> {
                 life.resume();
-                return guard == null ? shell.run(what, Scripts.start(service)) : guard.end();
+                String first = beginSampler(beganNanos);
+                return guard == null
+                    ? shell.run(what, first + Scripts.start(service))
+                    : guard.end(first);
               });
       await(EnumSet.of(Condition.RUNNING), what, output);
       startWorks.set(true);
@@ -298,6 +373,7 @@ final class HostService {
       Following follows = following;
       boolean isServers = e.isBySignal() || startWorks.get();
       if (follows != null && isServers && look().isEmpty() && !isReady.getAsBoolean()) {
+        isEndKnown = true;
         follows
             .exits()
             .ended(

@@ -138,7 +138,7 @@ final class ProcessTable {
   }
 
   /** Empty for a process that has exited. A zombie that still has threads keeps its ports. */
-  private static Optional<Entry> entry(String stat) {
+  static Optional<Entry> entry(String stat) {
     Matcher field = STAT.matcher(stat);
     if (!field.matches() || ("ZX".contains(field.group(3)) && field.group(6).matches("[01]"))) {
       return Optional.empty();

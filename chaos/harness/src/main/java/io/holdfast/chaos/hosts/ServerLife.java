@@ -103,7 +103,7 @@ final class ServerLife {
    * A daemon leaves its session, or is adopted from outside it. A supervisor that starts each
    * server in a new session, as systemd does, looks the same.
    */
-  private static boolean isDetached(Entry next, Entry former, List<Entry> live) {
+  static boolean isDetached(Entry next, Entry former, List<Entry> live) {
     return !next.session().equals(former.session())
         || live.stream()
             .noneMatch(it -> it.pid() == next.parent() && it.session().equals(next.session()));

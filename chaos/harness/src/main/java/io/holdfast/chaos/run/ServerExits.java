@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The server processes that ended although the harness did not end them. Each is a violation,
@@ -69,6 +70,7 @@ final class ServerExits {
   private final Map<Integer, Long> lastMillis = new TreeMap<>();
 
   private volatile Optional<String> unfollowedWhy = Optional.empty();
+  private volatile Supplier<Optional<String>> unseen = Optional::empty;
 
   /**
    * @param isByDesign as {@code SystemUnderTest.mayExit}
@@ -83,6 +85,7 @@ final class ServerExits {
    * @param then runs after each exit
    */
   void follow(ClusterUnderTest cluster, Runnable then) throws InterruptedException {
+    unseen = cluster::unseenExits;
     unfollowedWhy =
         cluster.followExits(
             exit -> {
@@ -91,8 +94,8 @@ final class ServerExits {
                 return;
               }
               long gone = onRunClock(exit.goneNanos());
-              long unseen = (exit.goneNanos() - exit.aliveNanos()) / 1_000_000;
-              add(exit.peer(), Math.max(0, gone - unseen), gone, exit.how(), exit.log());
+              long unseenMillis = (exit.goneNanos() - exit.aliveNanos()) / 1_000_000;
+              add(exit.peer(), Math.max(0, gone - unseenMillis), gone, exit.how(), exit.log());
               then.run();
             });
   }
@@ -175,8 +178,10 @@ final class ServerExits {
     List<String> parts = new ArrayList<>();
     counts.forEach((what, count) -> parts.add(what + " (" + Captions.count(count, "time") + ")"));
     unfollowedWhy.ifPresent(why -> parts.add("may go unnoticed: " + why));
-    return new Fact(
-        RunRecord.EXITS,
-        parts.isEmpty() ? "none seen that the harness did not cause" : String.join("; ", parts));
+    if (parts.isEmpty()) {
+      parts.add("none seen that the harness did not cause");
+    }
+    unseen.get().ifPresent(what -> parts.add("may go unnoticed: " + what));
+    return new Fact(RunRecord.EXITS, String.join("; ", parts));
   }
 }

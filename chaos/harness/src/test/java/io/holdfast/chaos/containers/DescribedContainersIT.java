@@ -37,6 +37,12 @@ class DescribedContainersIT {
       """
       import http.server, os, pwd, select, threading, time
 
+      if os.path.exists("/tmp/abort"):
+          os.remove("/tmp/abort")
+          time.sleep(3)  # Replays its log.
+          print("ABORT", flush=True)
+          os._exit(7)
+
       class Handler(http.server.BaseHTTPRequestHandler):
           def do_GET(self):
               if self.path == "/exit":
@@ -170,6 +176,26 @@ class DescribedContainersIT {
 
     assertThat(exit.orElseThrow().how()).contains(how);
     assertThat(exit.orElseThrow().log()).contains("ABORT");
+  }
+
+  @Test
+  void serverThatASupervisorReplacesBeforeItListensHasExited() throws Exception {
+    start(1, "python3", "python3 -V; while :; do python3 /server.py; done");
+    PeerContainers peer = ((ContainerCluster) cluster).containers(1);
+    BlockingQueue<Exit> exits = new LinkedBlockingQueue<>();
+    assertThat(cluster.followExits(exits::add)).isEmpty();
+    assertThat(Readiness.catchMoment(Duration.ofMinutes(1), cluster::unseenExits)).isPresent();
+    String user = peer.inPeer(0, "id", "-u", "peer");
+    peer.inPeer(Integer.parseInt(user), "touch", "/tmp/abort");
+
+    cluster.kill(1);
+    cluster.startAll(Duration.ofMinutes(2));
+
+    Exit exit = Optional.ofNullable(exits.poll(1, TimeUnit.MINUTES)).orElseThrow();
+    assertThat(exit.how()).contains("(python3) ended as it started");
+    assertThat(exit.log()).contains("ABORT");
+    assertThat(peer.inPeer(0, "ls", "/tmp")).doesNotContain(".start");
+    assertThat(exits).isEmpty();
   }
 
   private void start(int peers, String debian, String command) throws Exception {

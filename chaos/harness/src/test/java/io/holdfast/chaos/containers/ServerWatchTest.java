@@ -39,6 +39,9 @@ class ServerWatchTest {
             }
 
             @Override
+            public void launch(String user, String script) {}
+
+            @Override
             public String log() {
               return "started\n".repeat(100) + "ABORT\n";
             }

@@ -130,7 +130,7 @@ class HostClusterTest {
     startServers();
 
     try (ClusterUnderTest cluster = cluster(faults)) {
-      cluster.startAll(PATIENCE);
+      follow(cluster);
       cluster.pause(1);
       assertThat(state()).isEqualTo("T");
       assertThat(cluster.condition(1)).isEqualTo(Condition.PAUSED);
@@ -138,6 +138,7 @@ class HostClusterTest {
       cluster.kill(1);
       assertThat(cluster.condition(1)).isEqualTo(Condition.DOWN);
       cluster.start(1);
+      assertThat(cluster.isReady(1)).isTrue();
       cluster.stop(1);
       cluster.start(1);
       cluster.start(1);
