@@ -180,11 +180,18 @@ class DescribedContainersIT {
 
   @Test
   void serverThatASupervisorReplacesBeforeItListensHasExited() throws Exception {
-    start(1, "python3", "python3 -V; while :; do python3 /server.py; done");
+    start(
+        1,
+        "python3",
+        "python3 -c 'import time; time.sleep(1)'; while :; do python3 /server.py; done");
     PeerContainers peer = ((ContainerCluster) cluster).containers(1);
     BlockingQueue<Exit> exits = new LinkedBlockingQueue<>();
     assertThat(cluster.followExits(exits::add)).isEmpty();
     assertThat(Readiness.catchMoment(Duration.ofMinutes(1), cluster::unseenExits)).isPresent();
+    cluster.kill(1);
+    cluster.startAll(Duration.ofMinutes(2));
+    assertThat(Readiness.catchMoment(Duration.ofMinutes(1), () -> withoutRecord(peer))).isPresent();
+    assertThat(exits).isEmpty();
     String user = peer.inPeer(0, "id", "-u", "peer");
     peer.inPeer(Integer.parseInt(user), "touch", "/tmp/abort");
 
@@ -194,8 +201,14 @@ class DescribedContainersIT {
     Exit exit = Optional.ofNullable(exits.poll(1, TimeUnit.MINUTES)).orElseThrow();
     assertThat(exit.how()).contains("(python3) ended as it started");
     assertThat(exit.log()).contains("ABORT");
-    assertThat(peer.inPeer(0, "ls", "/tmp")).doesNotContain(".start");
+    assertThat(withoutRecord(peer)).isPresent();
     assertThat(exits).isEmpty();
+  }
+
+  /** The temporary files, once the harness has read and removed the record of the start. */
+  private static Optional<String> withoutRecord(PeerContainers peer)
+      throws IOException, InterruptedException {
+    return Optional.of(peer.inPeer(0, "ls", "/tmp")).filter(it -> !it.contains(".start"));
   }
 
   private void start(int peers, String debian, String command) throws Exception {
