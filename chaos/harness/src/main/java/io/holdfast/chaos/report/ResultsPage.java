@@ -48,7 +48,7 @@ public final class ResultsPage {
 
   /** Facts that change with every build and say nothing about the machine. */
   private static final Set<String> UNTOLD =
-      Set.of("Image", "Planted fault", RunRecord.TIME_ZERO, RunRecord.EXITS);
+      Set.of("Image", "Planted fault", RunRecord.TIME_ZERO, RunRecord.EXITS, ShapeCounts.SELECTED);
 
   private ResultsPage() {}
 

@@ -17,7 +17,7 @@ public final class ShapeCounts {
   public static final String OTHER_PEER = "other-peer";
 
   /** Name of the fact that lists the shapes that the user selected; absent for the default. */
-  private static final String SELECTED = "Selected shapes";
+  static final String SELECTED = "Selected shapes";
 
   private static final int SLOW_SECONDS = 2;
 

@@ -11,9 +11,14 @@ import java.util.List;
 final class ViolationTimes {
   private ViolationTimes() {}
 
-  /** The span covers every operation, because any fault between them may be the cause. */
+  /**
+   * The span covers every operation, because any fault between them may be the cause. A token
+   * regression happened between its last two.
+   */
   static Finding finding(Violation violation) {
-    List<Call> calls = violation.operations();
+    List<Call> all = violation.operations();
+    boolean isRegression = violation.title().equals("token regression");
+    List<Call> calls = isRegression ? all.subList(Math.max(0, all.size() - 2), all.size()) : all;
     double from = calls.stream().mapToDouble(Call::invokedMillis).min().orElseThrow();
     double at =
         calls.stream()
@@ -21,18 +26,10 @@ final class ViolationTimes {
             .max()
             .orElseThrow();
     String check = violation.key() + ": " + violation.title();
-    String peer = exposing(violation).peer();
-    return new Finding(check, (long) from, Math.round(at), peer, violation.summary());
-  }
-
-  /**
-   * The checker orders grants by token, so it may accuse an early grant of being above a later one.
-   * The tokens went back at the later one.
-   */
-  private static Call exposing(Violation violation) {
-    List<Call> calls = violation.operations();
-    return violation.title().equals("token regression")
-        ? Collections.max(calls, Comparator.comparingDouble(Call::invokedMillis))
-        : calls.get(calls.size() - 1);
+    Call exposing =
+        isRegression
+            ? Collections.max(calls, Comparator.comparingDouble(Call::invokedMillis))
+            : calls.get(calls.size() - 1);
+    return new Finding(check, (long) from, Math.round(at), exposing.peer(), violation.summary());
   }
 }

@@ -5,6 +5,7 @@ import static io.holdfast.checker.verdict.Violation.TOKEN_REGRESSION;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Violation;
 import io.holdfast.checker.explain.Narrator;
@@ -47,8 +48,7 @@ final class Counterexamples {
     Map<Integer, Integer> idByLine = new TreeMap<>();
     for (PartitionVerdict partition : verdict.partitions()) {
       if (partition.evidence() instanceof Evidence.Counterexample why) {
-        Arrays.stream(why.contradicting())
-            .forEach(id -> idByLine.put(history.returnedLine(id), id));
+        operations(why).forEach(id -> idByLine.put(history.returnedLine(id), id));
       }
     }
     ObjectMapper json = new ObjectMapper();
@@ -81,29 +81,38 @@ final class Counterexamples {
   }
 
   /**
-   * A release or renewal is enough to show that a token existed. But tokens went back at some time
-   * since its grant, so that belongs to the events too.
+   * The checker may show any larger token that came before a small one. Tokens went back after the
+   * last such grant, so a token regression ends with that grant and the small token's operation.
    */
   private IntStream operations(Evidence.Counterexample why) {
     int[] shown = why.contradicting();
     if (why.violation() != TOKEN_REGRESSION) {
       return Arrays.stream(shown);
     }
-    IntStream grants =
-        Arrays.stream(shown)
-            .flatMap(id -> grantOfInput(id).stream())
-            .filter(grant -> Arrays.stream(shown).noneMatch(id -> id == grant))
-            .distinct();
-    return IntStream.concat(grants, Arrays.stream(shown));
+    for (int low : Arrays.stream(shown).sorted().toArray()) {
+      OptionalInt high = lastLargerGrant(low);
+      if (high.isPresent()) {
+        return IntStream.concat(
+            Arrays.stream(shown).filter(id -> id != low && id != high.getAsInt()),
+            IntStream.of(high.getAsInt(), low));
+      }
+    }
+    return Arrays.stream(shown);
   }
 
-  private OptionalInt grantOfInput(int id) {
-    long token = LockValue.tokenOf(history.operation(id).input());
-    return token == LockValue.NONE
-        ? OptionalInt.empty()
-        : Arrays.stream(history.operationsOfKey(history.keyId(id)))
-            .filter(it -> LockValue.tokenOf(history.operation(it).output()) == token)
-            .findFirst();
+  private OptionalInt lastLargerGrant(int id) {
+    long token = token(id);
+    return Arrays.stream(history.operationsOfKey(history.keyId(id)))
+        .filter(it -> history.outcome(it) == Outcome.OK)
+        .filter(it -> history.returnedLine(it) < history.invokedLine(id))
+        .filter(it -> Recorder.isGrant(history.operation(it).function()))
+        .filter(it -> token > 0 && token(it) > token)
+        .max();
+  }
+
+  private long token(int id) {
+    long granted = LockValue.tokenOf(history.operation(id).output());
+    return granted == LockValue.NONE ? LockValue.tokenOf(history.operation(id).input()) : granted;
   }
 
   /** Until when an operation claimed the lease that the accused one cut short. */

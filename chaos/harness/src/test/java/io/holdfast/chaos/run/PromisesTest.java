@@ -82,6 +82,20 @@ class PromisesTest extends WrittenRun {
   }
 
   @Test
+  void tokenRegressionDoesNotBelongToFaultsAfterWhichTokensStillRose() throws IOException {
+    token = 1_000;
+    grants(0, 1_000);
+    grants(6_000, 7_000);
+    token = 0;
+    grants(13_000, 14_000);
+
+    RunRecord run = judged(fault("pause", 2, 5), fault("kill", 9, 12));
+
+    assertThat(cell(run, "tokens", "kill")).startsWith("broken");
+    assertThat(cell(run, "tokens", "pause")).doesNotStartWith("broken");
+  }
+
+  @Test
   void earlyGrantShowsUntilWhenTheLeaseWasClaimed() throws IOException {
     hold("1", 4, 120);
     millis.set(10_000);

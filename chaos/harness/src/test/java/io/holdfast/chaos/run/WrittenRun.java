@@ -1,6 +1,5 @@
 package io.holdfast.chaos.run;
 
-
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.history.Value;
