@@ -52,10 +52,6 @@ final class ServerExits {
       untilMillis = nowMillis.getAsLong() + AFTERMATH_MILLIS;
     }
 
-    private boolean wasActiveSince(long millis) {
-      return millis <= untilMillis - AFTERMATH_MILLIS;
-    }
-
     private boolean mayEnd(int peer) {
       return nemesis.mayEndServers() && mayHit.test(peer);
     }
@@ -148,7 +144,6 @@ final class ServerExits {
       excuse =
           met.stream()
               .filter(it -> !it.nemesis.declaresExits())
-              .filter(it -> it.equals(met.get(met.size() - 1)) || it.wasActiveSince(aliveMillis))
               .findFirst()
               .map(it -> UNDECLARED.replace("NAME", it.nemesis.name()));
     }

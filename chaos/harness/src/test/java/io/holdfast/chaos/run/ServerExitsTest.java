@@ -78,36 +78,18 @@ class ServerExitsTest {
   void ownFaultThatDeclaresNothingExcusesEveryExitWithAWarning(
       String declared, int peer, String cause, int violations, @TempDir Path folder)
       throws IOException {
-    exits.open(ownFault(declared, folder), it -> it == 1);
-
-    exits.add(peer, 0, 0, "it exited", "");
-
-    assertThat(exits.fact().value()).contains(cause);
-    assertThat(exits.violations()).hasSize(violations);
-  }
-
-  @Test
-  void ownFaultThatDeclaresNothingExcusesNoOtherPeerUnderTheNextFault(@TempDir Path folder)
-      throws IOException {
-    nowMillis = 98_000;
-    exits.open(ownFault("", folder), it -> it == 1).close();
-    fault("pause");
-
-    exits.add(2, 97_000, 101_000, "it exited", "");
-    assertThat(exits.violations()).isEmpty();
-
-    exits.add(2, 102_000, 103_000, "it exited", "");
-    assertThat(exits.violations()).hasSize(1);
-  }
-
-  private static Nemesis ownFault(String declared, Path folder) throws IOException {
     String descriptor =
         """
         {"name": "toy", "driver": "cat", "promises": [], "hosts": ["a", "b"], "port": 1,
          "faults": {"own": {"begin": "a {{name}}", "verify": "b", "end": "c"%s}}}"""
             .formatted(declared);
     SystemFile system = SystemFile.read(Files.writeString(folder.resolve("toy.json"), descriptor));
-    return system.testbeds().get(0).nemeses().get(0);
+    exits.open(system.testbeds().get(0).nemeses().get(0), it -> it == 1);
+
+    exits.add(peer, 0, 0, "it exited", "");
+
+    assertThat(exits.fact().value()).contains(cause);
+    assertThat(exits.violations()).hasSize(violations);
   }
 
   @Test
