@@ -249,7 +249,8 @@ final class HostCluster implements ClusterUnderTest {
   @Override
   public Optional<String> unseenExits() {
     return services.values().stream().anyMatch(HostService::missedStart)
-        ? Optional.of("a crash during a restart, because a host had no record of new processes")
+        ? Optional.of(
+            "a crash during a restart, because its record of new processes was incomplete")
         : Optional.empty();
   }
 

@@ -70,6 +70,9 @@ final class HostService {
 
   private volatile boolean missedStart;
 
+  /** An interrupted clean-up is repeated, and {@code stop} may fail for a server that is down. */
+  private volatile boolean isStopping;
+
   private volatile @Nullable Following following;
 
   /** Whether the peer has been ready since the harness last started it. */
@@ -207,6 +210,9 @@ final class HostService {
       return "";
     }
     Sampled former = sampled;
+    if (former != null) {
+      missedStart = true;
+    }
     String id = Guards.newId();
     sampled = new Sampled(id, beganNanos);
     isEndKnown = false;
@@ -227,7 +233,7 @@ final class HostService {
       return;
     }
     sampled = null;
-    if (!StartSampler.hasRecord(output)) {
+    if (!StartSampler.isComplete(output)) {
       missedStart = true;
     }
     Optional<String> how = StartSampler.exitIn(output);
@@ -236,7 +242,7 @@ final class HostService {
     }
   }
 
-  /** Whether the host had no record of a start. */
+  /** Whether the record of some start was missing, incomplete or never read. */
   boolean missedStart() {
     return missedStart;
   }
@@ -309,7 +315,10 @@ final class HostService {
   void stopForGood() throws IOException, InterruptedException {
     isEndKnown = true;
     changeLife(life::suspend);
-    shell.run("the command 'stop'", Scripts.command(service.stop()));
+    if (!isStopping) {
+      shell.run("the command 'stop'", Scripts.command(service.stop()));
+      isStopping = true;
+    }
     await(EnumSet.of(Condition.DOWN), "the command 'stop'", "");
   }
 

@@ -2,12 +2,11 @@ package io.holdfast.chaos.hosts;
 
 import io.holdfast.chaos.cluster.Listeners;
 import io.holdfast.chaos.hosts.ProcessTable.Entry;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,6 +33,11 @@ public final class StartSampler {
 
   /** The first line of a record. */
   private static final String RECORDING = "holdfast-chaos: recording";
+
+  private static final String INCOMPLETE = "holdfast-chaos: incomplete";
+
+  /** Names the last id before the record. Smaller ones were given out after all larger ones. */
+  private static final Pattern WRAPPED = Pattern.compile("wrapped since (\\d{1,9})");
 
   /** The checksum of nothing says that the process was ending, or that a tool is missing. */
   private static final Pattern LAUNCH =
@@ -63,23 +67,31 @@ public final class StartSampler {
 
   /**
    * Records the processes after hf_last on standard output, which is hf_file, and ends when that
-   * file is removed. It learns of new processes from the last id that the kernel gave out, gives up
-   * if the ids wrap around, and ignores threads and the tools of other samplers. Without {@code
-   * sort -z}, it could not tell environments apart.
+   * file is removed. It learns of new processes from the last id that the kernel gave out, which
+   * wraps around to 300, and ignores threads and the tools of other samplers. Without {@code sort
+   * -z}, it could not tell environments apart.
    */
   private static String sampler() {
     return """
         trap 'rm -f "$hf_file"' EXIT
         trap '' HUP
         sort -z </dev/null && sha256sum </dev/null >/dev/null || exit
-        echo '%s'
-        %s
-        hf_steps=0 hf_watched=
-        while [ -e "$hf_file" ] && [ $((hf_steps += 1)) -le %d ]; do
+        echo '%1$s'
+        %2$s
+        hf_steps=0 hf_watched= hf_first=$hf_last hf_wrapped=
+        while [ -e "$hf_file" ] && [ $((hf_steps += 1)) -le %3$d ]; do
           read -r _ _ _ _ hf_top </proc/loadavg
-          [ "$hf_top" -ge "$hf_last" ] && [ $((hf_top - hf_last)) -le %d ] || break
+          hf_next=
+          if [ -n "$hf_wrapped" ]; then
+            [ $((hf_top + %4$d)) -lt "$hf_first" ] || { echo '%6$s'; break; }
+          elif [ "$hf_top" -lt "$hf_last" ]; then
+            hf_top=$(cat /proc/sys/kernel/pid_max) hf_next=299 hf_wrapped=1
+            echo "wrapped since $hf_first"
+          fi
+          [ "$hf_top" -ge "$hf_last" ] && [ $((hf_top - hf_last)) -le %4$d ] || { echo '%6$s'; break; }
           hf_items=$hf_watched hf_watched=
           while [ "$hf_last" -lt "$hf_top" ]; do hf_items="$hf_items $((hf_last += 1)):"; done
+          hf_last=${hf_next:-$hf_last}
           for hf_item in $hf_items; do
             hf_pid=${hf_item%%:*} hf_stat=
             read -r hf_stat <"/proc/$hf_pid/stat"
@@ -94,12 +106,12 @@ public final class StartSampler {
               [ "$hf_now" = "$hf_item" ] || hf_launch "$@" || exit
             fi
           done
-          sleep 0.02 || break
+          sleep 0.02 || { echo '%6$s'; break; }
         done
         hf_steps=0
-        while [ -e "$hf_file" ] && [ $((hf_steps += 1)) -le %d ]; do sleep 1; done
+        while [ -e "$hf_file" ] && [ $((hf_steps += 1)) -le %5$d ]; do sleep 1; done
         exit"""
-        .formatted(RECORDING, LAUNCH_FUNCTION, STEPS, IDS_PER_STEP_MAX, KEEP_SECONDS);
+        .formatted(RECORDING, LAUNCH_FUNCTION, STEPS, IDS_PER_STEP_MAX, KEEP_SECONDS, INCOMPLETE);
   }
 
   /**
@@ -168,9 +180,15 @@ public final class StartSampler {
     return "\"${TMPDIR:-/tmp}/holdfast-chaos-" + id + ".start\"";
   }
 
-  /** Whether the output of {@link #read} has a record. */
-  public static boolean hasRecord(String output) {
-    return output.lines().anyMatch(RECORDING::equals);
+  /**
+   * Whether the output of {@link #read} could show an exit. The listener has no launch if it is a
+   * forked daemon, or if the shell may not inspect it.
+   */
+  static boolean isComplete(String output) {
+    String listener = Listeners.oldest(output).orElse("");
+    return output.lines().anyMatch(RECORDING::equals)
+        && output.lines().noneMatch(INCOMPLETE::equals)
+        && launches(output).stream().anyMatch(it -> it.process().identity().equals(listener));
   }
 
   /** How a server has exited before the one that listens, by the output of {@link #read}. */
@@ -181,19 +199,7 @@ public final class StartSampler {
 
   private static Optional<Entry> predecessor(String output) {
     List<Entry> live = output.lines().flatMap(it -> ProcessTable.entry(it).stream()).toList();
-    List<Launch> launches = new ArrayList<>();
-    // By process id: the first id that was given out after the end of that process.
-    Map<Integer, Integer> goneBefore = new HashMap<>();
-    for (String line : output.lines().toList()) {
-      Matcher launch = LAUNCH.matcher(line);
-      Matcher gone = GONE.matcher(line);
-      if (launch.matches()) {
-        ProcessTable.entry(launch.group(2))
-            .ifPresent(it -> launches.add(new Launch(launch.group(1), it)));
-      } else if (gone.matches()) {
-        goneBefore.put(Integer.valueOf(gone.group(1)), Integer.valueOf(gone.group(2)));
-      }
-    }
+    List<Launch> launches = launches(output);
     String listener = Listeners.oldest(output).orElse("");
     // A wrapper counts as what it has become. The listener may have changed its title since.
     Map<String, Launch> lastLaunches = new LinkedHashMap<>();
@@ -218,11 +224,33 @@ public final class StartSampler {
             && !Listeners.oldest(Stream.of(listener, former.identity())).orElse("").equals(listener)
             && live.stream().noneMatch(it -> it.identity().equals(former.identity()))
             && (!ServerLife.isDetached(server, former, live)
-                || goneBefore.getOrDefault(former.pid(), Integer.MAX_VALUE) <= server.pid())) {
+                || wasGoneBefore(output, former.pid(), server.pid()))) {
           return Optional.of(former);
         }
       }
     }
     return Optional.empty();
+  }
+
+  private static List<Launch> launches(String output) {
+    return matches(LAUNCH, output)
+        .flatMap(
+            line ->
+                ProcessTable.entry(line.group(2)).map(it -> new Launch(line.group(1), it)).stream())
+        .toList();
+  }
+
+  /** Whether one process was seen gone before the id of another was given out. */
+  static boolean wasGoneBefore(String output, int former, int next) {
+    long first =
+        matches(WRAPPED, output).mapToLong(it -> Long.parseLong(it.group(1))).max().orElse(0);
+    LongUnaryOperator order = id -> id <= first ? id + Integer.MAX_VALUE : id;
+    return matches(GONE, output)
+        .filter(it -> Integer.parseInt(it.group(1)) == former)
+        .anyMatch(it -> order.applyAsLong(Long.parseLong(it.group(2))) <= order.applyAsLong(next));
+  }
+
+  private static Stream<Matcher> matches(Pattern pattern, String output) {
+    return output.lines().map(pattern::matcher).filter(Matcher::matches);
   }
 }

@@ -122,7 +122,7 @@ class StartSamplerTest {
     Files.writeString(script, command.replace("RUN", RUN));
     Files.createFile(folder.resolve(behavior));
     start(service);
-    assertThat(service.missedStart()).isFalse();
+    assertThat(service.missedStart()).isEqualTo(List.of("daemon", "fork").contains(behavior));
     assertThat(folder).isDirectoryNotContaining("glob:**.start");
   }
 
@@ -165,6 +165,20 @@ class StartSamplerTest {
     assertThat(exits).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "32700, 32700, true",
+    "32700, 32699, false",
+    "32700, 310, true",
+    "305, 310, true",
+    "305, 32750, false"
+  })
+  void idsAfterAWrapComeLast(int firstAfterTheEnd, int next, boolean wasGone) {
+    String record = "wrapped since 32600\ngone 32650 before " + firstAfterTheEnd + " began\n";
+
+    assertThat(StartSampler.wasGoneBefore(record, 32_650, next)).isEqualTo(wasGone);
+  }
+
   @Test
   void samplerWithoutSortLeavesNoRecord() throws Exception {
     Path sort = Files.writeString(folder.resolve("sort"), "#!/bin/sh\ntouch tried\nexit 2\n");
@@ -176,7 +190,8 @@ class StartSamplerTest {
 
     String output = shell("$PWD").run("the start", script);
 
-    assertThat(StartSampler.hasRecord(output)).isFalse();
+    assertThat(output).doesNotContain("recording");
+    assertThat(StartSampler.isComplete(output)).isFalse();
     assertThat(folder.resolve("tried")).exists();
   }
 
@@ -203,6 +218,7 @@ class StartSamplerTest {
       service.start();
       service.kill();
       start(service);
+      assertThat(service.missedStart()).isTrue();
     } finally {
       shell("$PWD").run("the end", "kill $(cat supervisor)");
     }
