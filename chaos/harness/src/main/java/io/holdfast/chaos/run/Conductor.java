@@ -226,6 +226,9 @@ public final class Conductor {
                       new HealthyClients(environment, settings.load(), failoverPromise(cluster)))
                   : Optional.empty();
           healthy.ifPresent(it -> environment.after(0, it::start));
+          if (hitsPeers(usable)) {
+            recovery.demandGrants();
+          }
           makeFaults(plan, usable, driver, clock);
           driver.awaitHolds(stop::isDone);
           clock.endIfStopped();

@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 /**
  * The one deadline for recovery. While no fault is active, every peer must become ready and the
  * service must grant a lock, within a limit from the end of the last fault. Meanwhile it starts the
- * peers that stay down, and resumes paused ones. It demands nothing before the first fault of the
- * cluster, exit or healing.
+ * peers that stay down, and resumes paused ones. In a run that leaves the cluster alone, it demands
+ * nothing before an exit or the healing.
  *
  * <p>Thread-safe. One thread calls {@link #check}.
  */
@@ -170,10 +170,15 @@ final class Recovery {
     if (unready.isEmpty()) {
       readyFromMillis = nowMillis.getAsLong();
     }
+    demandGrants();
+    unready.addAll(cluster.peers());
+  }
+
+  /** From now on, the service must grant locks whenever no fault is active. */
+  synchronized void demandGrants() {
     if (grantsFromMillis == NEVER) {
       grantsFromMillis = nowMillis.getAsLong();
     }
-    unready.addAll(cluster.peers());
   }
 
   boolean hasGrants() {

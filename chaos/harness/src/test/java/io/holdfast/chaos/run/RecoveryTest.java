@@ -111,6 +111,19 @@ class RecoveryTest {
   }
 
   @Test
+  void serviceThatDiesBeforeTheFirstFaultFailsWithoutOne() throws Exception {
+    recovery.demandGrants();
+    assertThat(pass(30)).isEmpty();
+    assertThat(recovery.isRecovered()).isTrue();
+    grants.serves = false;
+
+    Finding late = pass(200).orElseThrow().violation().orElseThrow();
+
+    assertThat(late.atMillis() - grants.lastMillis).isEqualTo(121_000);
+    assertThat(recovery.isRecovered()).as("no fault may begin").isFalse();
+  }
+
+  @Test
   void serviceThatAlwaysRecoversJustInTimeNeverFails() throws Exception {
     SplittableRandom random = new SplittableRandom(1);
     for (int round = 0; round < 300; round++) {
