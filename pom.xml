@@ -77,6 +77,9 @@
     <!-- For modules that have only tests. -->
     <skipEmptyJars>true</skipEmptyJars>
 
+    <!-- Each JDK brings new warnings, which must not fail a user's build. The scripts of .ci set this. -->
+    <warningsAreErrors>false</warningsAreErrors>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -523,9 +526,9 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
+            <failOnWarning>${warningsAreErrors}</failOnWarning>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-options</arg>
-              <arg>-Werror</arg>
               <!-- Else each kind of joined text is set up anew in every process, 0.1 s of a peer's start. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -535,6 +538,7 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
+                <failOnWarning>false</failOnWarning>
                 <compilerArgs combine.self="override">
                   <arg>-Xlint:all,-processing,-serial,-options,-try</arg>
                 </compilerArgs>
@@ -890,7 +894,7 @@
               <doclint>all,-missing</doclint>
               <!-- Such links would lead to pages under project.home that do not exist. -->
               <detectOfflineLinks>false</detectOfflineLinks>
-              <failOnWarnings>true</failOnWarnings>
+              <failOnWarnings>${warningsAreErrors}</failOnWarnings>
               <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             </configuration>
             <executions>

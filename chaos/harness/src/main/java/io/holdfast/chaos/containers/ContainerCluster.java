@@ -47,7 +47,7 @@ public class ContainerCluster implements ClusterUnderTest {
 
   private final List<Fact> facts = new ArrayList<>();
   private final Set<Integer> lingering = new ConcurrentSkipListSet<>();
-  private final PeerClocks clocks = new PeerClocks(this);
+  private final PeerClocks clocks;
   private Duration startDuration = Duration.ZERO;
   private String image = "";
   private Optional<LoopDisks> disks = Optional.empty();
@@ -57,6 +57,7 @@ public class ContainerCluster implements ClusterUnderTest {
   private boolean closed;
 
   /** A cluster that has nothing in Docker until {@link #create}. */
+  @SuppressWarnings("this-escape") // The constructor of PeerClocks only stores the reference.
   protected ContainerCluster(SystemUnderTest system, int size, Map<String, String> settings)
       throws IOException {
     if (size < 1 || size > PEERS_MAX) {
@@ -69,6 +70,7 @@ public class ContainerCluster implements ClusterUnderTest {
     this.settings = Map.copyOf(settings);
     this.run =
         "holdfast-chaos-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    this.clocks = new PeerClocks(this);
   }
 
   /** Makes everything but the peers themselves. If anything fails, removes all of it again. */
