@@ -44,7 +44,11 @@ public enum Feature {
   /** A request that declares no nesting overtakes a multi-lock only when it has to. */
   PATIENT_OVERTAKING(8),
   /** An acquire can name a period, and a lock records the periods that succeeded. */
-  PERIODS(8);
+  PERIODS(8),
+  /** A standby's attempt counts once it has confirmed its start, and a retry can be delayed. */
+  CONFIRMED_STARTS(9),
+  /** A job's record has its schedule and its recent periods, and can be repaired or retired. */
+  JOB_HISTORY(9);
 
   private final int level;
 

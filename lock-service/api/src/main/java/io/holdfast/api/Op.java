@@ -68,7 +68,13 @@ public enum Op {
   /** Lists the locks that have a record of periods, by prefix. */
   LIST_JOBS("listJobs", Kind.QUERY, Permission.READ, false, false),
   /** Removes a lock's record of periods; an administrator's tool. */
-  RESET_JOB("resetJob", Kind.COMMAND, Permission.ADMIN, false, false);
+  RESET_JOB("resetJob", Kind.COMMAND, Permission.ADMIN, false, false),
+  /** Confirms that a standby's work begins, so that its attempt counts. */
+  START("start", Kind.COMMAND, Permission.ACQUIRE, false, false),
+  /** Marks a failed or missed period as done; an administrator's tool. */
+  REPAIR_JOB("repairJob", Kind.COMMAND, Permission.ADMIN, false, false),
+  /** Removes the records of periods under a prefix; an administrator's tool. */
+  RETIRE_JOBS("retireJobs", Kind.COMMAND, Permission.ADMIN, false, false);
 
   private static final Map<String, Op> BY_NAME = new HashMap<>();
 

@@ -2,113 +2,57 @@ package io.holdfast.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of periods and runs, in requests, replies and events. Instants are RFC 3339. */
+/** The fields of periods and runs, in releases, replies and events. Instants are RFC 3339. */
 final class PeriodJson {
-  private static final int TEXT_BYTES_MAX = 64;
+  static final int TEXT_BYTES_MAX = 64;
 
   private PeriodJson() {}
 
-  static void write(JsonGenerator json, @Nullable PeriodRequest period) throws IOException {
-    if (period == null) {
-      return;
-    }
-    PeriodCalendar calendar = period.calendar();
-    if (calendar == null) {
-      instant(json, "period", period.atMillis());
-      instant(json, "next", period.nextMillis());
-    } else {
-      json.writeStringField("every", calendar.everyMillis() + "ms");
-      json.writeStringField("offset", calendar.offsetMillis() + "ms");
-      json.writeStringField("zone", period.zone());
-      instant(json, "at", period.atMillis());
-    }
-    RequestJson.optional(json, "maxAttempts", period.maxAttempts());
-  }
-
-  /** Null if the acquire names no period. */
-  static @Nullable PeriodRequest takeRequest(JsonFields fields) {
-    long period = instant(fields, "period");
-    String every = fields.optionalLabel("every", TEXT_BYTES_MAX);
-    if (every == null) {
-      refuse(fields, "applies only with 'every'; remove it", "at", "zone", "offset");
-    } else {
-      refuse(fields, "cannot be combined with 'every'; remove it", "period", "next");
-    }
-    if (every == null && !fields.has("period")) {
-      refuse(fields, "applies only with 'period' or 'every'; remove it", "next", "maxAttempts");
-      return null;
-    }
-    int maxAttempts = fields.optionalInt("maxAttempts", 0, Integer.MAX_VALUE, 0);
-    try {
-      return every == null
-          ? new PeriodRequest(period, null, instant(fields, "next"), maxAttempts)
-          : new PeriodRequest(startOfJob(fields), calendar(fields, every), 0, maxAttempts);
-    } catch (IllegalArgumentException invalid) {
-      String[] fieldAndFix = Objects.requireNonNull(invalid.getMessage()).split(" ", 2);
-      String value = fields.optionalLabel(fieldAndFix[0], TEXT_BYTES_MAX);
-      throw fields.wrong(
-          fieldAndFix[0], value == null ? null : ShownText.of(value), fieldAndFix[1]);
-    }
-  }
-
-  private static void refuse(JsonFields fields, String fix, String... names) {
-    for (String name : names) {
-      if (fields.isGiven(name)) {
-        throw fields.wrong(name, null, fix);
-      }
-    }
-  }
-
-  /** The leader's clock does not stand in: if it were ahead, nothing would check it. */
-  private static long startOfJob(JsonFields fields) {
-    if (!fields.has("at")) {
-      throw fields.wrong(
-          "at", null, "is missing; add the time at which the job was started, by your own clock");
-    }
-    return instant(fields, "at");
-  }
-
-  private static PeriodCalendar calendar(JsonFields fields, String every) {
-    long everyMillis = PeriodCalendar.millisOf("every", every);
-    String offset = fields.optionalName("offset", TEXT_BYTES_MAX, "0s");
-    String zone = fields.optionalLabel("zone", TEXT_BYTES_MAX);
-    if (zone == null && PeriodCalendar.needsZone(everyMillis)) {
-      throw fields.wrong(
-          "zone", null, "is missing; a period of over an hour needs one, such as Europe/Berlin");
-    }
-    try {
-      return new PeriodCalendar(
-          everyMillis,
-          PeriodCalendar.millisOf("offset", offset),
-          ZoneId.of(zone == null ? "UTC" : zone));
-    } catch (DateTimeException unknown) {
-      throw new IllegalArgumentException(
-          "zone must name a time zone, such as Europe/Berlin or UTC", unknown);
-    }
-  }
-
   static @Nullable RunOutcome takeReported(JsonFields fields) {
     return fields.isGiven("outcome") ? fields.requiredOneOf("outcome", WireNames.REPORTED) : null;
+  }
+
+  /** 0 if a repair names no period. */
+  static long takeRepaired(JsonFields fields) {
+    long period = instant(fields, "period");
+    if (fields.has("period")
+        && (period < PeriodRequest.MILLIS_MIN || period > PeriodRequest.MILLIS_MAX)) {
+      throw fields.wrong("period", null, "must be in the years 1972 to 3999");
+    }
+    return period;
+  }
+
+  static @Nullable Integer takeExitCode(JsonFields fields) {
+    if (!fields.isGiven("exitCode")) {
+      return null;
+    }
+    if (!fields.has("outcome")) {
+      throw fields.wrong("exitCode", null, "applies only with 'outcome'; add that");
+    }
+    return fields.requiredInt("exitCode", Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
   static void write(JsonGenerator json, @Nullable Attempt attempt) throws IOException {
     if (attempt != null) {
       instant(json, "period", attempt.periodMillis());
       json.writeNumberField("attempt", attempt.number());
+      if (attempt.unconfirmed()) {
+        json.writeBooleanField("unconfirmed", true);
+      }
     }
   }
 
   static @Nullable Attempt takeAttempt(JsonFields fields) {
     return fields.has("period")
-        ? new Attempt(instant(fields, "period"), ReplyJson.count(fields, "attempt"))
+        ? new Attempt(
+            instant(fields, "period"),
+            ReplyJson.count(fields, "attempt"),
+            fields.optionalBoolean("unconfirmed", false))
         : null;
   }
 
@@ -220,27 +164,28 @@ final class PeriodJson {
         ReplyJson.count(row, "waiting"));
   }
 
-  private static void text(JsonGenerator json, String name, String text) throws IOException {
+  static void text(JsonGenerator json, String name, String text) throws IOException {
     RequestJson.optional(json, name, text.isEmpty() ? null : text);
   }
 
-  private static void instant(JsonGenerator json, String name, long millis) throws IOException {
+  static void instant(JsonGenerator json, String name, long millis) throws IOException {
     text(json, name, millis == 0 ? "" : Instant.ofEpochMilli(millis).toString());
   }
 
   /** 0 if the field is missing. */
-  private static long instant(JsonFields fields, String name) {
+  static long instant(JsonFields fields, String name) {
     String text = fields.optionalLabel(name, TEXT_BYTES_MAX);
     try {
-      return text == null
-          ? 0
-          : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant().toEpochMilli();
-    } catch (DateTimeException | ArithmeticException invalid) {
-      throw fields.wrong(
-          name,
-          ShownText.of(String.valueOf(text)),
-          "must be a time with its offset, such as 2026-03-29T03:00:00+02:00 or"
-              + " 2026-03-29T01:00:00Z");
+      return text == null ? 0 : Times.instantMillis(name, text);
+    } catch (IllegalArgumentException invalid) {
+      throw wrong(fields, invalid);
     }
+  }
+
+  /** Turns a message that begins with the name of a text field into the protocol's error. */
+  static ProtocolException wrong(JsonFields fields, IllegalArgumentException invalid) {
+    String[] fieldAndFix = Objects.requireNonNull(invalid.getMessage()).split(" ", 2);
+    String value = fields.optionalText(fieldAndFix[0], CronCalendar.EXPRESSION_BYTES_MAX);
+    return fields.wrong(fieldAndFix[0], value == null ? null : ShownText.of(value), fieldAndFix[1]);
   }
 }

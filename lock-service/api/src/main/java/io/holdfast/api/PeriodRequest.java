@@ -7,13 +7,19 @@ import org.jspecify.annotations.Nullable;
  * the same one. Instants are milliseconds since the epoch.
  *
  * @param atMillis with a calendar, when the job was started; otherwise when its period begins
- * @param calendar null if the caller's own scheduler names the period
+ * @param calendar null if a cron expression or the caller's own scheduler names the period
  * @param nextMillis without a calendar, when the next period begins; 0 if that is unknown
  * @param maxAttempts the period is done after so many attempts, even without a success; 0 for no
  *     limit
+ * @param cron a calendar in place of the other; or null
  */
 public record PeriodRequest(
-    long atMillis, @Nullable PeriodCalendar calendar, long nextMillis, int maxAttempts) {
+    long atMillis,
+    @Nullable PeriodCalendar calendar,
+    long nextMillis,
+    int maxAttempts,
+    @Nullable CronCalendar cron,
+    JobOptions options) {
   /** The earliest instant that a request can name: the beginning of 1972. */
   public static final long MILLIS_MIN = 63_072_000_000L;
 
@@ -24,12 +30,17 @@ public record PeriodRequest(
    * @throws IllegalArgumentException whose message begins with the name of the field at fault
    */
   public PeriodRequest {
-    if (atMillis < MILLIS_MIN || atMillis > MILLIS_MAX) {
-      throw new IllegalArgumentException(
-          (calendar == null ? "period" : "at") + " must be in the years 1972 to 3999");
+    boolean hasCalendar = calendar != null || cron != null;
+    if (calendar != null && cron != null) {
+      throw new IllegalArgumentException("cron cannot be combined with 'every'");
     }
-    if (nextMillis != 0
-        && (calendar != null || nextMillis <= atMillis || nextMillis > MILLIS_MAX)) {
+    if (atMillis < MILLIS_MIN
+        || atMillis > MILLIS_MAX
+        || (cron != null && !isInRange(cron, atMillis))) {
+      throw new IllegalArgumentException(
+          (hasCalendar ? "at" : "period") + " must be in the years 1972 to 3999");
+    }
+    if (nextMillis != 0 && (hasCalendar || nextMillis <= atMillis || nextMillis > MILLIS_MAX)) {
       throw new IllegalArgumentException("next must be later than 'period', and before 4000");
     }
     if (maxAttempts < 0) {
@@ -37,9 +48,49 @@ public record PeriodRequest(
     }
   }
 
+  /** A request without a cron expression and without options. */
+  public PeriodRequest(
+      long atMillis, @Nullable PeriodCalendar calendar, long nextMillis, int maxAttempts) {
+    this(atMillis, calendar, nextMillis, maxAttempts, null, JobOptions.NONE);
+  }
+
+  private static boolean isInRange(CronCalendar cron, long atMillis) {
+    long period = cron.periodFor(atMillis);
+    return period >= MILLIS_MIN && cron.next(period) <= MILLIS_MAX;
+  }
+
+  public PeriodRequest with(JobOptions other) {
+    return new PeriodRequest(atMillis, calendar, nextMillis, maxAttempts, cron, other);
+  }
+
+  /**
+   * A request for the same period that a peer of this feature level can read. A retry delay is
+   * kept, so that such a peer refuses it rather than ignores it.
+   */
+  public PeriodRequest forLevel(int level) {
+    if (Feature.JOB_HISTORY.isIn(level)) {
+      return this;
+    }
+    PeriodRequest named =
+        cron == null ? this : new PeriodRequest(periodMillis(), null, endMillis(), maxAttempts);
+    return named.with(JobOptions.NONE.withRetryDelay(options.retryDelayMillis()));
+  }
+
+  /** Its calendar of either kind; null if the caller's own scheduler names the period. */
+  public @Nullable Schedule schedule() {
+    return cron == null ? calendar : cron;
+  }
+
   /** When the period begins, which is its name. */
   public long periodMillis() {
-    return calendar == null ? atMillis : calendar.periodFor(atMillis);
+    Schedule schedule = schedule();
+    return schedule == null ? atMillis : schedule.periodFor(atMillis);
+  }
+
+  /** When the period ends; 0 if that is unknown. */
+  public long endMillis() {
+    Schedule schedule = schedule();
+    return schedule == null ? nextMillis : schedule.next(periodMillis());
   }
 
   /**
@@ -47,14 +98,16 @@ public record PeriodRequest(
    * equally long.
    */
   public long followingEndMillis() {
-    if (calendar != null) {
-      return calendar.next(calendar.next(periodMillis()));
+    Schedule schedule = schedule();
+    if (schedule != null) {
+      return schedule.next(endMillis());
     }
     return nextMillis == 0 ? 0 : nextMillis + (nextMillis - atMillis);
   }
 
   /** The name of the calendar's zone; empty without a calendar. */
   public String zone() {
-    return calendar == null ? "" : calendar.zone().getId();
+    Schedule schedule = schedule();
+    return schedule == null ? "" : schedule.zone().getId();
   }
 }

@@ -291,6 +291,42 @@ public sealed interface Reply {
     }
   }
 
+  /** Answers {@link Request.Start}: the work may begin. */
+  record Started(String lock) implements Reply {
+
+    @Override
+    public ReplyKind kind() {
+      return ReplyKind.STARTED;
+    }
+  }
+
+  /**
+   * Answers {@link Request.RepairJob}.
+   *
+   * @param periodMillis when the repaired period or gap begins
+   */
+  record JobRepaired(String lock, long periodMillis, boolean repeated) implements Reply {
+
+    @Override
+    public ReplyKind kind() {
+      return ReplyKind.JOB_REPAIRED;
+    }
+  }
+
+  /**
+   * Answers {@link Request.RetireJobs}.
+   *
+   * @param running the jobs that were kept because a period is running
+   * @param after where the next request continues; empty if no job is left
+   */
+  record JobsRetired(int retired, int running, String after, boolean repeated) implements Reply {
+
+    @Override
+    public ReplyKind kind() {
+      return ReplyKind.JOBS_RETIRED;
+    }
+  }
+
   /** Answers {@link Request.Release}. */
   record Released(String lock, boolean repeated) implements Reply {
     /** An answer of the first time. */

@@ -103,6 +103,17 @@ final class ReplyJson {
         json.writeStringField("lock", ((Reply.JobReset) reply).lock());
         PeriodJson.job(json, ((Reply.JobReset) reply).removed());
       }
+      case STARTED -> json.writeStringField("lock", ((Reply.Started) reply).lock());
+      case JOB_REPAIRED -> {
+        json.writeStringField("lock", ((Reply.JobRepaired) reply).lock());
+        PeriodJson.instant(json, "period", ((Reply.JobRepaired) reply).periodMillis());
+      }
+      case JOBS_RETIRED -> {
+        Reply.JobsRetired done = (Reply.JobsRetired) reply;
+        json.writeNumberField("retired", done.retired());
+        json.writeNumberField("running", done.running());
+        PeriodJson.text(json, "after", done.after());
+      }
       case FAILED -> throw new IllegalStateException("written above");
     }
     if (reply.repeated()) {
@@ -416,6 +427,16 @@ final class ReplyJson {
           new Reply.JobReset(
               fields.requiredLock("lock"),
               fields.has("lastAttempt") ? PeriodJson.takeJob(fields) : null,
+              repeated(fields));
+      case STARTED -> new Reply.Started(fields.requiredLock("lock"));
+      case JOB_REPAIRED ->
+          new Reply.JobRepaired(
+              fields.requiredLock("lock"), PeriodJson.instant(fields, "period"), repeated(fields));
+      case JOBS_RETIRED ->
+          new Reply.JobsRetired(
+              count(fields, "retired"),
+              count(fields, "running"),
+              fields.optionalName("after", Limits.LOCK_NAME_BYTES_MAX, ""),
               repeated(fields));
       case PUBLISHED -> new Reply.Published(fields.requiredLock("lock"), repeated(fields));
       case CHECKED ->

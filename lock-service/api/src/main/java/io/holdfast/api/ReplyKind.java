@@ -59,7 +59,13 @@ public enum ReplyKind {
   /** {@link Reply.JobPage}. */
   JOBS("jobs"),
   /** {@link Reply.JobReset}. */
-  JOB_RESET("jobReset");
+  JOB_RESET("jobReset"),
+  /** {@link Reply.Started}. */
+  STARTED("started"),
+  /** {@link Reply.JobRepaired}. */
+  JOB_REPAIRED("jobRepaired"),
+  /** {@link Reply.JobsRetired}. */
+  JOBS_RETIRED("jobsRetired");
 
   private final String wireName;
 

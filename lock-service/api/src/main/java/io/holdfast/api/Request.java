@@ -84,6 +84,11 @@ public sealed interface Request {
     return this;
   }
 
+  /** The same request for a peer of this level; see {@link PeriodRequest#forLevel}. */
+  default Request withPeriodFor(int level) {
+    return this;
+  }
+
   /** The same request without the fields of {@link Feature#CACHING}. */
   default Request withoutCaching() {
     return this;
@@ -287,6 +292,25 @@ public sealed interface Request {
     }
 
     @Override
+    public Acquire withPeriodFor(int level) {
+      return new Acquire(
+          session,
+          ttlMillis,
+          requestId,
+          acknowledgedBelow,
+          lock,
+          owner,
+          mode,
+          waitMillis,
+          holdMillis,
+          waiter,
+          traceparent,
+          cached,
+          using,
+          period == null ? null : period.forLevel(level));
+    }
+
+    @Override
     public Acquire withoutCaching() {
       return new Acquire(
           session,
@@ -436,6 +460,7 @@ public sealed interface Request {
    * @param keepMillis how long the lock stays taken after its holder is done; 0 frees it now
    * @param outcome of the run, if the hold has a period, and otherwise ignored; null counts as
    *     {@link RunOutcome#FAILED}
+   * @param exitCode of the run's command, only with an outcome; or null
    */
   record Release(
       long session,
@@ -445,8 +470,22 @@ public sealed interface Request {
       String owner,
       long token,
       long keepMillis,
-      @Nullable RunOutcome outcome)
+      @Nullable RunOutcome outcome,
+      @Nullable Integer exitCode)
       implements Request {
+    /** A release that reports no exit code. */
+    public Release(
+        long session,
+        @Nullable RequestId requestId,
+        long acknowledgedBelow,
+        String lock,
+        String owner,
+        long token,
+        long keepMillis,
+        @Nullable RunOutcome outcome) {
+      this(session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, outcome, null);
+    }
+
     /** A release that reports no outcome. */
     public Release(
         long session,
@@ -472,7 +511,16 @@ public sealed interface Request {
 
     @Override
     public Request identified(RequestId id, long acknowledged) {
-      return new Release(session, id, acknowledged, lock, owner, token, keepMillis, outcome);
+      return new Release(
+          session, id, acknowledged, lock, owner, token, keepMillis, outcome, exitCode);
+    }
+
+    @Override
+    public Release withPeriodFor(int level) {
+      return Feature.JOB_HISTORY.isIn(level)
+          ? this
+          : new Release(
+              session, requestId, acknowledgedBelow, lock, owner, token, keepMillis, outcome);
     }
   }
 
@@ -675,6 +723,51 @@ public sealed interface Request {
     @Override
     public Request identified(RequestId id, long acknowledged) {
       return new ResetJob(lock, id);
+    }
+  }
+
+  /** Confirms an {@linkplain Attempt#unconfirmed unconfirmed} attempt. It may be repeated. */
+  record Start(long session, String lock, long token) implements Request {
+
+    @Override
+    public Op op() {
+      return Op.START;
+    }
+  }
+
+  /**
+   * Marks a failed or missed period as done.
+   *
+   * @param periodMillis an instant in the period or gap; 0 for the newest such one
+   */
+  record RepairJob(String lock, long periodMillis, @Nullable RequestId requestId)
+      implements Request {
+    @Override
+    public Request identified(RequestId id, long acknowledged) {
+      return new RepairJob(lock, periodMillis, id);
+    }
+
+    @Override
+    public Op op() {
+      return Op.REPAIR_JOB;
+    }
+  }
+
+  /**
+   * Removes a bounded number of records of periods, except those of running jobs.
+   *
+   * @param prefix not empty
+   * @param after as in {@link Reply.JobsRetired}; empty for the beginning
+   */
+  record RetireJobs(String prefix, String after, @Nullable RequestId requestId) implements Request {
+    @Override
+    public Request identified(RequestId id, long acknowledged) {
+      return new RetireJobs(prefix, after, id);
+    }
+
+    @Override
+    public Op op() {
+      return Op.RETIRE_JOBS;
     }
   }
 

@@ -46,6 +46,21 @@ final class RequestJson {
         json.writeStringField("lock", ((Request.ResetJob) request).lock());
         requestId(json, request.requestId());
       }
+      case START -> {
+        json.writeNumberField("session", request.session());
+        json.writeStringField("lock", request.lock());
+        json.writeNumberField("token", ((Request.Start) request).token());
+      }
+      case REPAIR_JOB -> {
+        json.writeStringField("lock", request.lock());
+        PeriodJson.instant(json, "period", ((Request.RepairJob) request).periodMillis());
+        requestId(json, request.requestId());
+      }
+      case RETIRE_JOBS -> {
+        json.writeStringField("prefix", request.prefix());
+        PeriodJson.text(json, "after", ((Request.RetireJobs) request).after());
+        requestId(json, request.requestId());
+      }
       case FORGET -> json.writeStringField("lock", ((Request.Forget) request).lock());
       case MEMBERS -> {
         // Has no fields.
@@ -105,7 +120,7 @@ final class RequestJson {
     optional(json, "traceparent", acquire.traceparent());
     flag(json, "cached", acquire.cached());
     using(json, acquire.using());
-    PeriodJson.write(json, acquire.period());
+    PeriodRequestJson.write(json, acquire.period());
   }
 
   private static void using(JsonGenerator json, List<Grant> holds) throws IOException {
@@ -147,6 +162,9 @@ final class RequestJson {
     optional(json, "keepMillis", release.keepMillis());
     if (release.outcome() != null) {
       json.writeStringField("outcome", release.outcome().wireName());
+    }
+    if (release.exitCode() != null) {
+      json.writeNumberField("exitCode", release.exitCode());
     }
   }
 
@@ -295,7 +313,8 @@ final class RequestJson {
               owner(fields),
               token(fields),
               fields.optionalLong("keepMillis", 0, Limits.KEEP_MILLIS_MAX, 0),
-              PeriodJson.takeReported(fields));
+              PeriodJson.takeReported(fields),
+              PeriodJson.takeExitCode(fields));
       case CANCEL_WAIT ->
           new Request.CancelWait(session(fields), fields.requiredRequestId("requestId"));
       case PUBLISH ->
@@ -331,6 +350,15 @@ final class RequestJson {
               max(fields),
               stale(fields));
       case RESET_JOB -> new Request.ResetJob(fields.requiredLock("lock"), requestId(fields));
+      case START -> new Request.Start(session(fields), fields.requiredLock("lock"), token(fields));
+      case REPAIR_JOB ->
+          new Request.RepairJob(
+              fields.requiredLock("lock"), PeriodJson.takeRepaired(fields), requestId(fields));
+      case RETIRE_JOBS ->
+          new Request.RetireJobs(
+              fields.requiredName("prefix", Limits.LOCK_NAME_BYTES_MAX),
+              fields.optionalName("after", Limits.LOCK_NAME_BYTES_MAX, ""),
+              requestId(fields));
       case FORGET -> new Request.Forget(fields.requiredLock("lock"));
       case MEMBERS -> new Request.Members();
       case ADD_MEMBER ->
@@ -380,7 +408,7 @@ final class RequestJson {
             traceparent(fields),
             stream && fields.optionalBoolean("cached", false),
             stream ? using(fields) : List.of(),
-            PeriodJson.takeRequest(fields));
+            PeriodRequestJson.take(fields));
     if (acquire.period() != null && (acquire.cached() || !acquire.mode().lockMode().isAlone())) {
       throw fields.wrong(
           acquire.cached() ? "cached" : "mode",

@@ -42,6 +42,14 @@ final class Acquiring {
         return answer;
       }
     }
+    LockRecord first = locks[0];
+    if (first != null && RetryDelay.holdsUp(first, acquire.period())) {
+      refusal = refusalOfRoom(acquire, locks);
+      if (refusal != null) {
+        return refusal;
+      }
+      RetryDelay.end(step, first);
+    }
     int blocked = firstBlocked(acquire, locks);
     if (blocked < 0) {
       return grant(acquire, request, locks);
@@ -206,6 +214,7 @@ final class Acquiring {
     bytes += Weight.ofUsing(acquire.using());
     if (acquire.period() != null && (locks[0] == null || locks[0].job == null)) {
       bytes += Weight.ofJob(acquire.requester(), acquire.period());
+      refusal = refusal != null ? refusal : JobCapacity.refusalOfNew(state(), acquire.period());
     }
     for (int at = 0; refusal == null && at < locks.length; at++) {
       LockRecord lock = locks[at];

@@ -52,6 +52,10 @@ final class ApplyStep {
     return index;
   }
 
+  long wallMillis() {
+    return wallMillis;
+  }
+
   void emit(LockEvent event) {
     events.add(event);
   }
@@ -131,26 +135,38 @@ final class ApplyStep {
       emit(new LockEvent.HoldTimed(index, hold.timed()));
     }
     if (cause.period() != null) {
-      record(lock, Job.started(hold, cause.period(), wallMillis));
+      record(lock, Job.started(hold, cause.period(), cause.waited(), wallMillis));
     }
     return hold;
   }
 
-  /** Ends the run of the hold, if it has one. The caller frees or keeps the hold. */
-  void endRun(Hold hold, RunOutcome outcome) {
+  /**
+   * Ends the run of a released hold, if it has one. The caller frees or keeps the hold.
+   *
+   * @return how long to keep it: as the release says, or else for the {@link RetryDelay}
+   */
+  long endRun(Hold hold, Command.Release release) {
     Job job = hold.lock.job;
-    if (job != null && job.running() != null) {
-      state.change(hold.lock);
-      record(hold.lock, job.ended(outcome, wallMillis));
+    if (job == null || job.running() == null) {
+      return release.keepMillis();
     }
+    RunOutcome outcome =
+        release.outcome() == null ? job.unreported(RunOutcome.FAILED) : release.outcome();
+    long delay =
+        outcome == RunOutcome.FAILED && release.keepMillis() == 0
+            ? RetryDelay.millis(hold.lock, job)
+            : 0;
+    record(hold.lock, job.ended(outcome, release.exitCode(), delay, wallMillis));
+    return Math.max(release.keepMillis(), delay);
   }
 
   /**
    * Changes the record, and answers the waiters that it now refuses. So whoever stays in the queue
    * may be granted.
    */
-  private void record(LockRecord lock, Job job) {
-    state.setJob(lock, job);
+  void record(LockRecord lock, Job job) {
+    state.change(lock);
+    state.setJob(lock, JobCapacity.fitted(state, lock, job));
     QueueEntry entry = lock.firstWaiter;
     while (entry != null) {
       Wait wait = entry.wait;
@@ -177,7 +193,10 @@ final class ApplyStep {
     lock.changedAt = index;
     emit(new LockEvent.Freed(index, lock.name, hold.view(), cause));
     endValue(hold);
-    endRun(hold, RunOutcome.LOST);
+    Job job = lock.job;
+    if (job != null && job.running() != null) {
+      record(lock, job.ended(job.unreported(RunOutcome.LOST), null, 0, wallMillis));
+    }
   }
 
   /** Keeps the lock taken after its holder is done. */

@@ -42,7 +42,10 @@ public sealed interface Command {
     RECORD_TIME(15),
     RESIZE(16),
     OVERTAKE(17),
-    RESET_JOB(18);
+    RESET_JOB(18),
+    START(19),
+    REPAIR_JOB(20),
+    RETIRE_JOBS(21);
 
     private final int number;
 
@@ -360,7 +363,8 @@ public sealed interface Command {
       String owner,
       FencingToken token,
       long keepMillis,
-      @Nullable RunOutcome outcome)
+      @Nullable RunOutcome outcome,
+      @Nullable Integer exitCode)
       implements Command {
     public Release {
       requireOwner(owner);
@@ -371,6 +375,19 @@ public sealed interface Command {
       if (outcome != null && !outcome.isReported()) {
         throw new IllegalArgumentException("outcome is " + outcome + ", which no release reports");
       }
+      if (exitCode != null && outcome == null) {
+        throw new IllegalArgumentException("exitCode needs an outcome");
+      }
+    }
+
+    public Release(
+        Request request,
+        LockName lock,
+        String owner,
+        FencingToken token,
+        long keepMillis,
+        @Nullable RunOutcome outcome) {
+      this(request, lock, owner, token, keepMillis, outcome, null);
     }
 
     public Release(
@@ -578,6 +595,54 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.RESET_JOB;
+    }
+  }
+
+  /** Confirms that the work of this hold's attempt begins. Repeating it changes nothing. */
+  record Start(long session, LockName lock, FencingToken token) implements Command {
+
+    @Override
+    public Kind kind() {
+      return Kind.START;
+    }
+  }
+
+  /**
+   * Marks a failed or missed period, or a gap, as done.
+   *
+   * @param periodMillis when it begins
+   * @param through its last period. Null if the leader found nothing to repair; the command then
+   *     only fetches the answer of an earlier try
+   */
+  record RepairJob(String nonce, LockName lock, long periodMillis, @Nullable PeriodClaim through)
+      implements Command {
+    public RepairJob {
+      Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
+      if (periodMillis < 0 || (through != null && through.periodMillis() < periodMillis)) {
+        throw new IllegalArgumentException("period must not be after the last repaired one");
+      }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.REPAIR_JOB;
+    }
+  }
+
+  /** Resets the jobs with this prefix whose names come after another, unless they are running. */
+  record RetireJobs(String nonce, String prefix, String after) implements Command {
+    /** Jobs that one command looks at. */
+    public static final int JOBS_MAX = 1_000;
+
+    public RetireJobs {
+      Names.requireText("nonce", nonce, 1, NONCE_BYTES_MAX);
+      Names.requireText("prefix", prefix, 1, Limits.LOCK_NAME_BYTES_MAX);
+      Names.requireText("after", after, 0, Limits.LOCK_NAME_BYTES_MAX);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.RETIRE_JOBS;
     }
   }
 

@@ -42,6 +42,15 @@ public final class CommandCodec {
 
   /** The feature level that must be in force before the command may stand in the log. */
   public static int levelOf(Command command) {
+    if ((command instanceof Command.Acquire job
+            && job.period() != null
+            && job.period().terms() != null)
+        || (command instanceof Command.Release exited && exited.exitCode() != null)
+        || command instanceof Command.Start
+        || command instanceof Command.RepairJob
+        || command instanceof Command.RetireJobs) {
+      return Feature.JOB_HISTORY.level();
+    }
     if ((command instanceof Command.Acquire asking && asking.period() != null)
         || (command instanceof Command.Release reporting && reporting.outcome() != null)
         || command instanceof Command.ResetJob) {
@@ -79,7 +88,16 @@ public final class CommandCodec {
               ((Command.Configure) command)
                   .settings().stream()
                       .anyMatch(setting -> setting.limit().number() >= Limit.FORMER_COUNT);
-          case END_HOLDS, ACTIVATE, RECORD_TIME, RESIZE, OVERTAKE, RESET_JOB -> true;
+          case END_HOLDS,
+              ACTIVATE,
+              RECORD_TIME,
+              RESIZE,
+              OVERTAKE,
+              RESET_JOB,
+              START,
+              REPAIR_JOB,
+              RETIRE_JOBS ->
+              true;
           case OPEN_SESSION,
               CLOSE_SESSION,
               EXPIRE_SESSIONS,
@@ -147,6 +165,9 @@ public final class CommandCodec {
         if (release.outcome() != null) {
           PeriodCodec.outcome(out, release.outcome());
         }
+        if (Feature.JOB_HISTORY.isIn(level)) {
+          PeriodCodec.exitCode(out, release.exitCode());
+        }
       }
       case CANCEL_WAIT -> cancelWait(out, (Command.CancelWait) command);
       case OVERTAKE -> {
@@ -169,6 +190,19 @@ public final class CommandCodec {
       case RESET_JOB -> {
         Command.ResetJob reset = (Command.ResetJob) command;
         out.text(reset.nonce()).text(reset.lock().value());
+      }
+      case START -> {
+        Command.Start start = (Command.Start) command;
+        ResultCodec.lockAndToken(out.number(start.session()), start.lock(), start.token());
+      }
+      case REPAIR_JOB -> {
+        Command.RepairJob repair = (Command.RepairJob) command;
+        out.text(repair.nonce()).text(repair.lock().value()).number(repair.periodMillis());
+        PeriodCodec.claim(out, repair.through());
+      }
+      case RETIRE_JOBS -> {
+        Command.RetireJobs retire = (Command.RetireJobs) command;
+        out.text(retire.nonce()).text(retire.prefix()).text(retire.after());
       }
       case FORGET -> out.text(((Command.Forget) command).lock().value());
       case CONFIGURE -> configure(out, (Command.Configure) command);
@@ -306,7 +340,8 @@ public final class CommandCodec {
               Fields.owner(in),
               Fields.token(in),
               !Feature.SEPARATE_HOLDS.isIn(level) ? 0 : in.number("keepMillis"),
-              Feature.PERIODS.isIn(level) ? PeriodCodec.outcome(in) : null);
+              Feature.PERIODS.isIn(level) ? PeriodCodec.outcome(in) : null,
+              Feature.JOB_HISTORY.isIn(level) ? PeriodCodec.exitCode(in) : null);
       case CANCEL_WAIT ->
           new Command.CancelWait(
               in.number("session"),
@@ -329,6 +364,18 @@ public final class CommandCodec {
       case OVERTAKE -> new Command.Overtake(in.number("session"), Fields.requestId(in));
       case RESET_JOB ->
           new Command.ResetJob(in.text("nonce", Command.NONCE_BYTES_MAX), Fields.lock(in));
+      case START -> new Command.Start(in.number("session"), Fields.lock(in), Fields.token(in));
+      case REPAIR_JOB ->
+          new Command.RepairJob(
+              in.text("nonce", Command.NONCE_BYTES_MAX),
+              Fields.lock(in),
+              in.number("period"),
+              PeriodCodec.claim(in));
+      case RETIRE_JOBS ->
+          new Command.RetireJobs(
+              in.text("nonce", Command.NONCE_BYTES_MAX),
+              in.text("prefix", Limits.LOCK_NAME_BYTES_MAX),
+              in.text("after", Limits.LOCK_NAME_BYTES_MAX));
       case FORGET -> new Command.Forget(Fields.lock(in));
       case CONFIGURE -> configure(in);
       case RAISE_TOKEN_FLOOR -> new Command.RaiseTokenFloor(in.number("by"));

@@ -51,6 +51,9 @@ public sealed interface CommandResult {
     RESIZED(19),
     SKIPPED(20),
     JOB_RESET(21),
+    STARTED(24),
+    JOB_REPAIRED(25),
+    JOBS_RETIRED(26),
     /** A {@link Refusal}, which has a number of its own. */
     REFUSED(0);
 
@@ -215,6 +218,33 @@ public sealed interface CommandResult {
     @Override
     public Kind kind() {
       return Kind.JOB_RESET;
+    }
+  }
+
+  /** The hold's attempt counts, and its work may begin. */
+  record Started(LockName lock) implements CommandResult {
+
+    @Override
+    public Kind kind() {
+      return Kind.STARTED;
+    }
+  }
+
+  /** The period or gap that begins at this instant is repaired; 0 if there was none to repair. */
+  record JobRepaired(LockName lock, long periodMillis) implements CommandResult {
+
+    @Override
+    public Kind kind() {
+      return Kind.JOB_REPAIRED;
+    }
+  }
+
+  /** As {@link io.holdfast.api.Reply.JobsRetired}. */
+  record JobsRetired(int retired, int running, String after) implements CommandResult {
+
+    @Override
+    public Kind kind() {
+      return Kind.JOBS_RETIRED;
     }
   }
 
@@ -388,8 +418,11 @@ public sealed interface CommandResult {
     }
   }
 
-  /** A bound would be passed; {@code field} is a {@link Limit#field()}. */
+  /** A bound would be passed; {@code field} is a {@link Limit#field()} or {@link #JOBS}. */
   record LimitExceeded(String field, long value, long limit) implements Refusal {
+    /** The field if a new job would reach into the reserve. */
+    public static final String JOBS = "jobs";
+
     @Override
     public Why why() {
       return Why.LIMIT_EXCEEDED;

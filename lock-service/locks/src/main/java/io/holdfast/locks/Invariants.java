@@ -20,6 +20,7 @@ final class Invariants {
   private int entries;
   private int kept;
   private int jobs;
+  private long jobBytes;
   private long bytes;
   private final Map<Account, Usage> usages = new LinkedHashMap<>();
 
@@ -43,6 +44,7 @@ final class Invariants {
     require(locks == state.locks.size(), "the sorted names do not match the lock index: ", locks);
     require(holds == state.holdCount, "holds are miscounted: ", holds);
     require(jobs == state.jobs.size(), "jobs are miscounted: ", jobs);
+    require(jobBytes == state.jobs.bytes(), "the bytes of jobs are miscounted: ", jobBytes);
     checkIdleList();
     checkHoldsByAge();
     checkSessions();
@@ -121,6 +123,11 @@ final class Invariants {
 
   private void checkJob(LockRecord lock, Job job) {
     jobs++;
+    jobBytes += Weight.keptByJob(lock);
+    require(
+        !job.unconfirmed() || job.running() != null,
+        "an ended attempt is unconfirmed: lock ",
+        lock.name);
     bytes += Weight.of(job);
     Run last = job.record().lastAttempt();
     Run success = job.record().lastSuccess();
@@ -139,6 +146,10 @@ final class Invariants {
         lock.name);
     for (QueueEntry entry = lock.firstWaiter; entry != null; entry = entry.next) {
       PeriodClaim period = entry.wait.period;
+      require(
+          !RetryDelay.holdsUp(lock, period),
+          "a retry delay holds up a later period: lock ",
+          lock.name);
       require(
           period == null || job.refusal(period) == null,
           "a waiter cannot be granted its period: lock ",

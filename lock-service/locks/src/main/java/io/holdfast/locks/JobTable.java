@@ -11,6 +11,8 @@ final class JobTable {
   private final TreeSet<LockRecord> byOverdue =
       new TreeSet<>(Comparator.comparingLong(JobTable::overdue).thenComparing(lock -> lock.name));
 
+  private long bytes;
+
   private static long overdue(LockRecord lock) {
     return lock.job == null ? 0 : lock.job.record().overdueMillis();
   }
@@ -18,7 +20,9 @@ final class JobTable {
   /** Sets or removes the lock's job. */
   void put(LockRecord lock, @Nullable Job job) {
     byOverdue.remove(lock);
+    bytes -= Weight.keptByJob(lock);
     lock.job = job;
+    bytes += Weight.keptByJob(lock);
     if (job == null) {
       byName.remove(lock.name.value());
     } else {
@@ -27,6 +31,11 @@ final class JobTable {
     if (overdue(lock) != 0) {
       byOverdue.add(lock);
     }
+  }
+
+  /** The sum of {@link Weight#keptByJob}. */
+  long bytes() {
+    return bytes;
   }
 
   int size() {

@@ -4,7 +4,6 @@ import io.holdfast.api.Feature;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Limits;
 import io.holdfast.api.RequestId;
-import io.holdfast.api.RunOutcome;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.Answers.Answer;
 import io.holdfast.locks.LockEvent.FreeCause;
@@ -19,11 +18,13 @@ final class LockCommands {
   private final ApplyStep step;
   private final Acquiring acquiring;
   private final Resizing resizing;
+  private final JobAdministration jobs;
 
   LockCommands(ApplyStep step) {
     this.step = step;
     this.acquiring = new Acquiring(step);
     this.resizing = new Resizing(step);
+    this.jobs = new JobAdministration(step);
   }
 
   CommandResult acquire(Command.Acquire acquire) {
@@ -93,9 +94,9 @@ final class LockCommands {
     if (refusal != null) {
       return refusal;
     }
-    step.endRun(hold, release.outcome() == null ? RunOutcome.FAILED : release.outcome());
-    if (release.keepMillis() > 0) {
-      step.keep(hold, release.keepMillis());
+    long keepMillis = step.endRun(hold, release);
+    if (keepMillis > 0) {
+      step.keep(hold, keepMillis);
       return new CommandResult.Released(release.lock(), release.token());
     }
     step.free(hold, FreeCause.RELEASED);
@@ -221,22 +222,31 @@ final class LockCommands {
   }
 
   CommandResult resetJob(Command.ResetJob reset) {
-    return once(reset.nonce(), () -> removeJob(reset.lock()));
+    return once(reset.nonce(), () -> jobs.reset(reset.lock()));
   }
 
-  private CommandResult removeJob(LockName name) {
-    LockRecord lock = step.state().locks.get(name);
-    Job job = lock == null ? null : lock.job;
-    if (lock == null || job == null) {
-      return new CommandResult.JobReset(name, null);
+  CommandResult repairJob(Command.RepairJob repair) {
+    return once(repair.nonce(), () -> jobs.repair(repair));
+  }
+
+  CommandResult retireJobs(Command.RetireJobs retire) {
+    return once(retire.nonce(), () -> jobs.retire(retire.prefix(), retire.after()));
+  }
+
+  CommandResult start(Command.Start start) {
+    SessionRecord session = step.state().sessions.get(start.session());
+    if (session == null) {
+      return step.state().absent(start.session());
     }
-    if (job.running() != null) {
-      return new CommandResult.InUse(name, lock.holdCount, lock.waiterCount);
+    Hold hold = hold(start.lock(), session, "", start.token());
+    if (hold == null) {
+      return notHolder(start.lock(), start.token());
     }
-    step.state().change(lock);
-    step.state().setJob(lock, null);
-    lock.changedAt = step.index();
-    return new CommandResult.JobReset(name, job.record());
+    Job job = hold.lock.job;
+    if (job != null && job.unconfirmed()) {
+      step.record(hold.lock, job.confirmed());
+    }
+    return new CommandResult.Started(start.lock());
   }
 
   private interface Run {

@@ -1,10 +1,8 @@
 package io.holdfast.locks;
 
-import io.holdfast.api.JobRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +30,10 @@ final class LockRanking {
 
   /** Up to one more than {@code max}, which shows that there are more. */
   List<JobView> jobs(String prefix, String after, int max) {
-    return page(state.jobs::from, prefix, after, max).stream()
-        .map(
-            lock ->
-                new JobView(
-                    lock.view(JobRow.WAITERS_MAX), Objects.requireNonNull(lock.job).record()))
-        .toList();
+    return page(state.jobs::from, prefix, after, max).stream().map(JobView::of).toList();
   }
 
-  private static List<LockRecord> page(
+  static List<LockRecord> page(
       BiFunction<String, Boolean, Iterable<LockRecord>> from,
       String prefix,
       String after,

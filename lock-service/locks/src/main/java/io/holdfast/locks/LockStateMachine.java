@@ -100,6 +100,9 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
       case FORCE_RELEASE -> lockCommands.forceRelease((Command.ForceRelease) command);
       case RESIZE -> lockCommands.resize((Command.Resize) command);
       case RESET_JOB -> lockCommands.resetJob((Command.ResetJob) command);
+      case START -> lockCommands.start((Command.Start) command);
+      case REPAIR_JOB -> lockCommands.repairJob((Command.RepairJob) command);
+      case RETIRE_JOBS -> lockCommands.retireJobs((Command.RetireJobs) command);
       case FORGET -> lockCommands.forget(((Command.Forget) command).lock());
       case CONFIGURE -> adminCommands.configure((Command.Configure) command);
       case RAISE_TOKEN_FLOOR ->
@@ -172,6 +175,21 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   public List<JobView> jobs(String prefix, String after, int max) {
     requireMax(max);
     return new LockRanking(state).jobs(prefix, after, max);
+  }
+
+  /** The lock, if it has a record of periods. */
+  public Optional<JobView> job(LockName name) {
+    return Optional.ofNullable(state.locks.get(name))
+        .filter(lock -> lock.job != null)
+        .map(JobView::of);
+  }
+
+  /**
+   * The share that these records take of {@link Limit#STATE_BYTES} or, if larger, of {@link
+   * Limit#LOCKS}.
+   */
+  public double jobFill() {
+    return JobCapacity.fill(state);
   }
 
   /** The number of locks with a record of periods. */

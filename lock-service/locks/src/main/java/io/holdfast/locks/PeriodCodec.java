@@ -1,7 +1,11 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.Attempt;
+import io.holdfast.api.CronCalendar;
+import io.holdfast.api.JobOptions;
 import io.holdfast.api.JobRecord;
+import io.holdfast.api.JobTiming;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Names;
 import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
@@ -26,10 +30,21 @@ final class PeriodCodec {
   private static final List<Skip.Reason> REASONS =
       List.of(Skip.Reason.RUNNING, Skip.Reason.DONE, Skip.Reason.SUPERSEDED);
 
+  /** In the place of a flag: the fields of feature level 9 come first. */
+  private static final int EXTENDED = 2;
+
   private PeriodCodec() {}
 
   static void claim(WireWriter out, @Nullable PeriodClaim claim) {
-    out.flag(claim != null);
+    PeriodClaim.Terms terms = claim == null ? null : claim.terms();
+    if (terms != null) {
+      timing(out.u8(EXTENDED), terms.timing());
+      out.number(terms.retryDelayMillis())
+          .flag(terms.confirmsStart())
+          .number(terms.reservePercent());
+    } else {
+      out.flag(claim != null);
+    }
     if (claim != null) {
       out.number(claim.periodMillis()).number(claim.followingEndMillis());
       out.text(claim.zone()).number(claim.maxAttempts());
@@ -37,13 +52,63 @@ final class PeriodCodec {
   }
 
   static @Nullable PeriodClaim claim(WireReader in) {
-    return in.flag("period")
+    PeriodClaim.Terms terms =
+        isExtended(in)
+            ? new PeriodClaim.Terms(
+                timing(in),
+                retryDelay(in),
+                in.flag("confirmsStart"),
+                in.number("reservePercent", 100))
+            : null;
+    return terms != null || in.flag("period")
         ? new PeriodClaim(
             in.number("period"),
             in.number("followingEnd"),
             in.text("zone", PeriodClaim.ZONE_BYTES_MAX),
-            ResultCodec.count(in))
+            ResultCodec.count(in),
+            terms)
         : null;
+  }
+
+  private static boolean isExtended(WireReader in) {
+    boolean isExtended = in.next("form") == EXTENDED;
+    if (isExtended) {
+      in.u8("form");
+    }
+    return isExtended;
+  }
+
+  private static long retryDelay(WireReader in) {
+    return in.number("retryDelay", (int) Limits.KEEP_MILLIS_MAX);
+  }
+
+  static void timing(WireWriter out, JobTiming timing) {
+    out.text(timing.cron()).number(timing.everyMillis()).number(timing.offsetMillis());
+    out.text(timing.label()).number(timing.nextMillis()).number(timing.followingEndMillis());
+    out.number(timing.lateAfterMillis());
+  }
+
+  static JobTiming timing(WireReader in) {
+    return new JobTiming(
+        in.text("cron", CronCalendar.EXPRESSION_BYTES_MAX),
+        in.number("every"),
+        in.number("offset"),
+        in.text("schedule", JobOptions.SCHEDULE_BYTES_MAX),
+        in.number("next"),
+        in.number("followingEnd"),
+        in.number("lateAfter"));
+  }
+
+  static void exitCode(WireWriter out, @Nullable Integer code) {
+    out.number(code == null ? 0 : Integer.toUnsignedLong(code) + 1);
+  }
+
+  static @Nullable Integer exitCode(WireReader in) {
+    long stored = in.number("exitCode");
+    if (stored > 1L << Integer.SIZE) {
+      throw in.malformed("exitCode", "has more than 32 bits");
+    }
+    return stored == 0 ? null : Integer.valueOf((int) (stored - 1));
   }
 
   static void outcome(WireWriter out, RunOutcome outcome) {
@@ -58,8 +123,8 @@ final class PeriodCodec {
     out.number(attempt.periodMillis()).number(attempt.number());
   }
 
-  static Attempt attempt(WireReader in) {
-    return new Attempt(in.number("period"), ResultCodec.count(in));
+  static Attempt attempt(WireReader in, boolean unconfirmed) {
+    return new Attempt(in.number("period"), ResultCodec.count(in), unconfirmed);
   }
 
   static void skip(WireWriter out, Skip skip) {
@@ -93,6 +158,10 @@ final class PeriodCodec {
   }
 
   static void job(WireWriter out, @Nullable Job job) {
+    if (job != null && job.packed() != null) {
+      job.packed().write(out.u8(EXTENDED));
+      out.flag(job.unconfirmed()).number(job.retryDelayMillis());
+    }
     record(out, job == null ? null : job.record());
     if (job != null) {
       out.number(job.overdueIfSucceeded());
@@ -100,8 +169,18 @@ final class PeriodCodec {
   }
 
   static @Nullable Job job(WireReader in) {
+    PackedHistory history = isExtended(in) ? PackedHistory.read(in) : null;
+    boolean unconfirmed = history != null && in.flag("unconfirmed");
+    long retryDelayMillis = history == null ? 0 : retryDelay(in);
     JobRecord record = record(in);
-    return record == null ? null : new Job(record, in.number("overdueIfSucceeded"));
+    if (history != null
+        && (record == null
+            || !history.unpack().last().contains(record.lastAttempt().periodMillis()))) {
+      throw new WireException("a job's history does not end with its last attempt");
+    }
+    return record == null
+        ? null
+        : new Job(record, in.number("overdueIfSucceeded"), history, unconfirmed, retryDelayMillis);
   }
 
   private static void run(WireWriter out, @Nullable Run run) {

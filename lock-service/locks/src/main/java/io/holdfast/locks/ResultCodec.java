@@ -4,6 +4,7 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Attempt;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Holder;
+import io.holdfast.api.Limits;
 import io.holdfast.api.SessionEnd;
 import io.holdfast.api.WaitEnd;
 import io.holdfast.locks.CommandResult.Granted;
@@ -34,6 +35,9 @@ final class ResultCodec {
   /** In the place of a result's number: an attempt follows, and then its grant. */
   private static final int GRANTED_PERIOD = 22;
 
+  /** The same for an attempt that is unconfirmed. */
+  private static final int GRANTED_UNCONFIRMED = 23;
+
   private static final SessionEnd[] SESSION_ENDS = {SessionEnd.EXPIRED, SessionEnd.CLOSED};
   private static final WaitEnd[] WAIT_ENDS = {
     WaitEnd.CANCELLED, WaitEnd.TIMEOUT, WaitEnd.SESSION_ENDED, WaitEnd.REPLACED
@@ -49,7 +53,8 @@ final class ResultCodec {
       return;
     }
     if (result instanceof Granted granted && granted.attempt() != null) {
-      PeriodCodec.attempt(out.u8(GRANTED_PERIOD), granted.attempt());
+      out.u8(granted.attempt().unconfirmed() ? GRANTED_UNCONFIRMED : GRANTED_PERIOD);
+      PeriodCodec.attempt(out, granted.attempt());
     } else {
       out.oneOf(result.kind());
     }
@@ -115,6 +120,15 @@ final class ResultCodec {
         CommandResult.JobReset reset = (CommandResult.JobReset) result;
         PeriodCodec.record(out.text(reset.lock().value()), reset.removed());
       }
+      case STARTED -> out.text(((CommandResult.Started) result).lock().value());
+      case JOB_REPAIRED -> {
+        CommandResult.JobRepaired repaired = (CommandResult.JobRepaired) result;
+        out.text(repaired.lock().value()).number(repaired.periodMillis());
+      }
+      case JOBS_RETIRED -> {
+        CommandResult.JobsRetired done = (CommandResult.JobsRetired) result;
+        out.number(done.retired()).number(done.running()).text(done.after());
+      }
       case REPEATED -> throw new IllegalStateException("a repeated result cannot be stored");
       case REFUSED -> throw new IllegalStateException("a refusal needs the refusal codec");
     }
@@ -124,9 +138,8 @@ final class ResultCodec {
     if (in.next("result") >= RefusalCodec.FIRST_NUMBER) {
       return RefusalCodec.read(in);
     }
-    if (in.next("result") == GRANTED_PERIOD) {
-      in.u8("result");
-      return granted(PeriodCodec.attempt(in), in);
+    if (in.next("result") == GRANTED_PERIOD || in.next("result") == GRANTED_UNCONFIRMED) {
+      return granted(PeriodCodec.attempt(in, in.u8("result") == GRANTED_UNCONFIRMED), in);
     }
     return switch (in.oneOf("result", KINDS)) {
       case GRANTED -> granted(null, in);
@@ -152,6 +165,11 @@ final class ResultCodec {
       case TIME_RECORDED -> new CommandResult.TimeRecorded(in.number("index"));
       case SKIPPED -> new CommandResult.Skipped(Fields.lock(in), PeriodCodec.skip(in));
       case JOB_RESET -> new CommandResult.JobReset(Fields.lock(in), PeriodCodec.record(in));
+      case STARTED -> new CommandResult.Started(Fields.lock(in));
+      case JOB_REPAIRED -> new CommandResult.JobRepaired(Fields.lock(in), in.number("period"));
+      case JOBS_RETIRED ->
+          new CommandResult.JobsRetired(
+              count(in), count(in), in.text("after", Limits.LOCK_NAME_BYTES_MAX));
       case REPEATED -> throw new WireException("a repeated result cannot be stored");
       case REFUSED -> throw new WireException("a refusal has no reason");
     };

@@ -1,6 +1,7 @@
 package io.holdfast.locks;
 
 import io.holdfast.api.Holder;
+import io.holdfast.api.JobTiming;
 import io.holdfast.api.LostHold;
 import io.holdfast.api.Run;
 import java.util.List;
@@ -21,6 +22,12 @@ final class Weight {
   private static final int TEXT = 40;
   private static final int JOB = 160;
   private static final int RUN = 80;
+
+  /**
+   * The bytes of a history that a job's weight includes. So a record of feature level 8 can get a
+   * short one even in a full state.
+   */
+  static final int HISTORY_INCLUDED = 72;
 
   private Weight() {}
 
@@ -65,11 +72,37 @@ final class Weight {
   static long of(Wait wait) {
     return ofWait(wait.requester.owner(), wait.entries.length)
         + ofUsing(wait.using)
-        + (wait.period == null ? 0 : RUN + text(wait.period.zone()));
+        + (wait.period == null ? 0 : of(wait.period));
+  }
+
+  private static long of(PeriodClaim claim) {
+    JobTiming timing = claim.termsOrNone().timing();
+    return RUN
+        + text(claim.zone())
+        + (claim.terms() == null ? 0 : RUN + text(timing.cron() + timing.label()));
   }
 
   static long of(@Nullable Job job) {
-    return job == null ? 0 : JOB + of(job.record().lastAttempt()) + of(job.record().lastSuccess());
+    return job == null
+        ? 0
+        : JOB + of(job.record().lastAttempt()) + of(job.record().lastSuccess()) + ofHistory(job);
+  }
+
+  static long ofHistory(@Nullable Job job) {
+    return job == null || job.packed() == null
+        ? 0
+        : Math.max(0, job.packed().size() - HISTORY_INCLUDED);
+  }
+
+  /** What cannot be evicted because the lock has a job, counting a success that is yet to come. */
+  static long keptByJob(LockRecord lock) {
+    Job job = lock.job;
+    if (job == null) {
+      return 0;
+    }
+    return of(lock)
+        + of(job)
+        + (job.record().lastSuccess() == null ? of(job.record().lastAttempt()) : 0);
   }
 
   /** What a record weighs once this requester has succeeded. */

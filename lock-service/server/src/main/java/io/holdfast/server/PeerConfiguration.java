@@ -139,7 +139,8 @@ final class PeerConfiguration {
             new PeriodSettings(
                 System::currentTimeMillis,
                 config.get(ConfigKeys.PERIOD_AHEAD_MAX_MILLIS),
-                new SupersededLog()::superseded))
+                new SupersededLog()::superseded,
+                config.get(ConfigKeys.JOB_RESERVE_PERCENT)))
         .withLimits(replicatedLimits());
   }
 

@@ -107,11 +107,11 @@ final class Commands {
    * The command of a request that changes something.
    *
    * @param session the session to act for, which an acquire may not have brought itself
-   * @param ownerAsWaiter whether the owner of an acquire stands in for a missing waiter
    * @throws RefusedException if the request cannot be valid
    */
-  static Command of(Call call, long session, LockStateMachine machine, boolean ownerAsWaiter) {
-    Command command = checked(() -> build(call, session, machine.limits(), ownerAsWaiter));
+  static Command of(Call call, long session, PeerContext context) {
+    LockStateMachine machine = context.machine();
+    Command command = checked(() -> build(call, session, context));
     if (!Feature.SEPARATE_HOLDS.isIn(machine.level())) {
       requireFormer(command);
     }
@@ -141,8 +141,10 @@ final class Commands {
     }
   }
 
-  private static Command build(
-      Call call, long session, LimitsInForce limits, boolean ownerAsWaiter) {
+  private static Command build(Call call, long session, PeerContext context) {
+    LimitsInForce limits = context.machine().limits();
+    boolean ownerAsWaiter = context.settings().ownerAsWaiter();
+    boolean hasHistory = Feature.JOB_HISTORY.isIn(context.machine().level());
     Request request = call.request();
     return switch (request.op()) {
       case OPEN_SESSION -> {
@@ -163,7 +165,11 @@ final class Commands {
             ask.waiter() == null && ownerAsWaiter ? ask.owner() : ask.waiter(),
             ask.cached(),
             holds(ask.using()),
-            ask.period() == null ? null : PeriodClaim.of(ask.period()));
+            ask.period() == null
+                ? null
+                : hasHistory
+                    ? PeriodClaim.of(ask.period(), context.settings().periods().reservePercent())
+                    : PeriodClaim.of(ask.period()));
       }
       case ACQUIRE_ALL -> {
         Request.AcquireAll ask = (Request.AcquireAll) request;
@@ -186,7 +192,8 @@ final class Commands {
             ask.owner(),
             new FencingToken(ask.token()),
             ask.keepMillis(),
-            ask.outcome());
+            ask.outcome(),
+            hasHistory ? ask.exitCode() : null);
       }
       case CANCEL_WAIT ->
           new Command.CancelWait(
@@ -216,6 +223,22 @@ final class Commands {
         Request.ResetJob ask = (Request.ResetJob) request;
         String own = call.principal() + "/" + ask.lock() + "/" + nonce(ask.requestId());
         yield new Command.ResetJob(digest("reset/" + own), LockName.of(ask.lock()));
+      }
+      case START -> {
+        Request.Start ask = (Request.Start) request;
+        yield new Command.Start(session, LockName.of(ask.lock()), new FencingToken(ask.token()));
+      }
+      case REPAIR_JOB -> {
+        Request.RepairJob ask = (Request.RepairJob) request;
+        String own = call.principal() + "/" + ask.lock() + "/" + nonce(ask.requestId());
+        String nonce = digest("repair/" + ask.periodMillis() + "/" + own);
+        yield Repairs.command(nonce, ask, context.machine(), context.wallMillis());
+      }
+      case RETIRE_JOBS -> {
+        Request.RetireJobs ask = (Request.RetireJobs) request;
+        String own =
+            String.join("\n", call.principal(), ask.prefix(), ask.after(), nonce(ask.requestId()));
+        yield new Command.RetireJobs(digest("retire/" + own), ask.prefix(), ask.after());
       }
       case FORGET -> new Command.Forget(LockName.of(((Request.Forget) request).lock()));
       case HELLO,
@@ -264,8 +287,7 @@ final class Commands {
     throw refused(
         "requestId",
         String.valueOf(id),
-        "a forced release, a resize or a reset needs a string requestId that is unique"
-            + " among all clients");
+        "an administrative request needs a string requestId that is unique" + " among all clients");
   }
 
   private static void requireTtl(long ttlMillis, LimitsInForce limits) {

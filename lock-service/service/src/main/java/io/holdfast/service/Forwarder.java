@@ -300,8 +300,10 @@ final class Forwarder {
               boolean hasUnknownField =
                   decoded instanceof Reply.Failed failed
                       && failed.error() == ErrorCode.UNKNOWN_FIELD;
-              if (hasUnknownField && PeriodGate.concerns(call.request())) {
-                sink.finish(call, PeriodGate.notInForce(), answer.appliedIndex());
+              if (simplifyForOlderLeader(call, decoded)) {
+                sink.notTaken(call, ErrorCode.NO_LEADER);
+              } else if (hasUnknownField && PeriodGate.concerns(call.request())) {
+                sink.finish(call, PeriodGate.notInForce(call.request()), answer.appliedIndex());
               } else if (hasUnknownField
                   && Commands.forFormerLeader(call.request()) != call.request()) {
                 formerLeader = from;
@@ -326,5 +328,20 @@ final class Forwarder {
           Refusals.outcomeUnknown("the leader's response could not be read"),
           context.appliedIndex());
     }
+  }
+
+  /**
+   * Removes the fields of level 9 if the leader may have refused them as unknown, and says whether
+   * there were any. This peer's own level cannot tell beforehand, because it lags after a restart.
+   */
+  private boolean simplifyForOlderLeader(Call call, Reply reply) {
+    if (!(reply instanceof Reply.Failed failed)
+        || (failed.error() != ErrorCode.UNKNOWN_FIELD
+            && failed.error() != ErrorCode.INVALID_REQUEST)) {
+      return false;
+    }
+    Request sent = call.request();
+    call.setRequest(sent.withPeriodFor(context.machine().level()));
+    return !call.request().equals(sent);
   }
 }

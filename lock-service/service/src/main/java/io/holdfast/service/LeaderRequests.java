@@ -334,7 +334,7 @@ final class LeaderRequests {
    */
   private void proposeNow(Call call, long session) {
     LockStateMachine machine = context.machine();
-    Command meant = Commands.of(call, session, machine, context.settings().ownerAsWaiter());
+    Command meant = Commands.of(call, session, context);
     if (machine.missesHoldOf(meant)) {
       confirmed(call, () -> proposeNow(call, session, meant));
     } else {

@@ -5,6 +5,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.Skip;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Removes from a refusal everything that its principal may not read: the holders of a lock, and the
@@ -75,10 +76,7 @@ final class Redaction {
   }
 
   private static String lockOf(Request request) {
-    if (request instanceof Request.Release release) {
-      return release.lock();
-    }
-    return request instanceof Request.Publish publish ? publish.lock() : "";
+    return Objects.requireNonNullElse(request.lock(), "");
   }
 
   /** Whether a principal may learn who holds the lock; always true without a principal. */

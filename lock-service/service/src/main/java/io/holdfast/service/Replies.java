@@ -44,7 +44,8 @@ final class Replies {
     if (request.op() == Op.CANCEL_WAIT) {
       return ofCancel(result);
     }
-    if (request.op() == Op.RESET_JOB && result instanceof CommandResult.InUse use) {
+    if ((request.op() == Op.RESET_JOB || request.op() == Op.REPAIR_JOB)
+        && result instanceof CommandResult.InUse use) {
       return refused(
           ErrorCode.IN_USE,
           "lock",
@@ -122,6 +123,12 @@ final class Replies {
         CommandResult.JobReset reset = (CommandResult.JobReset) result;
         yield new Reply.JobReset(reset.lock().value(), reset.removed(), false);
       }
+      case STARTED -> new Reply.Started(((CommandResult.Started) result).lock().value());
+      case JOB_REPAIRED -> repaired((CommandResult.JobRepaired) result);
+      case JOBS_RETIRED -> {
+        CommandResult.JobsRetired done = (CommandResult.JobsRetired) result;
+        yield new Reply.JobsRetired(done.retired(), done.running(), done.after(), false);
+      }
       case REPEATED ->
           repeated(request, of(request, session, ((CommandResult.Repeated) result).answer()));
       case SESSIONS_EXPIRED,
@@ -183,6 +190,14 @@ final class Replies {
       case JOB_RESET -> {
         Reply.JobReset reset = (Reply.JobReset) reply;
         yield new Reply.JobReset(reset.lock(), reset.removed(), true);
+      }
+      case JOB_REPAIRED -> {
+        Reply.JobRepaired done = (Reply.JobRepaired) reply;
+        yield new Reply.JobRepaired(done.lock(), done.periodMillis(), true);
+      }
+      case JOBS_RETIRED -> {
+        Reply.JobsRetired done = (Reply.JobsRetired) reply;
+        yield new Reply.JobsRetired(done.retired(), done.running(), done.after(), true);
       }
       case FAILED -> {
         Reply.Failed failed = (Reply.Failed) reply;
@@ -371,7 +386,27 @@ final class Replies {
         heldBy(not));
   }
 
+  private static Reply repaired(CommandResult.JobRepaired done) {
+    return done.periodMillis() != 0
+        ? new Reply.JobRepaired(done.lock().value(), done.periodMillis(), false)
+        : refused(
+            ErrorCode.NOT_FOUND,
+            "period",
+            null,
+            "%s has no such failed or missed period on record; 'holdfast jobs' lists the jobs",
+            done.lock());
+  }
+
   private static Reply.Failed limitExceeded(CommandResult.LimitExceeded exceeded) {
+    if (exceeded.field().equals(CommandResult.LimitExceeded.JOBS)) {
+      return refused(
+          ErrorCode.LIMIT_EXCEEDED,
+          exceeded.field(),
+          exceeded.value(),
+          "no new job is accepted: the records of %d jobs fill the state up to job.reserve-percent;"
+              + " retire old jobs, or raise limit.state-bytes and limit.locks",
+          exceeded.limit());
+    }
     return refused(
         ErrorCode.LIMIT_EXCEEDED,
         exceeded.field(),

@@ -260,6 +260,15 @@ public final class ConfigKeys {
           "How far a [period](../periods.md#clocks) may begin after the leader's clock. A later one"
               + " is refused, because it would supersede all others until its time has come.");
 
+  public static final ConfigKey<Integer> JOB_RESERVE_PERCENT =
+      defaulted(
+          "job.reserve-percent",
+          integer(0, 90),
+          PeriodSettings.RESERVE_PERCENT_DEFAULT,
+          "The share of `limit.state-bytes` and `limit.locks` that the [records of"
+              + " jobs](../periods.md#records) leave to sessions and locks. Only new jobs are"
+              + " refused for it. With 0, records can fill the state. The leader's value applies.");
+
   public static final ConfigKey<Long> LOCK_OVERTAKE_PAUSE_MILLIS =
       defaulted(
           "lock.overtake-pause-millis",

@@ -61,6 +61,10 @@ public final class AuditLog {
       line = line.addKeyValue("lock", forget.lock());
     } else if (request instanceof Request.ResetJob reset) {
       line = line.addKeyValue("lock", reset.lock());
+    } else if (request instanceof Request.RepairJob repair) {
+      line = line.addKeyValue("lock", repair.lock());
+    } else if (request instanceof Request.RetireJobs retire) {
+      line = line.addKeyValue("prefix", retire.prefix());
     } else if (request instanceof Request.Resize resize) {
       line = line.addKeyValue("lock", resize.lock()).addKeyValue("limit", resize.limit());
     } else if (request instanceof Request.CloseSession close) {

@@ -172,7 +172,15 @@ final class HttpHandler {
     if (key != null) {
       switch (endpoint) {
         case OPEN_SESSION -> given.put("nonce", key);
-        case ACQUIRE, ACQUIRE_ALL, RELEASE, PUBLISH, FORCE_RELEASE, RESIZE, RESET_JOB ->
+        case ACQUIRE,
+            ACQUIRE_ALL,
+            RELEASE,
+            PUBLISH,
+            FORCE_RELEASE,
+            RESIZE,
+            RESET_JOB,
+            REPAIR_JOB,
+            RETIRE_JOBS ->
             given.put("requestId", key);
         default -> {
           // Repeating any other request does no harm.

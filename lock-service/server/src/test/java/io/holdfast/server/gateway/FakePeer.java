@@ -346,6 +346,9 @@ final class FakePeer implements PeerPort, AutoCloseable {
       case LIST_JOBS ->
           new Reply.JobPage(
               List.of(new JobRow("jobs/a", JOB, true, HOLDER, List.of(WAITER), 1)), false, 42);
+      case START -> new Reply.Started(request.lock());
+      case REPAIR_JOB -> new Reply.JobRepaired(request.lock(), 1_780_000_000_000L, true);
+      case RETIRE_JOBS -> new Reply.JobsRetired(2, 1, "jobs/a", true);
       case RESET_JOB -> new Reply.JobReset(request.lock(), JOB, true);
       case FORGET -> new Reply.Forgotten(((Request.Forget) request).lock(), 7);
       case MEMBERS, ADD_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, MOVE_MEMBER, REMOVE_MEMBER ->

@@ -1,0 +1,19 @@
+package io.holdfast.api;
+
+/** What became of a period, over all its attempts. */
+public enum PeriodOutcome implements WireNamed {
+  /** An attempt holds the lock. */
+  RUNNING,
+  SUCCEEDED,
+  /** It had attempts, and none succeeded. */
+  FAILED,
+  /** It had no attempt that counts. */
+  MISSED,
+  /** It failed or was missed, and an administrator has marked it as done. */
+  REPAIRED;
+
+  /** Whether the period's work is still undone, and nobody is doing it. */
+  public boolean isBad() {
+    return this == FAILED || this == MISSED;
+  }
+}

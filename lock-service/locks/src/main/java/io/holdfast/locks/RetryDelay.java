@@ -1,0 +1,58 @@
+package io.holdfast.locks;
+
+import io.holdfast.api.WaitEnd;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The delay after a failed attempt. The lock is kept for it, as after a release with {@code
+ * keepMillis}, so the leader's timer ends it. The rule: <b>it never holds up a later period.</b>
+ */
+final class RetryDelay {
+  private RetryDelay() {}
+
+  /** How long to keep the lock if its running attempt fails now. */
+  static long millis(LockRecord lock, Job job) {
+    if (job.retryDelayMillis() == 0) {
+      return 0;
+    }
+    for (QueueEntry entry = lock.firstWaiter; entry != null; entry = entry.next) {
+      if (isLater(entry.wait.period, job)) {
+        return 0;
+      }
+    }
+    return job.retryDelayMillis();
+  }
+
+  static boolean isActive(LockRecord lock) {
+    Job job = lock.job;
+    Hold hold = lock.firstHold;
+    return job != null
+        && job.retryDelayMillis() > 0
+        && hold != null
+        && hold.session.isKeeper()
+        && hold.token == job.record().lastAttempt().token();
+  }
+
+  static boolean holdsUp(LockRecord lock, @Nullable PeriodClaim claim) {
+    return lock.job != null && isLater(claim, lock.job) && isActive(lock);
+  }
+
+  private static boolean isLater(@Nullable PeriodClaim claim, Job job) {
+    return claim != null && claim.periodMillis() > job.record().lastAttempt().periodMillis();
+  }
+
+  /** Ends an active delay early. Its standbys must not start early, so their waits end too. */
+  static void end(ApplyStep step, LockRecord lock) {
+    QueueEntry entry = lock.firstWaiter;
+    while (entry != null) {
+      Wait wait = entry.wait;
+      entry = entry.next;
+      if (wait.period != null) {
+        step.withdraw(wait, WaitEnd.TIMEOUT);
+      }
+    }
+    step.free(Objects.requireNonNull(lock.firstHold), LockEvent.FreeCause.RELEASED);
+    step.handOver(lock);
+  }
+}
