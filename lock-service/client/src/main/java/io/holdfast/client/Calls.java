@@ -6,6 +6,7 @@ import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
 import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.LockCache;
+import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,6 +31,7 @@ final class Calls {
   private final Function<Calls, ClientCore> makeCore;
   private final long brieflyNanos;
   private final LockCache.Settings cacheSettings;
+  private final Shutdown shutdown;
   private volatile ClientCore core;
   private volatile LockCache cache;
 
@@ -50,6 +52,7 @@ final class Calls {
     this.brieflyNanos = brieflyNanos;
     this.makeCore = makeCore;
     this.cacheSettings = cacheSettings;
+    this.shutdown = new Shutdown(runtime instanceof NioRuntime ? this::stopStandbys : null);
     this.core = makeCore.apply(this);
     this.cache = new LockCache(runtime, core, cacheSettings, new ConcurrentHashMap<>());
     runtime.onFailure(this::failed);
@@ -108,8 +111,17 @@ final class Calls {
     runtime.execute(new Start<>(start, completion));
   }
 
+  Shutdown shutdown() {
+    return shutdown;
+  }
+
+  private void stopStandbys() {
+    inside(() -> core.stopStandbys(CallFailure.shuttingDown()));
+  }
+
   /** Ends all sessions and the connection. */
   void close(Completion<Boolean> closed) {
+    shutdown.clientCloses();
     start(
         closed,
         completion -> {

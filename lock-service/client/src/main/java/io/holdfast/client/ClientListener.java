@@ -49,4 +49,10 @@ public interface ClientListener {
   static ClientListener logging() {
     return new LoggingListener();
   }
+
+  /**
+   * A {@linkplain PeriodLock#standBy() standby} has met a failure, and retries until its wait ends.
+   * Called once for each wait.
+   */
+  default void standbyRetries(String lock, String why) {}
 }

@@ -1,13 +1,14 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Skip;
-import io.holdfast.client.internal.Acquisition;
 import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
+import io.holdfast.client.internal.ClientCore;
 import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.Holding;
 import io.holdfast.client.internal.LocalLease;
 import io.holdfast.client.internal.LockCache;
+import io.holdfast.client.internal.PendingAcquire;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,13 +29,24 @@ final class Competition<L> {
   private final Wish wish;
   private final Function<List<Lease>, L> join;
   private final Consumer<L> giveBack;
-  private volatile @Nullable Acquisition acquisition;
+  private final boolean standsBy;
+  private volatile @Nullable PendingAcquire acquisition;
 
   Competition(
       DistributedLock.Context context,
       Wish wish,
       Function<List<Lease>, L> join,
       Consumer<L> giveBack) {
+    this(context, wish, join, giveBack, false);
+  }
+
+  Competition(
+      DistributedLock.Context context,
+      Wish wish,
+      Function<List<Lease>, L> join,
+      Consumer<L> giveBack,
+      boolean standsBy) {
+    this.standsBy = standsBy;
     this.context = context;
     this.wish = wish;
     this.join = join;
@@ -53,7 +65,7 @@ final class Competition<L> {
 
   /** Why the period was not granted, once the result is empty; null if the service has not said. */
   @Nullable Skip skip() {
-    Acquisition known = acquisition;
+    PendingAcquire known = acquisition;
     return known == null ? null : known.skip();
   }
 
@@ -133,8 +145,19 @@ final class Competition<L> {
       if (arrival != null) {
         return context.calls().cache().acquire(arrival, traced, waiter, completion);
       }
-      Acquisition begun =
-          context.calls().core().acquire(context.session(), traced, waiter, completion);
+      if (standsBy) {
+        context.calls().shutdown().watch();
+        CallFailure stopping = context.calls().shutdown().reason();
+        if (stopping != null) {
+          completion.failed(stopping);
+          return () -> {};
+        }
+      }
+      ClientCore core = context.calls().core();
+      PendingAcquire begun =
+          standsBy
+              ? core.standBy(context.session(), traced, waiter, completion)
+              : core.acquire(context.session(), traced, waiter, completion);
       acquisition = begun;
       return begun::withdraw;
     }
@@ -175,7 +198,8 @@ final class Competition<L> {
   /**
    * Without waiting.
    *
-   * @param result makes the result of the future; may throw {@link AcquireTimeoutException}
+   * @param result makes the result of the future; may throw {@link AcquireTimeoutException} or
+   *     {@link ClientClosedException}
    */
   <R> CompletableFuture<R> start(Function<Optional<L>, ? extends R> result) {
     CompletableFuture<R> future = new CompletableFuture<>();
@@ -240,8 +264,8 @@ final class Competition<L> {
     boolean taken;
     try {
       taken = future.complete(result.apply(found));
-    } catch (AcquireTimeoutException timeout) {
-      taken = future.completeExceptionally(timeout);
+    } catch (AcquireTimeoutException | ClientClosedException refused) {
+      taken = future.completeExceptionally(refused);
     }
     if (!taken) {
       found.ifPresent(giveBack);

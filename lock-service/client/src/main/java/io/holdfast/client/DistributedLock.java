@@ -244,7 +244,7 @@ public final class DistributedLock implements PlainLockSource {
               + name
               + "' needs an exclusive hold; remove shared(), semaphore(...), cached() and keepFor(...)");
     }
-    return new PeriodLock(context, name, terms, Objects.requireNonNull(period, "period"), 0);
+    return new PeriodLock(context, name, terms, Objects.requireNonNull(period, "period"));
   }
 
   /**

@@ -383,6 +383,11 @@ public final class HoldfastClient implements AutoCloseable {
     }
 
     @Override
+    public void standbyRetries(String lock, String why) {
+      lane.execute(() -> listener.standbyRetries(lock, why));
+    }
+
+    @Override
     public void sessionOpened(long session, long ttlMillis) {
       lane.execute(() -> listener.sessionOpened(session, Duration.ofMillis(ttlMillis)));
     }

@@ -102,6 +102,16 @@ public final class Lease implements AutoCloseable {
     return attempt == null ? 0 : attempt.number();
   }
 
+  /**
+   * What the release of this lease reported of its run. Empty unless it {@linkplain #isReleased is
+   * released} and has a period. It does not say whether the service has recorded that.
+   */
+  public Optional<JobRun.Outcome> reportedOutcome() {
+    return released && core.attempt() != null
+        ? Optional.of(JobRun.Outcome.valueOf(outcome.name()))
+        : Optional.empty();
+  }
+
   /** Whether the lock is certainly held now. Never waits. */
   public boolean isValid() {
     return !released && core.isValid();

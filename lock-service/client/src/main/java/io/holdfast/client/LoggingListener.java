@@ -24,6 +24,11 @@ final class LoggingListener implements ClientListener {
   }
 
   @Override
+  public void standbyRetries(String lock, String why) {
+    logger.log(Level.WARNING, "the standby for {0} retries until its wait ends: {1}", lock, why);
+  }
+
+  @Override
   public void sessionOpened(long session, Duration ttl) {
     logger.log(Level.DEBUG, "session {0} is open with a TTL of {1}", id(session), ttl);
   }

@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Skip;
 import io.holdfast.client.internal.Acquisition.Wish;
+import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.HoldTerms;
 import java.lang.System.Logger.Level;
@@ -35,19 +36,28 @@ public final class PeriodLock {
   private final String name;
   private final HoldTerms terms;
   private final JobPeriod period;
-  private final int maxAttempts;
+  private final Options options;
 
-  PeriodLock(
+  /**
+   * @param maxAttempts 0 for no limit
+   */
+  private record Options(int maxAttempts, boolean standsBy) {}
+
+  PeriodLock(DistributedLock.Context context, String name, HoldTerms terms, JobPeriod period) {
+    this(context, name, terms, period, new Options(0, false));
+  }
+
+  private PeriodLock(
       DistributedLock.Context context,
       String name,
       HoldTerms terms,
       JobPeriod period,
-      int maxAttempts) {
+      Options options) {
     this.context = context;
     this.name = name;
     this.terms = terms;
     this.period = period;
-    this.maxAttempts = maxAttempts;
+    this.options = options;
   }
 
   /**
@@ -58,7 +68,25 @@ public final class PeriodLock {
     if (limit < 1) {
       throw new IllegalArgumentException("maxAttempts must be at least 1; it is " + limit);
     }
-    return new PeriodLock(context, name, terms, period, limit);
+    return with(new Options(limit, options.standsBy()));
+  }
+
+  /**
+   * The same lock, whose wait covers an absent service as well as a busy lock. Until the wait ends,
+   * the client retries for the same period after every failure that time can cure, and {@linkplain
+   * ClientListener#standbyRetries warns} once. If the service is still away then, the last failure
+   * is thrown. A refused token, certificate or request fails at once, as does the loss of a {@link
+   * Session} that you opened yourself.
+   *
+   * <p>When the client closes or the JVM begins to shut down, the standby withdraws, starts no
+   * work, and throws {@link ClientClosedException}.
+   */
+  public PeriodLock standBy() {
+    return with(new Options(options.maxAttempts(), true));
+  }
+
+  private PeriodLock with(Options changed) {
+    return new PeriodLock(context, name, terms, period, changed);
   }
 
   /** As {@link #run} with a wait of zero. */
@@ -69,8 +97,10 @@ public final class PeriodLock {
 
   /**
    * Runs the work on this thread if the period is granted. Records a success if the work returns,
-   * and a failure if it throws. The work may call {@link Lease#giveBack} instead. A skip is logged
-   * at level INFO, or as a warning if the period is superseded.
+   * and a failure if it throws. Work that returns with the thread's interrupt flag set, or that has
+   * released its lease, has failed too; that is logged as a warning. The work may call {@link
+   * Lease#giveBack} instead. A skip is logged at level INFO, or as a warning if the period is
+   * superseded.
    *
    * <p>Work that only starts a future has ended when it returns; use {@link #runAsync} for it.
    *
@@ -88,15 +118,16 @@ public final class PeriodLock {
     if (!result.granted()) {
       return result;
     }
+    if (Thread.interrupted()) {
+      result.lease().releaseUnheard();
+      throw new InterruptedException("interrupted before the work of '" + name + "' began");
+    }
     return LockedWork.<Lease, PeriodResult, E>call(
         result.lease(),
         List.of(result.lease()),
         Keep.NONE,
         lease -> {
-          work.run(lease);
-          if (!lease.isReleased()) {
-            lease.succeed();
-          }
+          PeriodWork.run(lease, work);
           return result;
         });
   }
@@ -118,25 +149,9 @@ public final class PeriodLock {
         result -> result.granted() ? List.of(result.lease()) : List.of(),
         Keep.NONE,
         result ->
-            result.granted() ? start(result, work) : CompletableFuture.completedStage(result));
-  }
-
-  private static CompletionStage<PeriodResult> start(
-      PeriodResult granted, Function<? super Lease, ? extends CompletionStage<?>> work) {
-    Lease lease = granted.lease();
-    CompletionStage<?> started = work.apply(lease);
-    return Objects.requireNonNull(started, "the work of runAsync returned null instead of a future")
-        .thenCompose(LockedWork::succeeds)
-        .thenCompose(
-            succeeded -> {
-              if (!succeeded) {
-                throw new IllegalStateException(
-                    "the work has failed: a future in the value of its future did not succeed");
-              }
-              return lease.isReleased()
-                  ? CompletableFuture.completedStage(granted)
-                  : lease.succeedAsync().thenApply(recorded -> granted);
-            });
+            result.granted()
+                ? PeriodWork.start(result, work)
+                : CompletableFuture.completedStage(result));
   }
 
   /**
@@ -168,14 +183,16 @@ public final class PeriodLock {
 
   /** One acquire. Its period is fixed here, before any waiting. */
   private final class Ask {
-    private final PeriodRequest request = period.request(context.calls().wallMillis(), maxAttempts);
+    private final PeriodRequest request =
+        period.request(context.calls().wallMillis(), options.maxAttempts());
     private final Competition<Lease> competition;
 
     Ask(HoldTerms held, Duration wait) {
       Wish wish =
           new Wish(List.of(name), false, held, DistributedLock.waitMillis(wait), null, request);
       this.competition =
-          new Competition<>(context, wish, leases -> leases.get(0), Lease::releaseUnheard);
+          new Competition<>(
+              context, wish, leases -> leases.get(0), Lease::releaseUnheard, options.standsBy());
     }
 
     PeriodResult await() throws InterruptedException {
@@ -184,6 +201,11 @@ public final class PeriodLock {
 
     PeriodResult result(Optional<Lease> lease) {
       if (lease.isPresent()) {
+        CallFailure stopping = options.standsBy() ? context.calls().shutdown().reason() : null;
+        if (stopping != null) {
+          lease.get().releaseUnheard();
+          throw Failures.exception(stopping);
+        }
         return new PeriodResult(lease.get());
       }
       Skip said = competition.skip();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * caller has gone, the client releases it. Its state is the {@link AcquirePhase} of its request and
  * that of its {@link Caller}.
  */
-public final class Acquisition {
+public final class Acquisition implements PendingAcquire {
   /**
    * The locks and the time to wait.
    *
@@ -63,6 +63,10 @@ public final class Acquisition {
     /** The same as a part of this trace. */
     public Wish tracedBy(@Nullable String trace) {
       return trace == null ? this : new Wish(locks, all, terms, waitMillis, trace, period);
+    }
+
+    Wish waiting(long millis) {
+      return new Wish(locks, all, terms, millis, traceparent, period);
     }
 
     public Wish {
@@ -155,10 +159,7 @@ public final class Acquisition {
     session.whenOpen(new Opened());
   }
 
-  /**
-   * Why the period was not granted, once the caller has got no lease; null if the service has not
-   * said. Any thread.
-   */
+  @Override
   public @Nullable Skip skip() {
     return skip;
   }
@@ -664,10 +665,7 @@ public final class Acquisition {
     cancelAtService();
   }
 
-  /**
-   * The caller no longer wants the lock. If it is granted before the service learns of that, the
-   * client releases it. Does nothing after the end.
-   */
+  @Override
   public void withdraw() {
     if (!hasCaller()) {
       return;

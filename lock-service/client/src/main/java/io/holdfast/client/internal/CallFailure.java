@@ -36,7 +36,14 @@ public record CallFailure(Kind kind, Reply.Failed detail) {
     return new CallFailure(Kind.SESSION_LOST, Reply.Failed.of(ErrorCode.SESSION_EXPIRED, why));
   }
 
-  static CallFailure closed() {
+  /** A standby has withdrawn, because its application is stopping. */
+  public static CallFailure shuttingDown() {
+    return new CallFailure(
+        Kind.CLOSED, Reply.Failed.of(ErrorCode.UNAVAILABLE, "the JVM is shutting down"));
+  }
+
+  /** The application has closed the client. */
+  public static CallFailure closed() {
     return new CallFailure(
         Kind.CLOSED, Reply.Failed.of(ErrorCode.UNAVAILABLE, "the client is closed"));
   }
@@ -60,6 +67,15 @@ public record CallFailure(Kind kind, Reply.Failed detail) {
   /** The same refusal, where earlier attempts are known to do no harm. */
   CallFailure asFinal() {
     return new CallFailure(Kind.REFUSED, detail);
+  }
+
+  /** Whether a new request may succeed later, perhaps in a new session. */
+  boolean isTransient() {
+    return switch (kind) {
+      case UNAVAILABLE, SESSION_LOST -> true;
+      case UNKNOWN -> !isDoubtfulRefusal();
+      case REFUSED, CLOSED -> false;
+    };
   }
 
   /** Whether the session or the client has ended. */

@@ -27,6 +27,7 @@ public final class ClientCore implements Link.Owner {
   private final Link link;
   private final Set<SessionCore> sessions = new LinkedHashSet<>();
   private final Set<WatchCore> watches = new LinkedHashSet<>();
+  private final Set<Standby> standbys = new LinkedHashSet<>();
   private final WatchPulse pulse;
 
   /** By TTL in milliseconds. */
@@ -112,6 +113,35 @@ public final class ClientCore implements Link.Owner {
     return acquisition;
   }
 
+  /** As {@link #acquire}, but retries every transient failure until the wait ends. */
+  public PendingAcquire standBy(
+      @Nullable SessionCore session,
+      Wish wish,
+      @Nullable String waiter,
+      Completion<? super List<LeaseCore>> completion) {
+    Standby.Source source =
+        new Standby.Source() {
+          @Override
+          public PendingAcquire acquire(Wish next, Completion<List<LeaseCore>> result) {
+            return ClientCore.this.acquire(session, next, waiter, result);
+          }
+
+          @Override
+          public boolean canRetry() {
+            return !closed && (session == null || !session.hasEnded());
+          }
+        };
+    Standby standby = new Standby(runtime, listener, source, wish, completion);
+    standbys.add(standby);
+    standby.start(standbys::remove);
+    return standby;
+  }
+
+  @Override
+  public void stopStandbys(CallFailure why) {
+    List.copyOf(standbys).forEach(standby -> standby.stop(why));
+  }
+
   /** Sends a request without a session, repeatedly until it has an answer. */
   public void call(Request request, Completion<Reply> completion) {
     boolean effect =
@@ -180,6 +210,7 @@ public final class ClientCore implements Link.Owner {
       return;
     }
     closed = true;
+    stopStandbys(CallFailure.closed());
     List<SessionCore> closing = new ArrayList<>(sessions);
     Countdown countdown =
         new Countdown(
@@ -200,6 +231,11 @@ public final class ClientCore implements Link.Owner {
     closed = true;
     link.stop();
     CallFailure failure = CallFailure.broken(thrown);
+    while (!standbys.isEmpty()) {
+      Standby standby = standbys.iterator().next();
+      standby.fail(failure);
+      standbys.remove(standby);
+    }
     while (!sessions.isEmpty()) {
       SessionCore session = sessions.iterator().next();
       session.abandon(failure);

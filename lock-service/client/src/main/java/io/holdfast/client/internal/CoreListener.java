@@ -11,6 +11,9 @@ public interface CoreListener {
   /** No peer has served for a second. Called again once a minute while that lasts. */
   void unavailable(String why);
 
+  /** A standby retries after a failure. Called once for each standby. */
+  default void standbyRetries(String lock, String why) {}
+
   /** A session is open. */
   void sessionOpened(long session, long ttlMillis);
 

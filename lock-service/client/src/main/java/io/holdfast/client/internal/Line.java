@@ -93,6 +93,9 @@ final class Line implements Connector.Listener {
   /** Whether it goes to an address that the host's name once had, and may have lost. */
   boolean atFormerAddress;
 
+  /** Whether either side has refused the other's certificate. */
+  boolean certificateRefused;
+
   Line(String address, ClientRuntime runtime, CoreSettings settings, Owner owner) {
     this.address = address;
     this.runtime = runtime;
@@ -112,6 +115,11 @@ final class Line implements Connector.Listener {
   @Override
   public void usesFormerAddress() {
     atFormerAddress = true;
+  }
+
+  @Override
+  public void certificateRefused() {
+    certificateRefused = true;
   }
 
   @Override

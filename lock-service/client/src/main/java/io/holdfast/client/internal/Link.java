@@ -27,6 +27,9 @@ final class Link implements Search.User, OpenCalls.Carrier {
     /** A peer has refused the client's credentials. There is no line in use. */
     void refused(Reply.Failed refusal);
 
+    /** Withdraws all standbys, because no retry will help them. */
+    void stopStandbys(CallFailure why);
+
     /** An event came. */
     void event(Event event);
 
@@ -41,6 +44,7 @@ final class Link implements Search.User, OpenCalls.Carrier {
   private final Owner owner;
   private final Endpoints endpoints;
   private final Troubles troubles;
+  private final CertificateRefusals certificateRefusals;
   private final OpenCalls calls;
   private final Search search;
   private @Nullable Cancellable lookForMembers;
@@ -61,6 +65,7 @@ final class Link implements Search.User, OpenCalls.Carrier {
     this.owner = owner;
     this.endpoints = new Endpoints(settings.endpoints());
     this.troubles = new Troubles(listener);
+    this.certificateRefusals = new CertificateRefusals(settings.endpoints());
     this.calls = new OpenCalls(runtime, settings, this);
     this.search = new Search(runtime, connector, settings, endpoints, troubles, this);
   }
@@ -207,6 +212,7 @@ final class Link implements Search.User, OpenCalls.Carrier {
     if (failed != null) {
       listener.disconnected(failed.address, "it did not serve, and " + line.address + " did");
     }
+    certificateRefusals.clear();
     listener.connected(line.address);
     owner.ready();
     calls.sendAll();
@@ -262,6 +268,10 @@ final class Link implements Search.User, OpenCalls.Carrier {
   @Override
   public void disconnected(Line line, String reason) {
     listener.disconnected(line.address, reason);
+    if (!isReady() && certificateRefusals.areConclusiveAfter(line)) {
+      owner.stopStandbys(
+          CallFailure.unavailable("a certificate is refused at every endpoint" + trouble()));
+    }
   }
 
   @Override

@@ -45,6 +45,9 @@ public interface Connector {
     /** The socket is connected, and its handshakes begin. A connector need not report this. */
     default void established() {}
 
+    /** Either side has refused the other's certificate; {@link #closed} follows. */
+    default void certificateRefused() {}
+
     /** Requests may be sent from now on. */
     void connected();
 

@@ -145,7 +145,7 @@ final class NioConnection implements Connector.Connection {
       unencoded.clear();
       write(open);
     } catch (IOException | ProtocolException broken) {
-      fail("cannot send: " + broken.getMessage());
+      fail("cannot send: ", broken);
     }
   }
 
@@ -235,7 +235,7 @@ final class NioConnection implements Connector.Connection {
         fail("the peer closed the connection");
       }
     } catch (IOException | ProtocolException broken) {
-      fail("cannot receive: " + broken.getMessage());
+      fail("cannot receive: ", broken);
     }
   }
 
@@ -268,6 +268,13 @@ final class NioConnection implements Connector.Connection {
     if (!messages.isEmpty()) {
       listener.received(messages);
     }
+  }
+
+  private void fail(String prefix, Exception broken) {
+    if (!closed && TlsSession.isRefusalOfCertificate(broken)) {
+      listener.certificateRefused();
+    }
+    fail(prefix + broken.getMessage());
   }
 
   /** Ends the connection and says why. Inside a task. */

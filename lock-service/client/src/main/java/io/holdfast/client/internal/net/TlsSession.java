@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.net;
 
 import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -32,6 +33,15 @@ final class TlsSession {
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     parameters.setApplicationProtocols(new String[] {"http/1.1"});
     engine.setSSLParameters(parameters);
+  }
+
+  /** The JDK reports the other side's alert only by its name in the message (RFC 8446, 6.2). */
+  static boolean isRefusalOfCertificate(Exception failure) {
+    String message = String.valueOf(failure.getMessage());
+    return failure instanceof SSLException
+        && (failure.getCause() instanceof CertificateException
+            || message.contains("certificate")
+            || message.contains("unknown_ca"));
   }
 
   /** Takes bytes to send; returns the encrypted bytes that can be sent now, handshake included. */
