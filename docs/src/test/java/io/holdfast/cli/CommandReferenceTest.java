@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.util.DefaultLocale;
 import picocli.CommandLine;
 
 /**
@@ -45,6 +46,7 @@ class CommandReferenceTest {
 
   @Test
   @Timeout(120)
+  @DefaultLocale("en") // picocli sorts options by the locale's upper case.
   void thePageIsCurrent() throws IOException, InterruptedException {
     appendSubcommands("##", Main.commandLine());
     append("## check", helpOfTheChecker());
@@ -81,6 +83,7 @@ class CommandReferenceTest {
     Process checker =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Duser.language=en",
                 "-cp",
                 System.getProperty("java.class.path"),
                 CheckCommand.class.getName(),
