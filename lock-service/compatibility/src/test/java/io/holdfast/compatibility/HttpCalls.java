@@ -19,6 +19,7 @@ final class HttpCalls {
     long one = peer.openSession();
     long other = peer.openSession();
     otherKinds(one, other);
+    periods(one, other);
     owners(peer.openSession(), peer.openSession());
     exclusiveLock(one, other); // After it has forgotten a lock, tokens do not start at 1.
     sessions();
@@ -83,6 +84,15 @@ final class HttpCalls {
     add("acquire-all", peer.post("/v1/acquire-all", "{'session':" + one + ",'locks':['x','y']}"));
     add("force-release", peer.post("/v1/locks/x/force-release", "{'requestId':'f'}"));
     add("acquire, new session", peer.post("/v1/locks/n/acquire", "{'ttlMillis':600000}"));
+  }
+
+  private void periods(long one, long other) throws Exception {
+    String period = "'period':'2026-06-02T01:00:00Z'";
+    add("period", peer.on("job", "acquire", one, period));
+    add("period, running", peer.on("job", "acquire", other, period));
+    add("period, release", peer.on("job", "release", one, "'token':1,'outcome':'succeeded'"));
+    add("period, done", peer.on("job", "acquire", other, period));
+    add("list jobs", peer.get("/v1/jobs"));
   }
 
   private void owners(long one, long other) throws Exception {

@@ -126,6 +126,7 @@ final class Interfaces {
     ask("acquire by the holder", "acquire cli/a --session " + session);
     ask("renew", "renew" + held);
     ask("locks", "locks cli/ --json");
+    ask("jobs", "jobs --json");
     ask("sessions", "sessions --json");
     ask("release", release);
     ask("release, not the holder", release);

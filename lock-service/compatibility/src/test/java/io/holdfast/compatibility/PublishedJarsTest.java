@@ -48,13 +48,11 @@ class PublishedJarsTest {
     Map<String, Path> published = Signatures.published(Release.CHECKOUT);
     List<Path> before = new ArrayList<>();
     List<Path> today = new ArrayList<>();
-    try (Stream<Path> lists = Files.list(release.file("api"))) {
-      for (Path list : lists.sorted().toList()) {
-        String module = list.getFileName().toString().replace(".txt", "");
-        assertThat(published).as("the published jars").containsKey(module);
-        before.add(Signatures.stubs(Release.lines(list), folder.resolve(module + "-old.jar")));
-        today.add(Archives.pack(published.get(module), folder.resolve(module + ".jar")));
-      }
+    for (String module : release.modules()) {
+      assertThat(published).as("the published jars").containsKey(module);
+      before.add(
+          Signatures.stubs(release.recorded("api/" + module), folder.resolve(module + "-old.jar")));
+      today.add(Archives.pack(published.get(module), folder.resolve(module + ".jar")));
     }
     Path accepted = release.file("api-internal-changes.txt");
 

@@ -21,25 +21,27 @@ public final class Recorder {
     }
     Release release = new Release(arguments[0]);
     Path checkout = arguments.length == 2 ? Path.of(arguments[1]) : Release.CHECKOUT;
+    if (!Release.all().contains(UpgradeIT.LAST)) {
+      throw new IllegalStateException("UpgradeIT.LAST must still name the last recorded release");
+    }
     Files.createDirectory(release.file("")); // A recording is never replaced.
     Files.createDirectory(release.file("api"));
+    Files.writeString(release.file("base.txt"), UpgradeIT.LAST + "\n");
     Map<String, Path> jars = Signatures.published(checkout);
     jars.remove("embedded"); // Its API is that of the server.
     for (Map.Entry<String, Path> jar : jars.entrySet()) {
-      Files.write(release.file("api/" + jar.getKey() + ".txt"), Signatures.list(jar.getValue()));
+      release.record("api/" + jar.getKey(), Signatures.list(jar.getValue()));
     }
     for (Declarations kind : Declarations.values()) {
-      Files.write(release.file(kind.recording() + ".txt"), kind.of(checkout).all());
+      release.record(kind.recording(), kind.of(checkout).all());
     }
     Path scratch = Files.createTempDirectory("holdfast-recorder");
     try {
-      Files.write(
-          release.file("interfaces.txt"),
-          Interfaces.observe(scratch.resolve("calls"), checkout).all());
+      release.record("interfaces", Interfaces.observe(scratch.resolve("calls"), checkout).all());
       Path stored = Files.createDirectory(scratch.resolve("stored"));
       StoredData.write(stored, scratch.resolve("writer"));
       Archives.pack(stored, release.file("stored.zip"));
-      Files.write(release.file("stored.txt"), StoredData.read(stored, scratch).all());
+      release.record("stored", StoredData.read(stored, scratch).all());
     } finally {
       Folders.delete(scratch);
     }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -41,9 +44,46 @@ record Release(String name) {
         : List.of();
   }
 
+  /** The release to which this one's interfaces are recorded as {@link Additions}. */
+  private Optional<Release> base() throws IOException {
+    return lines(file("base.txt")).stream().findFirst().map(Release::new);
+  }
+
+  /** What the base has recorded. The facts of stored data are true only of a release's own data. */
+  private List<String> inherited(String recording) throws IOException {
+    Optional<Release> base = base();
+    return base.isEmpty() || recording.equals("stored")
+        ? List.of()
+        : base.get().recorded(recording);
+  }
+
+  /** The whole of a recording; empty if this release has none. */
+  List<String> recorded(String recording) throws IOException {
+    return Additions.apply(inherited(recording), lines(file(recording + ".txt")));
+  }
+
+  void record(String recording, Collection<String> whole) throws IOException {
+    List<String> added = Additions.of(inherited(recording), whole);
+    if (!added.isEmpty()) {
+      Files.write(file(recording + ".txt"), added);
+    }
+  }
+
+  /** The modules that have a recording {@code api/MODULE}. */
+  Set<String> modules() throws IOException {
+    Optional<Release> base = base();
+    Set<String> modules = base.isEmpty() ? new TreeSet<>() : base.get().modules();
+    if (Files.exists(file("api"))) {
+      try (Stream<Path> lists = Files.list(file("api"))) {
+        lists.forEach(list -> modules.add(list.getFileName().toString().replace(".txt", "")));
+      }
+    }
+    return modules;
+  }
+
   /** Fails unless the recorded facts that do not hold today are exactly the known breaks. */
   void assertHolds(String recording, Facts today) throws IOException {
-    List<String> recorded = lines(file(recording + ".txt"));
+    List<String> recorded = recorded(recording);
     assertThat(recorded).as("the recording %s of release %s", recording, name).isNotEmpty();
     Set<String> facts = today.all();
     List<String> broken = recorded.stream().filter(fact -> !facts.contains(fact)).toList();

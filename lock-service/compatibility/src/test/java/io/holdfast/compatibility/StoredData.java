@@ -21,6 +21,7 @@ final class StoredData {
   private static final List<String> PREFIXES = List.of("snapshot/", "log/");
 
   private static final String FORCED = "{'requestId':'forced in %s'}";
+  private static final String PERIOD = "'period':'2026-06-02T01:00:00Z'";
 
   private StoredData() {}
 
@@ -85,6 +86,13 @@ final class StoredData {
     expect(200, peer.on(prefix + "forced", "acquire", one, ""));
     expect(200, forceRelease(peer, prefix));
     expect(200, peer.on(prefix + "forced", "acquire", other, ""));
+    for (String job : List.of("succeeded", "failed", "running")) {
+      expect(200, peer.on(prefix + job, "acquire", one, PERIOD));
+    }
+    for (String outcome : List.of("succeeded", "failed")) {
+      expect(
+          200, peer.on(prefix + outcome, "release", one, "'token':1,'outcome':'" + outcome + "'"));
+    }
   }
 
   private static Peer.Answer forceRelease(Peer peer, String prefix) throws Exception {
@@ -144,6 +152,18 @@ final class StoredData {
       JsonNode queue = peer.get("/v1/locks/" + prefix + "queue").json();
       facts.add("next in " + prefix + "queue", "session " + queue.at("/holders/0/session"));
     }
+    for (JsonNode job : peer.get("/v1/jobs").json().required("jobs")) {
+      facts.addValues("job " + job.required("lock").asText(), without("overdue", job));
+    }
+    repeatPeriods(peer, "period", facts);
+  }
+
+  private static void repeatPeriods(Peer peer, String subject, Facts facts) throws Exception {
+    for (JsonNode job : peer.get("/v1/jobs").json().required("jobs")) {
+      String lock = job.required("lock").asText();
+      ObjectNode answer = (ObjectNode) peer.on(lock, "acquire", peer.openSession(), PERIOD).json();
+      facts.addValues(subject + " of " + lock, answer.retain("result", "reason", "attempt"));
+    }
   }
 
   /** Leaves out the index of the read, which a later build's own entries move. */
@@ -165,6 +185,7 @@ final class StoredData {
     long token =
         peer.on("log/queue", "acquire", peer.openSession(), "").json().path("token").asLong();
     facts.add("restored", "a held lock is free, with a token above 2^32: " + (token > 1L << 32));
+    repeatPeriods(peer, "restored period", facts);
   }
 
   private static void readRun(Path run, Facts facts)

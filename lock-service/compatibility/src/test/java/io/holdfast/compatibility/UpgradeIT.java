@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class UpgradeIT {
   private static final Release FIRST = new Release("c5b9ff6");
-  private static final Release LAST = new Release("7c7defb0");
+  static final Release LAST = new Release("ebe6e567");
   private static final List<String> WITHOUT_CACHING = List.of(FIRST.name(), "7f447fb1");
 
   @TempDir private Path folder;
