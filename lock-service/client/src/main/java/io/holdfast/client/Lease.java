@@ -288,6 +288,19 @@ public final class Lease implements AutoCloseable {
     return endRunAsync(RunOutcome.GIVEN_BACK);
   }
 
+  /**
+   * Sets the exit code that the release reports for the job's history. It does not decide the
+   * outcome. Does nothing without a {@link #period}, or after the release. Never waits.
+   *
+   * @return this
+   */
+  public Lease reportExitCode(int exitCode) {
+    if (core.attempt() != null && !released) {
+      hold().reportExitCode(exitCode);
+    }
+    return this;
+  }
+
   private void endRun(RunOutcome outcome) {
     if (core.attempt() == null) {
       release();

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.api.JobOptions;
+import io.holdfast.api.Limits;
 import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Skip;
 import io.holdfast.client.internal.Acquisition.Wish;
@@ -41,10 +43,10 @@ public final class PeriodLock {
   /**
    * @param maxAttempts 0 for no limit
    */
-  private record Options(int maxAttempts, boolean standsBy) {}
+  private record Options(int maxAttempts, boolean standsBy, JobOptions job) {}
 
   PeriodLock(DistributedLock.Context context, String name, HoldTerms terms, JobPeriod period) {
-    this(context, name, terms, period, new Options(0, false));
+    this(context, name, terms, period, new Options(0, false, JobOptions.NONE.confirmingStart()));
   }
 
   private PeriodLock(
@@ -68,7 +70,7 @@ public final class PeriodLock {
     if (limit < 1) {
       throw new IllegalArgumentException("maxAttempts must be at least 1; it is " + limit);
     }
-    return with(new Options(limit, options.standsBy()));
+    return with(new Options(limit, options.standsBy(), options.job()));
   }
 
   /**
@@ -82,7 +84,35 @@ public final class PeriodLock {
    * work, and throws {@link ClientClosedException}.
    */
   public PeriodLock standBy() {
-    return with(new Options(options.maxAttempts(), true));
+    return with(new Options(options.maxAttempts(), true, options.job()));
+  }
+
+  /**
+   * The same lock, which the service keeps taken for this time after a failed attempt that is not
+   * the last one allowed. So the next attempt waits, on every host. A request for a later period
+   * ends the delay. Needs feature level 9.
+   *
+   * @param delay up to one day; zero by default
+   */
+  public PeriodLock retryDelay(Duration delay) {
+    long millis = Durations.millis("retryDelay", delay, 0, Limits.KEEP_MILLIS_MAX);
+    return with(options.job().withRetryDelay(millis));
+  }
+
+  /**
+   * The same lock with another grace period: the job is reported as late if it has not started when
+   * this time has passed since its period began. It affects only monitoring, and is ignored below
+   * feature level 9.
+   *
+   * @param grace from 1 ms to 366 days; 5 minutes by default
+   */
+  public PeriodLock lateAfter(Duration grace) {
+    long millis = Durations.millis("lateAfter", grace, 1, JobOptions.LATE_AFTER_MILLIS_MAX);
+    return with(options.job().withLateAfter(millis));
+  }
+
+  private PeriodLock with(JobOptions job) {
+    return with(new Options(options.maxAttempts(), options.standsBy(), job));
   }
 
   private PeriodLock with(Options changed) {
@@ -184,7 +214,7 @@ public final class PeriodLock {
   /** One acquire. Its period is fixed here, before any waiting. */
   private final class Ask {
     private final PeriodRequest request =
-        period.request(context.calls().wallMillis(), options.maxAttempts());
+        period.request(context.calls().wallMillis(), options.maxAttempts(), options.job());
     private final Competition<Lease> competition;
 
     Ask(HoldTerms held, Duration wait) {

@@ -400,7 +400,7 @@ class PeriodLockTest {
         .hasMessageContaining("exclusive");
     assertThatThrownBy(() -> one.lock(NAME).keepFor(HOUR).oncePer(NIGHTLY))
         .hasMessageContaining("keepFor");
-    assertThatThrownBy(() -> JobPeriod.every("daily", BERLIN)).hasMessageContaining("'daily'");
+    assertThatThrownBy(() -> JobPeriod.every("often", BERLIN)).hasMessageContaining("'often'");
     assertThatThrownBy(() -> NIGHTLY.offset("1d")).hasMessageContaining("shorter than the period");
   }
 }

@@ -13,7 +13,10 @@ enum AcquirePhase {
   QUEUED,
   /** The client has asked the service to cancel the wait; a grant may still come first. */
   CANCELLING,
-  /** The request was granted, and the leader is being asked whether the holds still exist. */
+  /**
+   * The request was granted, and the leader is being asked whether the holds still exist, or to
+   * confirm a start.
+   */
   CHECKING,
   /** The service has forgotten the outcome, and a possible grant is being released. */
   SEARCHING;

@@ -127,6 +127,7 @@ public final class Acquisition implements PendingAcquire {
   private long queuedNanos;
   private boolean ownHoldReported;
   private @Nullable Cancellable deadline;
+  private @Nullable StartConfirmation confirmation;
   private volatile @Nullable Skip skip;
 
   /**
@@ -281,7 +282,7 @@ public final class Acquisition implements PendingAcquire {
         trace,
         caches && terms.cached(),
         using,
-        wish.period());
+        wish.period() == null ? null : wish.period().forLevel(session.level()));
   }
 
   private final class Answers implements Completion<Reply> {
@@ -393,6 +394,11 @@ public final class Acquisition implements PendingAcquire {
     }
     enter(AcquirePhase.CHECKING);
     session.sequence().settled(sequence);
+    if (report.needsConfirmation()) {
+      confirmation = new StartConfirmation(session, this::finish, started -> take(report, started));
+      confirmation.send(report.grants().get(0));
+      return;
+    }
     Consumer<List<Grant>> checked =
         unchecked -> take(report, unchecked.isEmpty() || report.standing() == Standing.LATE);
     new HoldCheck(session, report.grants(), revoked::add, checked).run();
@@ -680,7 +686,12 @@ public final class Acquisition implements PendingAcquire {
         }
       }
       case QUEUED -> cancelAtService();
-      case CANCELLING, CHECKING, SEARCHING -> {
+      case CHECKING -> {
+        if (confirmation != null) {
+          confirmation.abandon();
+        }
+      }
+      case CANCELLING, SEARCHING -> {
         // The request in flight will end it.
       }
     }

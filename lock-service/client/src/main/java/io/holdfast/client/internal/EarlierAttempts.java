@@ -63,7 +63,7 @@ final class EarlierAttempts {
     if (request instanceof Request.Release release && release.outcome() == RunOutcome.SUCCEEDED) {
       return null; // The search cannot tell a recorded success from a request that never ran.
     }
-    return request.op().isRead() ? null : request.lock();
+    return request.op().isRead() || request instanceof Request.Start ? null : request.lock();
   }
 
   private final class UsedUp implements Completion<Reply> {

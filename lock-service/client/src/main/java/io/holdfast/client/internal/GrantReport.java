@@ -49,7 +49,12 @@ record GrantReport(
 
   /** Whether to ask the leader before a lease is made of it. */
   boolean needsCheck() {
-    return standing == Standing.LATE || standing == Standing.UNKNOWN;
+    return standing == Standing.LATE || standing == Standing.UNKNOWN || needsConfirmation();
+  }
+
+  /** Whether that question is a {@link StartConfirmation}. */
+  boolean needsConfirmation() {
+    return attempt != null && attempt.unconfirmed() && standing != Standing.ENDED;
   }
 
   GrantReport cached(boolean isCached) {

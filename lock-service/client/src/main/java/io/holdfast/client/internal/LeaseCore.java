@@ -67,6 +67,8 @@ public final class LeaseCore implements Holding {
   /** What the release will report of the run; null counts as a failure. */
   private @Nullable RunOutcome outcome;
 
+  private volatile @Nullable Integer exitCode;
+
   /** Whether a caller waits to hear that the lock cannot be kept, and then has the lease back. */
   private boolean takesRefusal;
 
@@ -129,6 +131,11 @@ public final class LeaseCore implements Holding {
     if (outcome == null || outcome == RunOutcome.GIVEN_BACK || how == RunOutcome.SUCCEEDED) {
       outcome = how;
     }
+  }
+
+  /** Sets the exit code that the last release reports with its outcome. Any thread. */
+  public void reportExitCode(int code) {
+    exitCode = code;
   }
 
   /** Whether a release would leave other users. */
@@ -379,7 +386,7 @@ public final class LeaseCore implements Holding {
       return;
     }
     state = State.RELEASED;
-    Release.Terms last = new Release.Terms(keepMillis, outcome);
+    Release.Terms last = new Release.Terms(keepMillis, outcome, exitCode);
     if (keepMillis == 0) {
       gone();
       session.release(grant, owner, waiter, last, completion);

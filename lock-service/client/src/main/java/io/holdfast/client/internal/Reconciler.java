@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,7 @@ final class Reconciler {
   }
 
   /** The requests of the pending releases that keep their locks taken, or report an outcome. */
-  List<Request> lastingReleases() {
+  List<Supplier<Request>> lastingReleases() {
     return releases.values().stream()
         .filter(Release::outlastsSession)
         .map(Release::repetition)

@@ -7,6 +7,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RunOutcome;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +24,14 @@ final class Release implements Completion<Reply> {
    *
    * @param keepMillis how long the lock stays taken
    * @param outcome of the run, if the hold has a period; or null
+   * @param exitCode of the run's command, only with an outcome; or null
    */
-  record Terms(long keepMillis, @Nullable RunOutcome outcome) {
+  record Terms(long keepMillis, @Nullable RunOutcome outcome, @Nullable Integer exitCode) {
     static final Terms PLAIN = new Terms(0, null);
+
+    Terms(long keepMillis, @Nullable RunOutcome outcome) {
+      this(keepMillis, outcome, null);
+    }
   }
 
   private final SessionCore session;
@@ -34,6 +40,7 @@ final class Release implements Completion<Reply> {
   private final @Nullable String waiter;
   private long keepMillis;
   private final @Nullable RunOutcome outcome;
+  private final @Nullable Integer exitCode;
 
   /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
   private @Nullable String confirmedOwner;
@@ -64,6 +71,7 @@ final class Release implements Completion<Reply> {
     this.waiter = waiter;
     this.keepMillis = terms.keepMillis();
     this.outcome = terms.outcome();
+    this.exitCode = terms.exitCode();
     this.caller = caller;
   }
 
@@ -106,7 +114,16 @@ final class Release implements Completion<Reply> {
     long keep = keepMillis;
     return (id, below) ->
         new Request.Release(
-            session.id(), id, below, grant.lock(), named, grant.token(), keep, outcome);
+                session.id(),
+                id,
+                below,
+                grant.lock(),
+                named,
+                grant.token(),
+                keep,
+                outcome,
+                exitCode)
+            .withPeriodFor(session.level());
   }
 
   /** Whether the end of the session would have another effect than this release. */
@@ -115,8 +132,10 @@ final class Release implements Completion<Reply> {
   }
 
   /** The latest attempt once more, under the same request id. */
-  Request repetition() {
-    return template().make(RequestId.of(sequence), 0);
+  Supplier<Request> repetition() {
+    RequestSequence.Template latest = template();
+    RequestId id = RequestId.of(sequence);
+    return () -> latest.make(id, 0);
   }
 
   @Override

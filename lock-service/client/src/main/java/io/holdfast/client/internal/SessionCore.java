@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -528,7 +529,7 @@ public final class SessionCore {
    */
   public void close(Completion<Reply> completion) {
     boolean wasOpen = state == State.OPEN;
-    Queue<Request> keeps = new ArrayDeque<>(holds.lastingReleases());
+    Queue<Supplier<Request>> keeps = new ArrayDeque<>(holds.lastingReleases());
     end(Loss.CLOSED, CallFailure.sessionLost("the session was closed"));
     if (!wasOpen) {
       completion.succeeded(new Reply.SessionClosed(Math.max(1, id)));
@@ -538,10 +539,11 @@ public final class SessionCore {
   }
 
   /** All requests share one timeout. If a release gets no answer, the session ends with its TTL. */
-  private void closeAfter(Queue<Request> keeps, long startedNanos, Completion<Reply> completion) {
-    Request keep = keeps.poll();
+  private void closeAfter(
+      Queue<Supplier<Request>> keeps, long startedNanos, Completion<Reply> completion) {
+    Supplier<Request> keep = keeps.poll();
     if (keep == null) {
-      submit(new Request.CloseSession(id), startedNanos, completion);
+      submit(() -> new Request.CloseSession(id), startedNanos, completion);
       return;
     }
     submit(
@@ -563,9 +565,8 @@ public final class SessionCore {
         });
   }
 
-  private void submit(Request request, long startedNanos, Completion<Reply> completion) {
-    link.submit(
-        new Call(() -> request, true, startedNanos, settings.requestTimeoutNanos(), completion));
+  private void submit(Supplier<Request> request, long startedNanos, Completion<Reply> completion) {
+    link.submit(new Call(request, true, startedNanos, settings.requestTimeoutNanos(), completion));
   }
 
   private void end(Loss why, CallFailure failure) {

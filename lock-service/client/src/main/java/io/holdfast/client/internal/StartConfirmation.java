@@ -1,0 +1,63 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Grant;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import java.util.function.Consumer;
+
+/**
+ * Confirms the start of a period that was granted from the queue. The service counts such an
+ * attempt only from then on, so no work may begin before its answer. The request passes through the
+ * log, and so also does what a {@link HoldCheck} would.
+ */
+final class StartConfirmation implements Completion<Reply> {
+  private final SessionCore session;
+  private final Consumer<CallFailure> onRefused;
+  private final Consumer<Boolean> onDone;
+  private long sequence;
+
+  /**
+   * @param onRefused first gets a refusal that the next grant would meet too
+   * @param onDone gets whether the work may begin
+   */
+  StartConfirmation(
+      SessionCore session, Consumer<CallFailure> onRefused, Consumer<Boolean> onDone) {
+    this.session = session;
+    this.onRefused = onRefused;
+    this.onDone = onDone;
+  }
+
+  void send(Grant hold) {
+    if (session.checkClock()) {
+      onDone.accept(false);
+      return;
+    }
+    sequence = session.sequence().next();
+    Request start = new Request.Start(session.id(), hold.lock(), hold.token());
+    session.sequence().send((id, below) -> start, Call.NO_DEADLINE, true, this);
+  }
+
+  /** Ends without the answer, so that a closing client gives the period back before it leaves. */
+  void abandon() {
+    if (session.sequence().isOpen(sequence)) {
+      session.sequence().settled(sequence);
+      onDone.accept(false);
+    }
+  }
+
+  @Override
+  public void succeeded(Reply reply) {
+    onDone.accept(!session.checkClock() && reply instanceof Reply.Started);
+  }
+
+  @Override
+  public void failed(CallFailure failure) {
+    if (failure.kind() == CallFailure.Kind.SESSION_LOST) {
+      session.endedAtService();
+    } else if (failure.detail().error() != ErrorCode.NOT_HOLDER) {
+      onRefused.accept(failure);
+    }
+    onDone.accept(false);
+  }
+}
