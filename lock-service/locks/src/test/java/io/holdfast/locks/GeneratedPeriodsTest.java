@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Attempt;
 import io.holdfast.api.Feature;
+import io.holdfast.api.JobTiming;
+import io.holdfast.api.PeriodEntry;
+import io.holdfast.api.PeriodOutcome;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
 import io.holdfast.locks.LockEvent.RequestRef;
 import io.holdfast.raft.EntryId;
 import io.holdfast.raft.spi.StateMachine;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -32,6 +37,7 @@ class GeneratedPeriodsTest {
     final TreeMap<Long, Integer> attempts = new TreeMap<>();
     final Set<Long> successes = new HashSet<>();
     long running;
+    boolean unconfirmed;
 
     boolean mayGrant(PeriodClaim claim) {
       long period = claim.periodMillis();
@@ -49,6 +55,7 @@ class GeneratedPeriodsTest {
   private final Map<RequestRef, Command.Acquire> waiting = new HashMap<>();
   private final Map<Command, Command> withPeriods = new HashMap<>();
   private final TreeMap<String, Integer> seen = new TreeMap<>();
+  private final List<Command> starts = new ArrayList<>();
   private LockStateMachine machine = new LockStateMachine();
 
   @ParameterizedTest(name = "seed {0}")
@@ -60,7 +67,8 @@ class GeneratedPeriodsTest {
     byte[] atView = Snapshots.bytes(machine);
     for (long index = 1; index < 30_000; index++) {
       long now = index;
-      Command drawn = commands.next(machine, 1);
+      Command drawn =
+          starts.isEmpty() || random.nextInt(20) > 0 ? commands.next(machine, 1) : starts.remove(0);
       Command command = withPeriods.computeIfAbsent(drawn, it -> withPeriod(it, now, random));
       boolean dated = Feature.PERIODS.isIn(machine.level());
       CommandResult result =
@@ -70,6 +78,9 @@ class GeneratedPeriodsTest {
       }
       judge(command, result);
       machine.checkInvariants();
+      if (index % 10 == 0) {
+        machine.jobs("", "", 100).forEach(this::compareHistory);
+      }
       if (random.nextInt(100) == 0) {
         assertThat(Snapshots.rest(view, 1_024)).isEqualTo(atView);
         atView = Snapshots.bytes(machine);
@@ -86,7 +97,10 @@ class GeneratedPeriodsTest {
             "DONE",
             "SUPERSEDED",
             "RUNNING",
-            "used up");
+            "used up",
+            "confirmed",
+            "unheard",
+            "gap");
   }
 
   private static Command withPeriod(Command command, long index, Random random) {
@@ -94,7 +108,12 @@ class GeneratedPeriodsTest {
         && it.mode().lockMode().isAlone()
         && random.nextInt(4) > 0) {
       long period = 1 + index / 300 + random.nextInt(2);
-      PeriodClaim claim = new PeriodClaim(period, period + 2, "UTC", random.nextInt(3));
+      JobTiming timing = JobTiming.UNKNOWN.endingAt(period + 1, period + 2);
+      PeriodClaim.Terms terms =
+          new PeriodClaim.Terms(timing, 500L * random.nextInt(2), random.nextBoolean(), 0);
+      PeriodClaim claim =
+          new PeriodClaim(
+              period, period + 2, "UTC", random.nextInt(3), index < 5_000 ? null : terms);
       return new Command.Acquire(
           it.request(),
           it.lock(),
@@ -120,6 +139,17 @@ class GeneratedPeriodsTest {
   }
 
   private void judge(Command command, CommandResult result) {
+    if (command instanceof Command.Start start && result instanceof CommandResult.Started) {
+      history(start.lock()).unconfirmed = false;
+      seen.merge("confirmed", 1, Integer::sum);
+    }
+    List<LockEvent> events = new ArrayList<>(machine.drainEvents());
+    if (command instanceof Command.Acquire) {
+      // A later period first ends a retry delay.
+      int freed = events.stream().map(LockEvent.Freed.class::isInstance).toList().indexOf(true);
+      follow(events.subList(0, freed + 1));
+      events = events.subList(freed + 1, events.size());
+    }
     if (command instanceof Command.Release release && result instanceof CommandResult.Released) {
       ended(history(release.lock()), release.outcome());
     }
@@ -128,20 +158,26 @@ class GeneratedPeriodsTest {
         waiting.putIfAbsent(
             new RequestRef(acquire.request().session(), acquire.request().id()), acquire);
       } else if (result instanceof CommandResult.Granted granted) {
-        granted(acquire, granted.attempt());
+        granted(acquire, granted, false);
       } else if (result instanceof CommandResult.Skipped skipped) {
         skipped("", acquire, skipped.skip());
       }
     }
+    follow(events);
+    waiting
+        .values()
+        .forEach(
+            it -> assertThat(history(it.lock()).mayGrant(it.period())).as("%s waits", it).isTrue());
+  }
+
+  private void follow(List<LockEvent> events) {
     Map<Command.Acquire, Skip> skips = new HashMap<>();
-    for (LockEvent event : machine.drainEvents()) {
+    for (LockEvent event : events) {
       if (event instanceof LockEvent.Freed freed) {
         ended(history(freed.lock()), RunOutcome.LOST);
       } else if (event instanceof LockEvent.WaitGranted granted
           && waiting.containsKey(granted.request())) {
-        granted(
-            waiting.remove(granted.request()),
-            ((CommandResult.Granted) granted.answer()).attempt());
+        granted(waiting.remove(granted.request()), (CommandResult.Granted) granted.answer(), true);
       } else if (event instanceof LockEvent.WaitEnded end && waiting.containsKey(end.request())) {
         Command.Acquire standby = waiting.remove(end.request());
         if (end.skip() != null && end.skip().reason() == Skip.Reason.SUPERSEDED) {
@@ -153,24 +189,55 @@ class GeneratedPeriodsTest {
       }
     }
     skips.forEach((standby, skip) -> skipped("standby ", standby, skip));
-    waiting
-        .values()
-        .forEach(
-            it -> assertThat(history(it.lock()).mayGrant(it.period())).as("%s waits", it).isTrue());
   }
 
-  private void granted(Command.Acquire acquire, Attempt attempt) {
+  private void compareHistory(JobView job) {
+    History history = history(job.lock().name());
+    assertThat(job.periods())
+        .last()
+        .extracting(PeriodEntry::periodMillis)
+        .isEqualTo(history.attempts.lastKey());
+    for (PeriodEntry entry : job.periods()) {
+      long period = entry.periodMillis();
+      int attempts = history.attempts.getOrDefault(period, 0);
+      PeriodOutcome undone = attempts == 0 ? PeriodOutcome.MISSED : PeriodOutcome.FAILED;
+      PeriodOutcome ended = history.successes.contains(period) ? PeriodOutcome.SUCCEEDED : undone;
+      assertThat(entry.outcome())
+          .isEqualTo(history.running == period ? PeriodOutcome.RUNNING : ended);
+      assertThat(entry.attempts()).isEqualTo(attempts);
+      if (!history.attempts.containsKey(period)) {
+        assertThat(entry.endMillis()).isEqualTo(history.attempts.higherKey(period));
+        seen.merge("gap", 1, Integer::sum);
+      }
+    }
+  }
+
+  private void granted(Command.Acquire acquire, CommandResult.Granted grant, boolean waited) {
+    Attempt attempt = grant.attempt();
     History history = history(acquire.lock());
     assertThat(history.running).isZero();
     assertThat(history.mayGrant(acquire.period())).as("%s is granted", acquire).isTrue();
     history.running = acquire.period().periodMillis();
+    history.unconfirmed = waited && acquire.period().termsOrNone().confirmsStart();
+    if (history.unconfirmed) {
+      starts.add(new Command.Start(acquire.request().session(), grant.lock(), grant.token()));
+    }
     assertThat(attempt)
         .isEqualTo(
-            new Attempt(history.running, history.attempts.merge(history.running, 1, Integer::sum)));
+            new Attempt(
+                history.running,
+                history.attempts.merge(history.running, 1, Integer::sum),
+                history.unconfirmed));
     seen.merge(attempt.number() == 1 ? "granted" : "retried", 1, Integer::sum);
   }
 
-  private static void ended(History history, RunOutcome outcome) {
+  private void ended(History history, RunOutcome outcome) {
+    if (history.running != 0
+        && history.unconfirmed
+        && (outcome == null || outcome == RunOutcome.LOST)) {
+      outcome = RunOutcome.GIVEN_BACK;
+      seen.merge("unheard", 1, Integer::sum);
+    }
     if (history.running != 0 && outcome == RunOutcome.SUCCEEDED) {
       assertThat(history.successes.add(history.running)).isTrue();
     } else if (history.running != 0 && outcome == RunOutcome.GIVEN_BACK) {
