@@ -3,13 +3,13 @@ package holdfast
 import (
 	"bytes"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"unicode"
@@ -63,24 +63,24 @@ func (f Files) check(config *Config) error {
 // credentials are the contents of Files. A field is nil without its file.
 type credentials struct {
 	token       *reloaded[string]
-	roots       *reloaded[*x509.CertPool]
+	roots       *reloaded[authorities]
 	certificate *reloaded[tls.Certificate]
 }
 
 func (f Files) load(log *logger) (loaded credentials, err error) {
 	var tokenErr, rootsErr, certificateErr error
 	if f.Token != "" {
-		token := newFile("the token file", f.Token, tokenFileBytesMax)
+		token := newFile(log, "the token file", f.Token, tokenFileBytesMax)
 		loaded.token, tokenErr = newReloaded(log, token.token)
 	}
 	if f.CA != "" {
-		loaded.roots, rootsErr = newReloaded(log, newFile("the CA file", f.CA, pemFileBytesMax).roots)
+		loaded.roots, rootsErr = newReloaded(log, newFile(log, "the CA file", f.CA, pemFileBytesMax).roots)
 	}
 	if f.Key != "" {
-		chain := newFile("the certificate file", f.Certificate, pemFileBytesMax)
+		chain := newFile(log, "the certificate file", f.Certificate, pemFileBytesMax)
 		key := chain
 		if f.Key != f.Certificate {
-			key = newFile("the key file", f.Key, pemFileBytesMax)
+			key = newFile(log, "the key file", f.Key, pemFileBytesMax)
 		}
 		loaded.certificate, certificateErr = newReloaded(log, func() (tls.Certificate, error) { return keyPair(chain, key) })
 	}
@@ -94,7 +94,7 @@ func (c credentials) tlsConfig(template *tls.Config) *tls.Config {
 		if config == nil {
 			config = new(tls.Config)
 		}
-		config.RootCAs = c.roots.get()
+		c.roots.get().applyTo(config)
 	}
 	if c.certificate != nil {
 		config.Certificates = []tls.Certificate{c.certificate.get()}
@@ -137,10 +137,12 @@ type file struct {
 	bytesMax int64
 	isRead   bool
 	once     []byte // the content of what cannot be read again
+	log      *logger
+	warned   map[*regexp.Regexp][]string // the last warnings about each kind of PEM block
 }
 
-func newFile(kind, path string, bytesMax int64) *file {
-	f := &file{name: fmt.Sprintf("%s %q", kind, path), path: path, bytesMax: bytesMax}
+func newFile(log *logger, kind, path string, bytesMax int64) *file {
+	f := &file{name: fmt.Sprintf("%s %q", kind, path), path: path, bytesMax: bytesMax, log: log, warned: map[*regexp.Regexp][]string{}}
 	if absolute, err := filepath.Abs(path); err == nil { // The program may change its directory.
 		f.path = absolute
 	}

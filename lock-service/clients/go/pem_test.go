@@ -4,10 +4,15 @@ import (
 	"crypto/ecdsa"
 	"crypto/rand"
 	"crypto/rsa"
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/asn1"
 	"encoding/pem"
+	"io"
 	"math/big"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -81,8 +86,59 @@ func TestTraditionalKeysAreRead(t *testing.T) {
 }
 
 func TestABlockThatIsCommentedOutIsIgnored(t *testing.T) {
-	blocks := pemBlocks([]byte("# -----BEGIN OLD-----\n# AAAA\n# -----END OLD-----\n-----BEGIN NEW-----\nAAAA\n-----END NEW-----\n"))
+	blocks, _ := newFile(&logger{}, "a file", "", 0).pemBlocks([]byte("# -----BEGIN OLD-----\n# AAAA\n# -----END OLD-----\n-----BEGIN NEW-----\nAAAA\n-----END NEW-----\n"), regexp.MustCompile(""))
 	if len(blocks) != 1 || blocks[0].Type != "NEW" {
 		t.Fatalf("read %v", blocks)
+	}
+}
+
+func TestTheSharedPEMFilesMeanWhatTheyMeanToOpenSSL(t *testing.T) {
+	folder := t.TempDir()
+	cases, err := exec.Command("../pem-files/generate", folder).Output()
+	must(t, err)
+	filesOf := func(name string) Files {
+		own := filepath.Join(folder, name, "own.pem")
+		return Files{CA: filepath.Join(folder, name, "ca.pem"), Certificate: own, Key: own}
+	}
+	plain, err := filesOf("plain").load(&logger{})
+	must(t, err)
+	server := plain.tlsConfig(nil)
+	server.ClientAuth, server.ClientCAs = tls.RequireAndVerifyClientCert, server.RootCAs
+	listener := tls.NewListener(listen(t, "127.0.0.1:0"), server)
+	defer listener.Close()
+	go func() {
+		for socket, err := listener.Accept(); err == nil; socket, err = listener.Accept() {
+			io.WriteString(socket, "accepted")
+			socket.Close()
+		}
+	}()
+	outcome := func(files Files, log *logger) string {
+		loaded, err := files.load(log)
+		if err != nil {
+			return "unusable"
+		}
+		socket, err := tls.Dial("tcp", listener.Addr().String(), loaded.tlsConfig(nil))
+		if err != nil {
+			return "refused"
+		}
+		defer socket.Close()
+		if answer, err := io.ReadAll(socket); err == nil {
+			return string(answer)
+		}
+		return "refused"
+	}
+	for _, line := range strings.Split(strings.TrimSpace(string(cases)), "\n") {
+		columns := strings.Split(line, "|")
+		name, expected, warning := columns[0], columns[1], columns[3]
+		t.Run(name, func(t *testing.T) {
+			lines := make(testLog, 100)
+			log := &logger{target: lines.logger()}
+			equal(t, outcome(filesOf(name), log), expected)
+			if warning != "" {
+				lines.expect(t, warning)
+			}
+			log.flush()
+			equal(t, len(lines), 0)
+		})
 	}
 }

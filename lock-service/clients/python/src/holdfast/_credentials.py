@@ -73,7 +73,7 @@ class Credentials:
             raise ValueError("tls_certificate needs tls_ca, or tls=True for the system's CAs")
         self._tls: _Source[ssl.SSLContext | None]
         if ca or tls is True:
-            self._tls = _Source(partial(_read_tls, ca, certificate, key), ca, certificate, key)
+            self._tls = _Source(_TlsFiles(ca, certificate, key).read, ca, certificate, key)
         else:
             given = tls if isinstance(tls, ssl.SSLContext) else None
             self._tls = _Source(lambda: given)
@@ -165,28 +165,53 @@ def _read_token(path: str) -> str | None:
         raise _unusable(f"the token file {path}", error) from None
 
 
-def _read_tls(ca: str | None, certificate: str | None, key: str | None) -> ssl.SSLContext:
-    try:
-        trusted = _pem.certificates(_read(ca), to_trust=True) if ca else None
-        context = ssl.create_default_context(cadata=trusted)
-    except (OSError, ValueError) as error:
-        raise _unusable(f"the CA file {ca}", error) from None
-    if certificate and key:
+class _TlsFiles:
+    """Makes contexts, and logs each warning about the files once for as long as it applies."""
+
+    def __init__(self, ca: str | None, certificate: str | None, key: str | None) -> None:
+        self._paths = ca, certificate, key
+        self._warnings: set[tuple[str, str]] = set()
+        self._previous_warnings = self._warnings
+
+    def read(self) -> ssl.SSLContext:
+        ca, certificate, key = self._paths
+        self._previous_warnings, self._warnings = self._warnings, set()
         try:
-            _load_own(context, certificate, key)
+            context = self._trusting(ca) if ca else ssl.create_default_context()
         except (OSError, ValueError) as error:
-            raise _unusable(f"the certificate {certificate} with the key {key}", error) from None
-    return context
+            raise _unusable(f"the CA file {ca}", error) from None
+        if certificate and key:
+            try:
+                self._load_own(context, certificate, key)
+            except (OSError, ValueError) as error:
+                what = f"the certificate {certificate} with the key {key}"
+                raise _unusable(what, error) from None
+        return context
 
+    def _trusting(self, ca: str) -> ssl.SSLContext:
+        trusted, rejected = _pem.authorities(_read(ca), partial(self._warn, ca))
+        context = ssl.create_default_context(cadata=trusted)
+        context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # An intermediate CA suffices.
+        if rejected:
+            with _pem.as_file(rejected) as file:  # `cadata` takes no trust settings.
+                context.load_verify_locations(file)
+        return context
 
-def _load_own(context: ssl.SSLContext, certificate: str, key: str) -> None:
-    chain = _read(certificate)
-    secret = chain if key == certificate else _read(key)
-    with (
-        _pem.as_file(_pem.certificates(chain), certificate, chain) as chain_file,
-        _pem.as_file(_pem.private_key(secret), key, secret) as key_file,
-    ):
-        context.load_cert_chain(chain_file, key_file, password=_no_password)
+    def _load_own(self, context: ssl.SSLContext, certificate: str, key: str) -> None:
+        chain = _read(certificate)
+        secret = chain if key == certificate else _read(key)
+        chain_pem = _pem.certificates(chain, partial(self._warn, certificate))
+        key_pem = _pem.private_key(secret, partial(self._warn, key))
+        with (
+            _pem.as_file(chain_pem, certificate, chain) as chain_file,
+            _pem.as_file(key_pem, key, secret) as key_file,
+        ):
+            context.load_cert_chain(chain_file, key_file, password=_no_password)
+
+    def _warn(self, path: str, warning: str) -> None:
+        if (path, warning) not in self._warnings | self._previous_warnings:
+            log.warning("%s: %s", path, warning)
+        self._warnings.add((path, warning))
 
 
 def _no_password() -> str:

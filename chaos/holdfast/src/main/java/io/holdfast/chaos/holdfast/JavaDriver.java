@@ -13,17 +13,13 @@ import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.RefusedException;
 import io.holdfast.client.SessionLostException;
 import io.holdfast.client.UnavailableException;
-import io.holdfast.client.internal.files.PemFile;
+import io.holdfast.client.internal.files.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The driver process of the Java client, with every feature of docs/driver-protocol.md. Its {@code
@@ -91,17 +87,8 @@ public final class JavaDriver implements DriverServer.Library {
 
   private static SSLContext trusting(Path caFile) {
     try {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      for (Certificate certificate : PemFile.read(caFile).certificates()) {
-        trusted.setCertificateEntry("ca-" + trusted.size(), certificate);
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException e) {
+      return TlsFiles.context(caFile, null);
+    } catch (IOException e) {
       throw new IllegalArgumentException("caFile " + caFile + ": " + e.getMessage(), e);
     }
   }

@@ -10,9 +10,8 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
-import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,8 +76,7 @@ public final class Gateway implements AutoCloseable {
     try {
       if (options.isSsl()) {
         options.setSslEngineOptions(new HandshakeEngine(gateway.handshakes));
-        gateway.requireMatchingKey(options.getKeyCertOptions());
-        gateway.noteExpiry(options.getKeyCertOptions());
+        gateway.noteExpiry(gateway.requireMatchingKey(options.getKeyCertOptions()));
       }
       for (int i = 0; i < settings.eventLoops(); i++) {
         GatewayLoop loop = new GatewayLoop(parts, options, metricsPage);
@@ -136,7 +134,7 @@ public final class Gateway implements AutoCloseable {
       return;
     }
     ServerSSLOptions secrets = ServerOptions.secrets(tls.get(), parts.settings().timeouts());
-    requireMatchingKey(secrets.getKeyCertOptions());
+    List<Certificate> chain = requireMatchingKey(secrets.getKeyCertOptions());
     try {
       for (GatewayLoop loop : loops) {
         await(
@@ -147,21 +145,16 @@ public final class Gateway implements AutoCloseable {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new GatewayException("cannot load the files of tls.*: " + cause.getMessage(), cause);
     }
-    noteExpiry(secrets.getKeyCertOptions());
+    noteExpiry(chain);
   }
 
-  private void noteExpiry(KeyCertOptions pair) throws GatewayException {
-    try {
-      KeyStore loaded = ((PemKeyCertOptions) pair).loadKeyStore(vertx);
-      parts.metrics().setCertificateExpirySeconds(CertificateExpiry.of(loaded));
-    } catch (Exception e) { // The interface of Vert.x declares it like this.
-      throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
-    }
+  private void noteExpiry(List<Certificate> chain) {
+    parts.metrics().setCertificateExpirySeconds(CertificateExpiry.of(chain));
   }
 
-  private void requireMatchingKey(KeyCertOptions pair) throws GatewayException {
+  private List<Certificate> requireMatchingKey(KeyCertOptions pair) throws GatewayException {
     try {
-      KeyPairCheck.require(pair.getKeyManagerFactory(vertx));
+      return KeyPairCheck.require(pair.getKeyManagerFactory(vertx));
     } catch (Exception e) { // The interface of Vert.x declares it like this.
       throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
     }

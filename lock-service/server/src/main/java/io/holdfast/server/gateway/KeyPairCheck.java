@@ -3,7 +3,10 @@ package io.holdfast.server.gateway;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
@@ -20,19 +23,23 @@ final class KeyPairCheck {
   private KeyPairCheck() {}
 
   /**
+   * @return the certificates in the chains of the keys
    * @throws GeneralSecurityException if a key does not match its certificate
    */
-  static void require(KeyManagerFactory keys) throws GeneralSecurityException {
+  static List<Certificate> require(KeyManagerFactory keys) throws GeneralSecurityException {
+    List<Certificate> certificates = new ArrayList<>();
     for (KeyManager manager : keys.getKeyManagers()) {
       if (manager instanceof X509KeyManager pairs) {
         for (String type : KEY_TYPES) {
           String[] aliases = pairs.getServerAliases(type, null);
           for (String alias : aliases == null ? new String[0] : aliases) {
             require(pairs.getPrivateKey(alias), pairs.getCertificateChain(alias)[0]);
+            certificates.addAll(List.of(pairs.getCertificateChain(alias)));
           }
         }
       }
     }
+    return certificates;
   }
 
   private static void require(PrivateKey key, X509Certificate certificate)

@@ -1,27 +1,29 @@
 package io.holdfast.server.gateway;
 
 import io.holdfast.api.Limits;
+import io.holdfast.client.internal.files.Authorities.Purpose;
 import io.holdfast.client.internal.files.PemFile;
+import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.server.config.ClientCertificates;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateEncodingException;
-import java.util.Base64;
+import java.security.GeneralSecurityException;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Translates the settings for Vert.x. */
 final class ServerOptions {
+  private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.gateway");
   private static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
 
   private ServerOptions() {}
@@ -83,28 +85,20 @@ final class ServerOptions {
         .setSslHandshakeTimeout(timeouts.headerMillis())
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)
         .setClientAuth(clientAuth(tls.clientCertificates()));
+    Set<String> warnings = new LinkedHashSet<>(); // One file may serve several keys.
     try {
-      options.setKeyCertOptions(
-          new PemKeyCertOptions()
-              .setCertValue(certificates(tls.certificateFile()))
-              .setKeyValue(Buffer.buffer(PemFile.read(tls.keyFile()).privateKey().pem())));
+      TlsFiles.Own own = new TlsFiles.Own(tls.certificateFile(), tls.keyFile());
+      options.setKeyCertOptions(KeyCertOptions.wrap(TlsFiles.keys(own, warnings::add)));
       if (tls.clientCaFile().isPresent()) {
+        PemFile file = PemFile.read(tls.clientCaFile().get(), warnings::add);
         options.setTrustOptions(
-            new PemTrustOptions().addCertValue(certificates(tls.clientCaFile().get())));
+            TrustOptions.wrap(file.authorities(Purpose.CLIENTS).trustManager()));
       }
-    } catch (IOException | CertificateEncodingException e) {
+    } catch (IOException | GeneralSecurityException e) {
       throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
     }
+    warnings.forEach(LOG::warn);
     return options;
-  }
-
-  private static Buffer certificates(Path file) throws IOException, CertificateEncodingException {
-    Buffer pem = Buffer.buffer();
-    for (Certificate certificate : PemFile.read(file).certificates()) {
-      String base64 = Base64.getMimeEncoder().encodeToString(certificate.getEncoded());
-      pem.appendString(new PemFile.Block("CERTIFICATE", base64).pem());
-    }
-    return pem;
   }
 
   private static ClientAuth clientAuth(ClientCertificates wanted) {

@@ -28,7 +28,8 @@ public final class CertificateExpiry {
     return of(certificates);
   }
 
-  private static long of(Collection<Certificate> certificates) {
+  /** The earliest expiry of these certificates. */
+  public static long of(Collection<Certificate> certificates) {
     return certificates.stream()
         .filter(X509Certificate.class::isInstance)
         .mapToLong(each -> ((X509Certificate) each).getNotAfter().toInstant().getEpochSecond())

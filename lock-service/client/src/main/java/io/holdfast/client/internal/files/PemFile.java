@@ -1,16 +1,26 @@
 package io.holdfast.client.internal.files;
 
+import io.holdfast.client.internal.files.Authorities.Purpose;
+import io.holdfast.client.internal.files.PemText.Form;
+import io.holdfast.client.internal.files.PemText.Found;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The certificates and the private key in a PEM file. Text around the blocks and blocks of other
@@ -18,12 +28,16 @@ import java.util.regex.Pattern;
  */
 public final class PemFile {
   private static final int BYTES_MAX = 4 * 1024 * 1024;
-  private static final byte DER_SEQUENCE = 0x30;
-  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
+  private static final Predicate<String> CERTIFICATES =
+      Pattern.compile(".*CERTIFICATE|PKCS7").asMatchPredicate();
+  private static final Predicate<String> KEYS = Pattern.compile(".*PRIVATE KEY").asMatchPredicate();
 
   private final Path file;
   private final byte[] bytes;
   private final List<Block> blocks = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  private record Entry(X509Certificate certificate, List<Purpose> purposes) {}
 
   /**
    * One block.
@@ -62,21 +76,41 @@ public final class PemFile {
     } catch (IOException e) {
       throw new IOException(file + " cannot be read: " + e.getMessage(), e);
     }
-    String text = new String(pem.bytes, TextFile.charsetOf(pem.bytes));
-    for (Matcher begin = BEGIN.matcher(text); begin.find(); ) {
-      if (begin.group(1).equals("ENCRYPTED PRIVATE KEY")) {
-        pem.blocks.add(new Block(begin.group(1), "")); // Its content is of no use.
-        continue;
-      }
-      int end = text.indexOf("-----", begin.end());
-      if (!text.startsWith("-----END " + begin.group(1) + "-----", end)) {
-        throw new IOException(file + " is incomplete: a " + begin.group(1) + " has no END line");
-      }
-      // A file that was copied out of JSON or an environment variable has its line ends escaped.
-      String body = text.substring(begin.end(), end).replace("\\r", "").replace("\\n", "\n");
-      pem.blocks.add(new Block(begin.group(1), body));
+    List<Found> all = PemText.blocks(new String(pem.bytes, TextFile.charsetOf(pem.bytes)));
+    for (Found found : all) {
+      pem.add(found, all);
     }
     return pem;
+  }
+
+  /** As {@link #read(Path)}, and reports each block that is ignored, or that OpenSSL may ignore. */
+  public static PemFile read(Path file, Consumer<String> warn) throws IOException {
+    PemFile pem = read(file);
+    pem.warnings.forEach(warning -> warn.accept(file + ": " + warning));
+    return pem;
+  }
+
+  private void add(Found found, List<Found> all) throws IOException {
+    String label = found.block().label();
+    String which = "the " + label + " in line " + found.line();
+    Predicate<String> kind = KEYS.test(label) ? KEYS : CERTIFICATES;
+    if (found.form() == Form.COMMENTED) {
+      warnings.add(which + " is commented out, and is ignored");
+      return;
+    }
+    if (found.form() == Form.DOUBTFUL && kind.test(label)) {
+      which += " follows other text or has an unknown label";
+      if (all.stream().anyMatch(it -> it.form() == Form.PLAIN && kind.test(it.block().label()))) {
+        warnings.add(which + ", and is ignored");
+        return;
+      }
+      warnings.add(which + ", but is used");
+    }
+    // The content of an encrypted key is of no use.
+    if (!found.isComplete() && !label.equals("ENCRYPTED PRIVATE KEY")) {
+      throw new IOException(file + " is incomplete: a " + label + " has no END line");
+    }
+    blocks.add(found.block());
   }
 
   /**
@@ -85,16 +119,47 @@ public final class PemFile {
    * @throws IOException if there is none, or one is damaged
    */
   public List<Certificate> certificates() throws IOException {
-    List<Certificate> found = new ArrayList<>();
+    return entries().stream()
+        .map(Entry::certificate)
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  /**
+   * The certificates as CAs. Of a repeated one, the first settings apply, as in OpenSSL.
+   *
+   * @throws IOException if none is trusted for this purpose, or one is damaged
+   */
+  public Authorities authorities(Purpose purpose) throws IOException {
+    List<X509Certificate> trusted = new ArrayList<>();
+    List<X509Certificate> rejected = new ArrayList<>();
+    Set<X509Certificate> seen = new HashSet<>();
+    for (Entry entry : entries()) {
+      if (seen.add(entry.certificate())) {
+        (entry.purposes().contains(purpose) ? trusted : rejected).add(entry.certificate());
+      }
+    }
+    if (trusted.isEmpty()) {
+      throw new IOException(
+          file
+              + " holds no certificate whose trust settings allow TLS "
+              + purpose.name().toLowerCase(Locale.ROOT));
+    }
+    return new Authorities(trusted, rejected);
+  }
+
+  private List<Entry> entries() throws IOException {
+    List<Entry> found = new ArrayList<>();
     try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
       for (Block block : blocks) {
-        if (block.label().endsWith("CERTIFICATE") || block.label().equals("PKCS7")) {
-          found.addAll(factory.generateCertificates(new ByteArrayInputStream(block.der())));
+        if (block.label().equals("TRUSTED CERTIFICATE")) {
+          byte[] der = block.der();
+          found.addAll(parse(Der.first(der).encoded(), Der.all(der).stream().skip(1).toList()));
+        } else if (CERTIFICATES.test(block.label())) {
+          found.addAll(parse(block.der(), List.of()));
         }
       }
-      if (blocks.isEmpty() && bytes.length > 0 && bytes[0] == DER_SEQUENCE) {
-        found.addAll(factory.generateCertificates(new ByteArrayInputStream(bytes)));
+      if (blocks.isEmpty() && warnings.isEmpty() && bytes.length > 0 && bytes[0] == Der.SEQUENCE) {
+        found.addAll(parse(bytes, List.of()));
       }
     } catch (CertificateException | IllegalArgumentException e) {
       throw new IOException(
@@ -109,6 +174,18 @@ public final class PemFile {
     return found;
   }
 
+  private static List<Entry> parse(byte[] der, List<Der> settings) throws CertificateException {
+    List<Purpose> purposes =
+        Stream.of(Purpose.values())
+            .filter(it -> settings.stream().allMatch(it::isAllowedBy))
+            .toList();
+    return CertificateFactory.getInstance("X.509")
+        .generateCertificates(new ByteArrayInputStream(der))
+        .stream()
+        .map(certificate -> new Entry((X509Certificate) certificate, purposes))
+        .toList();
+  }
+
   /**
    * The first private key.
    *
@@ -117,7 +194,7 @@ public final class PemFile {
   public Block privateKey() throws IOException {
     Block key =
         blocks.stream()
-            .filter(block -> block.label().endsWith("PRIVATE KEY"))
+            .filter(block -> KEYS.test(block.label()))
             .findFirst()
             .orElseThrow(() -> missing("private key"));
     if (key.label().startsWith("ENCRYPTED") || key.base64().contains("Proc-Type:")) {
@@ -142,6 +219,9 @@ public final class PemFile {
 
   private IOException missing(String what) {
     String instead = blocks.isEmpty() ? "it has no '-----BEGIN' line" : "it has only " + blocks;
+    if (!warnings.isEmpty()) {
+      instead = String.join("; ", warnings);
+    }
     return new IOException(
         file + " holds no " + what + ": " + (bytes.length == 0 ? "it is empty" : instead));
   }

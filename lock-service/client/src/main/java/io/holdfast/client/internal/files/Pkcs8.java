@@ -1,17 +1,14 @@
 package io.holdfast.client.internal.files;
 
+import static io.holdfast.client.internal.files.Der.LONG_LENGTH;
+import static io.holdfast.client.internal.files.Der.SEQUENCE;
+
 import java.io.ByteArrayOutputStream;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /** Wraps a key in its traditional form into PKCS #8 (RFC 5208), the only one that Java reads. */
 final class Pkcs8 {
-  private static final int SEQUENCE = 0x30;
   private static final int OCTET_STRING = 0x04;
-  private static final int EC_PARAMETERS = 0xA0;
-  private static final int LONG_LENGTH = 0x80;
-  private static final int LENGTH_BYTES_MAX = 3;
 
   private static final String VERSION_0 = "020100";
   private static final String RSA_WITH_NULL = "06092a864886f70d0101010500";
@@ -38,37 +35,11 @@ final class Pkcs8 {
 
   /** The parameters of an ECPrivateKey (RFC 5915, section 3). */
   private static byte[] curveOf(byte[] der) {
-    try {
-      ByteBuffer fields = ByteBuffer.wrap(nextContent(ByteBuffer.wrap(der)));
-      while (fields.hasRemaining()) {
-        int tag = fields.get(fields.position()) & 0xFF;
-        byte[] content = nextContent(fields);
-        if (tag == EC_PARAMETERS) {
-          return content;
-        }
-      }
-    } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("it is truncated", e);
-    }
-    throw new IllegalArgumentException("it names no curve");
-  }
-
-  private static byte[] nextContent(ByteBuffer der) {
-    byte unusedTag = der.get();
-    int length = der.get() & 0xFF;
-    if (length >= LONG_LENGTH) {
-      int bytes = length - LONG_LENGTH;
-      if (bytes > LENGTH_BYTES_MAX) {
-        throw new IllegalArgumentException("it is not DER");
-      }
-      length = 0;
-      for (int i = 0; i < bytes; i++) {
-        length = (length << 8) | (der.get() & 0xFF);
-      }
-    }
-    byte[] content = new byte[length];
-    der.get(content);
-    return content;
+    return Der.first(der).children().stream()
+        .filter(field -> field.tag() == Der.FIRST_OPTION)
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("it names no curve"))
+        .content();
   }
 
   private static byte[] element(int tag, byte[]... parts) {

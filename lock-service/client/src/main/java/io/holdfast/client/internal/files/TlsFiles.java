@@ -1,21 +1,24 @@
 package io.holdfast.client.internal.files;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsFiles implements Reread.Source<SSLContext> {
   private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "Ed25519");
+
+  /** It protects nothing, but some providers refuse a short one. */
+  private static final String STORE_PASSWORD = "only-kept-in-memory";
 
   /**
    * The files of a client's own identity, which may be one file.
@@ -34,15 +40,18 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
   public record Own(Path certificate, Path key) {}
 
   private record Content(
-      List<Certificate> authorities, List<Certificate> chain, @Nullable PrivateKey key) {}
+      Authorities authorities, List<Certificate> chain, @Nullable PrivateKey key) {}
 
   private record Loaded(Content content, SSLContext context, boolean keyMatches) {}
 
   private final Path authorities;
   private final @Nullable Own own;
+  private final Consumer<String> warn;
+  private Set<String> warned = Set.of();
   private @Nullable Loaded loaded;
 
-  private TlsFiles(Path authorities, @Nullable Own own) {
+  private TlsFiles(Path authorities, @Nullable Own own, Consumer<String> warn) {
+    this.warn = warn;
     this.authorities = authorities;
     this.own = own;
   }
@@ -51,16 +60,24 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
    * Reads the files for the first time.
    *
    * @param authorities the certificates to trust
-   * @param warn receives the failures of later reads
+   * @param warn receives the blocks that are ignored, and the failures of later reads
    */
   public static Reread<SSLContext> open(Path authorities, @Nullable Own own, Consumer<String> warn)
       throws IOException {
-    return new Reread<>(new TlsFiles(authorities, own), warn);
+    return new Reread<>(new TlsFiles(authorities, own, warn), warn);
   }
 
   /** Reads the files once. */
   public static SSLContext context(Path authorities, @Nullable Own own) throws IOException {
-    return new TlsFiles(authorities, own).read();
+    System.Logger log = System.getLogger("io.holdfast.client");
+    return new TlsFiles(authorities, own, warning -> log.log(Level.WARNING, warning)).read();
+  }
+
+  /** Reads a certificate chain and its key once, without checking that they match. */
+  public static KeyManagerFactory keys(Own own, Consumer<String> warn)
+      throws IOException, GeneralSecurityException {
+    return keysOf(
+        PemFile.read(own.certificate(), warn).certificates(), privateKey(own.key(), warn));
   }
 
   @Override
@@ -71,11 +88,16 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
   @Override
   public SSLContext read() throws IOException {
     try {
+      Set<String> warnings = new LinkedHashSet<>();
       Content content =
           new Content(
-              PemFile.read(authorities).certificates(),
-              own == null ? List.of() : PemFile.read(own.certificate()).certificates(),
-              own == null ? null : privateKey(own.key()));
+              PemFile.read(authorities, warnings::add).authorities(Authorities.Purpose.SERVERS),
+              own == null
+                  ? List.of()
+                  : PemFile.read(own.certificate(), warnings::add).certificates(),
+              own == null ? null : privateKey(own.key(), warnings::add));
+      warnings.stream().filter(warning -> !warned.contains(warning)).forEach(warn);
+      warned = warnings;
       if (loaded == null || !loaded.content().equals(content)) {
         loaded = new Loaded(content, contextOf(content), keyMatches(content));
       }
@@ -119,41 +141,42 @@ public final class TlsFiles implements Reread.Source<SSLContext> {
 
   private static SSLContext contextOf(Content content)
       throws IOException, GeneralSecurityException {
-    KeyStore trusted = emptyStore();
-    for (Certificate certificate : content.authorities()) {
-      trusted.setCertificateEntry("ca-" + trusted.size(), certificate);
-    }
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusted);
+    PrivateKey key = content.key();
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keyManagers(content), trust.getTrustManagers(), null);
+    context.init(
+        key == null ? null : keysOf(content.chain(), key).getKeyManagers(),
+        new TrustManager[] {content.authorities().trustManager()},
+        null);
     return context;
   }
 
-  private static KeyManager @Nullable [] keyManagers(Content content)
+  private static KeyManagerFactory keysOf(List<Certificate> chain, PrivateKey key)
       throws IOException, GeneralSecurityException {
-    if (content.key() == null) {
-      return null;
+    KeyStore store;
+    try {
+      // PKCS #12 refuses repeated and misordered CAs, which TLS allows (RFC 8446, section 4.4.2).
+      store = storeOf("JKS", chain, key);
+    } catch (KeyStoreException unavailable) {
+      store = storeOf(KeyStore.getDefaultType(), chain, key);
     }
-    KeyStore store = emptyStore();
-    store.setKeyEntry(
-        "own", content.key(), new char[0], content.chain().toArray(new Certificate[0]));
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(store, new char[0]);
-    return keys.getKeyManagers();
+    keys.init(store, STORE_PASSWORD.toCharArray());
+    return keys;
   }
 
-  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+  private static KeyStore storeOf(String type, List<Certificate> chain, PrivateKey key)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(type);
     store.load(null, null);
+    store.setKeyEntry("own", key, STORE_PASSWORD.toCharArray(), chain.toArray(new Certificate[0]));
     return store;
   }
 
-  private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
+  private static PrivateKey privateKey(Path file, Consumer<String> warn)
+      throws IOException, GeneralSecurityException {
     PKCS8EncodedKeySpec key;
     try {
-      key = new PKCS8EncodedKeySpec(Pkcs8.of(PemFile.read(file).privateKey()));
+      key = new PKCS8EncodedKeySpec(Pkcs8.of(PemFile.read(file, warn).privateKey()));
     } catch (IllegalArgumentException e) {
       throw new IOException(
           file + " holds no key in PKCS #8, PKCS #1 or SEC 1: " + e.getMessage(), e);
