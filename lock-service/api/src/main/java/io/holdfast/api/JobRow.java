@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param holder who holds the lock now, for a period or for none; or null
  * @param waiters the head of the queue, at most {@link #WAITERS_MAX}
  * @param waiting length of the queue
+ * @param status null from a peer that does not support feature level 9
  */
 public record JobRow(
     String lock,
@@ -17,11 +18,23 @@ public record JobRow(
     boolean overdue,
     @Nullable Holder holder,
     List<Waiter> waiters,
-    int waiting) {
+    int waiting,
+    @Nullable JobStatus status) {
   /** Most waiters that a row names. */
   public static final int WAITERS_MAX = 8;
 
   public JobRow {
     waiters = List.copyOf(waiters);
+  }
+
+  /** A row without a status. */
+  public JobRow(
+      String lock,
+      JobRecord job,
+      boolean overdue,
+      @Nullable Holder holder,
+      List<Waiter> waiters,
+      int waiting) {
+    this(lock, job, overdue, holder, waiters, waiting, null);
   }
 }

@@ -3,7 +3,6 @@ package io.holdfast.api;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -125,43 +124,6 @@ final class PeriodJson {
         takeRun(job.requiredObject("lastAttempt")),
         ReplyJson.takeOptional(job.optionalObject("lastSuccess"), PeriodJson::takeRun),
         instant(job, "overdueAt"));
-  }
-
-  static void write(JsonGenerator json, Reply.JobPage page) throws IOException {
-    json.writeArrayFieldStart("jobs");
-    for (JobRow row : page.jobs()) {
-      json.writeStartObject();
-      json.writeStringField("lock", row.lock());
-      job(json, row.job());
-      json.writeBooleanField("overdue", row.overdue());
-      if (row.holder() != null) {
-        ReplyJson.holder(json, "holder", row.holder());
-      }
-      ReplyJson.waiters(json, row.waiters());
-      json.writeNumberField("waiting", row.waiting());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeBooleanField("more", page.more());
-    json.writeNumberField("index", page.index());
-  }
-
-  static Reply.JobPage takePage(JsonFields fields) {
-    List<JobRow> rows =
-        fields.requiredObjects("jobs", Limits.PAGE_ROWS_MAX).stream()
-            .map(PeriodJson::takeRow)
-            .toList();
-    return new Reply.JobPage(rows, fields.requiredBoolean("more"), ReplyJson.index(fields));
-  }
-
-  private static JobRow takeRow(JsonFields row) {
-    return new JobRow(
-        row.requiredLock("lock"),
-        takeJob(row),
-        row.requiredBoolean("overdue"),
-        ReplyJson.takeOptional(row.optionalObject("holder"), ReplyJson::takeHolder),
-        ReplyJson.takeWaiters(row),
-        ReplyJson.count(row, "waiting"));
   }
 
   static void text(JsonGenerator json, String name, String text) throws IOException {

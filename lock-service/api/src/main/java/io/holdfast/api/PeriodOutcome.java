@@ -2,6 +2,8 @@ package io.holdfast.api;
 
 /** What became of a period, over all its attempts. */
 public enum PeriodOutcome implements WireNamed {
+  /** It has begun and is not known to have ended, and has had no attempt yet. */
+  PENDING,
   /** An attempt holds the lock. */
   RUNNING,
   SUCCEEDED,

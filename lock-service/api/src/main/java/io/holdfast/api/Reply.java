@@ -267,10 +267,17 @@ public sealed interface Reply {
    * Answers {@link Request.ListJobs}.
    *
    * @param more whether there are jobs behind the last row
+   * @param scan null unless the request has a filter
    */
-  record JobPage(List<JobRow> jobs, boolean more, long index) implements Reply {
+  record JobPage(List<JobRow> jobs, boolean more, long index, @Nullable JobScan scan)
+      implements Reply {
     public JobPage {
       jobs = List.copyOf(jobs);
+    }
+
+    /** The answer to a request without a filter. */
+    public JobPage(List<JobRow> jobs, boolean more, long index) {
+      this(jobs, more, index, null);
     }
 
     @Override

@@ -98,7 +98,7 @@ final class ReplyJson {
         PeriodJson.skip(json, skipped.skip());
         json.writeNumberField("session", skipped.session());
       }
-      case JOBS -> PeriodJson.write(json, (Reply.JobPage) reply);
+      case JOBS -> JobListJson.write(json, (Reply.JobPage) reply);
       case JOB_RESET -> {
         json.writeStringField("lock", ((Reply.JobReset) reply).lock());
         PeriodJson.job(json, ((Reply.JobReset) reply).removed());
@@ -422,7 +422,7 @@ final class ReplyJson {
               PeriodJson.takeSkip(fields),
               session(fields),
               repeated(fields));
-      case JOBS -> PeriodJson.takePage(fields);
+      case JOBS -> JobListJson.takePage(fields);
       case JOB_RESET ->
           new Reply.JobReset(
               fields.requiredLock("lock"),

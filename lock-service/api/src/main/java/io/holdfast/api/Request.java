@@ -702,7 +702,13 @@ public sealed interface Request {
    *
    * @param prefix as in {@link ListLocks}, like the parameters that follow
    */
-  record ListJobs(String prefix, String after, int max, boolean stale) implements Request {
+  record ListJobs(String prefix, String after, int max, boolean stale, @Nullable JobFilter filter)
+      implements Request {
+    /** All jobs, without their histories. */
+    public ListJobs(String prefix, String after, int max, boolean stale) {
+      this(prefix, after, max, stale, null);
+    }
+
     @Override
     public Op op() {
       return Op.LIST_JOBS;

@@ -41,6 +41,7 @@ final class RequestJson {
         Request.ListJobs list = (Request.ListJobs) request;
         listLocks(
             json, new Request.ListLocks(list.prefix(), list.after(), list.max(), list.stale()));
+        JobListJson.write(json, list.filter());
       }
       case RESET_JOB -> {
         json.writeStringField("lock", ((Request.ResetJob) request).lock());
@@ -348,7 +349,8 @@ final class RequestJson {
               fields.optionalName("prefix", Limits.LOCK_NAME_BYTES_MAX, ""),
               fields.optionalName("after", Limits.LOCK_NAME_BYTES_MAX, ""),
               max(fields),
-              stale(fields));
+              stale(fields),
+              JobListJson.takeFilter(fields));
       case RESET_JOB -> new Request.ResetJob(fields.requiredLock("lock"), requestId(fields));
       case START -> new Request.Start(session(fields), fields.requiredLock("lock"), token(fields));
       case REPAIR_JOB ->

@@ -20,6 +20,8 @@ final class WireNames {
   static final Map<String, SessionEnd> SESSION_ENDS = map(SessionEnd.values());
   static final Map<String, Event.Change> CHANGES = map(Event.Change.values());
   static final Map<String, Skip.Reason> SKIP_REASONS = map(Skip.Reason.values());
+  static final Map<String, JobState> JOB_STATES = map(JobState.values());
+  static final Map<String, PeriodOutcome> PERIOD_OUTCOMES = map(PeriodOutcome.values());
   static final Map<String, RunOutcome> RUN_OUTCOMES = map(RunOutcome.values());
   static final Map<String, RunOutcome> REPORTED =
       map(

@@ -46,7 +46,7 @@ record Job(
     return isUsedUp ? new Skip(Skip.Reason.DONE, period, last) : null;
   }
 
-  private int attemptsOf(long period) {
+  int attemptsOf(long period) {
     Run last = record.lastAttempt();
     if (period != last.periodMillis()) {
       return 0;

@@ -2,9 +2,14 @@ package io.holdfast.locks;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,20 +38,26 @@ final class LockRanking {
     return page(state.jobs::from, prefix, after, max).stream().map(JobView::of).toList();
   }
 
+  Stream<JobHealth> jobHealth(String prefix, String after, long wallMillis) {
+    return named(state.jobs::from, prefix, after).map(lock -> JobHealth.of(lock, wallMillis));
+  }
+
   static List<LockRecord> page(
       BiFunction<String, Boolean, Iterable<LockRecord>> from,
       String prefix,
       String after,
       int max) {
-    List<LockRecord> found = new ArrayList<>();
+    return named(from, prefix, after).limit(max + 1L).toList();
+  }
+
+  private static Stream<LockRecord> named(
+      BiFunction<String, Boolean, Iterable<LockRecord>> from, String prefix, String after) {
     boolean isFurther = after.compareTo(prefix) >= 0;
-    for (LockRecord lock : from.apply(isFurther ? after : prefix, !isFurther)) {
-      if (found.size() > max || !lock.name.value().startsWith(prefix)) {
-        break;
-      }
-      found.add(lock);
-    }
-    return found;
+    // The collection's own spliterator would first count all its elements.
+    Iterator<LockRecord> rest = from.apply(isFurther ? after : prefix, !isFurther).iterator();
+    return StreamSupport.stream(
+            Spliterators.spliteratorUnknownSize(rest, Spliterator.ORDERED), false)
+        .takeWhile(lock -> lock.name.value().startsWith(prefix));
   }
 
   /** Locks with a queue. If there are too many, the newest of them are left out. */

@@ -11,6 +11,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +176,11 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   public List<JobView> jobs(String prefix, String after, int max) {
     requireMax(max);
     return new LockRanking(state).jobs(prefix, after, max);
+  }
+
+  /** Judges the jobs one by one, in the order of names; valid until the next command. */
+  public Iterator<JobHealth> jobHealth(String prefix, String after, long wallMillis) {
+    return new LockRanking(state).jobHealth(prefix, after, wallMillis).iterator();
   }
 
   /** The lock, if it has a record of periods. */

@@ -3,14 +3,11 @@ package io.holdfast.service;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
-import io.holdfast.api.JobRow;
 import io.holdfast.api.LockRow;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
-import io.holdfast.api.Run;
 import io.holdfast.api.SessionRow;
 import io.holdfast.api.Waiter;
-import io.holdfast.locks.JobView;
 import io.holdfast.locks.LockList;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
@@ -23,15 +20,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Answers reads from the local state. The caller must know that it is new enough. */
 final class Queries {
   /** A page of the longest names and owners still fits into one frame. */
-  private static final int PAGE_CHARACTERS_MAX = 200_000;
-
-  /** What the names and numbers of a run or a waiter count for, of which a job's row has many. */
-  private static final int PART_CHARACTERS = 64;
+  static final int PAGE_CHARACTERS_MAX = 200_000;
 
   private final LockStateMachine machine;
   private final Replies replies;
@@ -53,7 +46,9 @@ final class Queries {
         case CHECK -> check((Request.Check) request);
         case GET_LOCK -> lock((Request.GetLock) request, appliedIndex);
         case LIST_LOCKS -> locks((Request.ListLocks) request, appliedIndex);
-        case LIST_JOBS -> jobs((Request.ListJobs) request, appliedIndex);
+        case LIST_JOBS ->
+            new JobListing(machine, replies, (Request.ListJobs) request, wallMillis.getAsLong())
+                .page(appliedIndex);
         case GET_SESSION -> session((Request.GetSession) request, appliedIndex);
         case LIST_SESSIONS -> sessions((Request.ListSessions) request, appliedIndex);
         case HELLO,
@@ -168,54 +163,13 @@ final class Queries {
         view.waiters().isEmpty() ? null : replies.waiter(view.waiters().get(0)));
   }
 
-  private Reply jobs(Request.ListJobs ask, long appliedIndex) {
-    List<JobRow> rows = new ArrayList<>();
-    int characters = 0;
-    for (JobView view : machine.jobs(ask.prefix(), ask.after(), ask.max())) {
-      JobRow row = row(view);
-      characters += characters(row);
-      if (rows.size() == ask.max() || characters > PAGE_CHARACTERS_MAX) {
-        return new Reply.JobPage(rows, true, appliedIndex);
-      }
-      rows.add(row);
-    }
-    return new Reply.JobPage(rows, false, appliedIndex);
-  }
-
-  private JobRow row(JobView view) {
-    LockView lock = view.lock();
-    return new JobRow(
-        lock.name().value(),
-        view.record(),
-        view.record().isOverdue(wallMillis.getAsLong()),
-        row(lock).holder(),
-        lock.waiters().stream().map(replies::waiter).toList(),
-        lock.waiterCount());
-  }
-
-  private static int characters(JobRow row) {
-    return row.lock().length()
-        + characters(row.job().lastAttempt())
-        + characters(row.job().lastSuccess())
-        + (row.holder() == null
-            ? 0
-            : PART_CHARACTERS + characters(row.holder().owner(), row.holder().client()))
-        + row.waiters().stream()
-            .mapToInt(it -> PART_CHARACTERS + characters(it.owner(), it.client()))
-            .sum();
-  }
-
-  private static int characters(@Nullable Run run) {
-    return run == null ? 0 : PART_CHARACTERS + characters(run.owner(), run.client());
-  }
-
   private static int characters(LockRow row) {
     return row.lock().length()
         + (row.holder() == null ? 0 : characters(row.holder().owner(), row.holder().client()))
         + (row.waiter() == null ? 0 : characters(row.waiter().owner(), row.waiter().client()));
   }
 
-  private static int characters(String owner, String client) {
+  static int characters(String owner, String client) {
     return owner.length() + client.length();
   }
 

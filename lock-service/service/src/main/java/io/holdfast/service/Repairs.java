@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.JobTiming;
 import io.holdfast.api.PeriodEntry;
+import io.holdfast.api.PeriodOutcome;
 import io.holdfast.api.Request;
 import io.holdfast.api.Run;
 import io.holdfast.api.Schedule;
@@ -10,7 +11,6 @@ import io.holdfast.locks.JobView;
 import io.holdfast.locks.LockName;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.PeriodClaim;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,63 +19,53 @@ import org.jspecify.annotations.Nullable;
  * it, and the log gets instants.
  */
 final class Repairs {
-  private final JobView job;
-  private final @Nullable Schedule calendar;
-  private final long nowMillis;
-
-  private Repairs(JobView job, long nowMillis) {
-    this.job = job;
-    this.calendar = job.timing().calendar(job.record().lastAttempt().zone());
-    this.nowMillis = nowMillis;
-  }
+  private Repairs() {}
 
   static Command.RepairJob command(
       String nonce, Request.RepairJob ask, LockStateMachine machine, long nowMillis) {
     LockName lock = LockName.of(ask.lock());
-    Repairs repairs = machine.job(lock).map(job -> new Repairs(job, nowMillis)).orElse(null);
-    PeriodEntry entry = repairs == null ? null : repairs.find(ask.periodMillis());
-    return repairs == null || entry == null
+    JobTimeline timeline =
+        machine.job(lock).map(job -> JobTimeline.of(job, nowMillis)).orElse(null);
+    PeriodEntry entry =
+        timeline == null
+            ? null
+            : ask.periodMillis() == 0
+                ? newestBad(timeline)
+                : containing(timeline, ask.periodMillis());
+    return timeline == null || entry == null
         ? new Command.RepairJob(nonce, lock, 0, null)
-        : new Command.RepairJob(nonce, lock, entry.periodMillis(), repairs.lastOf(entry));
+        : new Command.RepairJob(
+            nonce, lock, entry.periodMillis(), lastOf(entry, timeline.job(), timeline.calendar()));
   }
 
-  /** The entry with this instant; for 0, the newest bad one. */
-  private @Nullable PeriodEntry find(long millis) {
-    List<PeriodEntry> entries = new ArrayList<>(job.periods());
-    entries.addAll(sinceLastGrant(millis));
+  /** The present period counts only once it is late, so that no repair cancels a run by chance. */
+  private static @Nullable PeriodEntry newestBad(JobTimeline timeline) {
+    JobTiming timing = timeline.job().timing();
     PeriodEntry found = null;
-    for (PeriodEntry entry : entries) {
-      if (millis == 0 ? entry.outcome().isBad() : entry.contains(millis)) {
-        found = entry;
-      }
+    for (PeriodEntry entry : timeline.entries()) {
+      boolean isLate =
+          entry.outcome() == PeriodOutcome.PENDING
+              && timing.isDueKnown()
+              && entry.periodMillis() + timing.graceMillis() <= timeline.nowMillis();
+      found = isLate || entry.outcome().isBad() ? entry : found;
     }
     return found;
   }
 
   /**
-   * The present period counts only if it is named or late, so that no repair cancels a run by
-   * chance.
+   * Beyond the periods that the service knows, an instant in the past names a period of its own.
    */
-  private List<PeriodEntry> sinceLastGrant(long named) {
-    JobTiming timing = job.timing();
-    long next = timing.nextMillis();
-    long present = calendar == null ? Math.max(next, named) : calendar.beginning(nowMillis);
-    if (present < next
-        || present > nowMillis
-        || present <= job.record().lastAttempt().periodMillis()) {
-      return List.of();
-    }
-    List<PeriodEntry> entries = new ArrayList<>();
-    if (next != 0 && next < present) {
-      entries.add(PeriodEntry.missed(next, present));
-    }
-    if (named != 0 || (timing.isDueKnown() && present + timing.graceMillis() <= nowMillis)) {
-      entries.add(PeriodEntry.missed(present, calendar == null ? 0 : calendar.next(present)));
-    }
-    return entries;
+  private static @Nullable PeriodEntry containing(JobTimeline timeline, long millis) {
+    List<PeriodEntry> entries = timeline.entries();
+    boolean isBeyond =
+        entries.get(entries.size() - 1).periodMillis() < millis && millis <= timeline.nowMillis();
+    return entries.stream()
+        .filter(entry -> entry.contains(millis))
+        .findFirst()
+        .orElse(isBeyond ? PeriodEntry.missed(millis, 0) : null);
   }
 
-  private PeriodClaim lastOf(PeriodEntry entry) {
+  private static PeriodClaim lastOf(PeriodEntry entry, JobView job, @Nullable Schedule calendar) {
     Run last = job.record().lastAttempt();
     long period = entry.periodMillis();
     long end = entry.endMillis();

@@ -1,5 +1,6 @@
 package io.holdfast.service;
 
+import io.holdfast.api.Limits;
 import io.holdfast.api.Request;
 
 /** What a request costs. */
@@ -14,7 +15,8 @@ public final class RequestWeight {
       return 1 + list.max() / ROWS_PER_REQUEST;
     }
     if (request instanceof Request.ListJobs list) {
-      return 1 + list.max() / ROWS_PER_REQUEST;
+      // A filter looks at many more jobs than it lists.
+      return 1 + (list.filter() == null ? list.max() : Limits.PAGE_ROWS_MAX) / ROWS_PER_REQUEST;
     }
     return request instanceof Request.ListSessions list ? 1 + list.max() / ROWS_PER_REQUEST : 1;
   }

@@ -1,0 +1,94 @@
+package io.holdfast.service;
+
+import io.holdfast.api.JobStatus;
+import io.holdfast.api.JobTiming;
+import io.holdfast.api.PeriodEntry;
+import io.holdfast.api.PeriodOutcome;
+import io.holdfast.api.Schedule;
+import io.holdfast.locks.JobHealth;
+import io.holdfast.locks.JobView;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Continues a job's recorded periods up to the present, by its calendar and a wall clock. */
+record JobTimeline(JobView job, @Nullable Schedule calendar, long nowMillis) {
+  private static final long[] UNIT_MILLIS = {604_800_000, 86_400_000, 3_600_000, 60_000, 1_000, 1};
+  private static final String[] UNITS = {"w", "d", "h", "m", "s", "ms"};
+
+  static JobTimeline of(JobView job, long nowMillis) {
+    return new JobTimeline(
+        job, job.timing().calendar(job.record().lastAttempt().zone()), nowMillis);
+  }
+
+  /** The recorded entries, the gap since them, and the present period. */
+  List<PeriodEntry> entries() {
+    List<PeriodEntry> entries = new ArrayList<>(job.periods());
+    long next = job.timing().nextMillis();
+    if (next != 0 && next <= nowMillis) {
+      long present = calendar == null ? next : Math.max(next, calendar.beginning(nowMillis));
+      if (next < present) {
+        entries.add(PeriodEntry.missed(next, present));
+      }
+      entries.add(PeriodEntry.missed(present, nextMillis()));
+    }
+    int last = entries.size() - 1;
+    if (entries.get(last).outcome() == PeriodOutcome.MISSED) {
+      entries.set(last, entries.get(last).as(PeriodOutcome.PENDING));
+    }
+    return entries;
+  }
+
+  private long nextMillis() {
+    long next = job.timing().nextMillis();
+    if (next > nowMillis) {
+      return next;
+    }
+    return calendar == null ? 0 : calendar.next(nowMillis);
+  }
+
+  JobStatus status(JobHealth health, boolean withPeriods) {
+    long due = health.dueMillis();
+    return new JobStatus(
+        health.state(),
+        schedule(job.timing()),
+        nextMillis(),
+        due,
+        due == 0 ? 0 : due + job.timing().graceMillis(),
+        withPeriods
+            ? entries().stream().map(it -> new JobStatus.Period(it, count(it))).toList()
+            : List.of());
+  }
+
+  private long count(PeriodEntry entry) {
+    if (entry.attempts() > 0 || entry.outcome() == PeriodOutcome.PENDING) {
+      return 1;
+    }
+    return calendar == null ? 0 : calendar.count(entry.periodMillis(), entry.endMillis());
+  }
+
+  private static String schedule(JobTiming timing) {
+    if (!timing.label().isEmpty()) {
+      return timing.label();
+    }
+    if (timing.everyMillis() == 0) {
+      return timing.cron();
+    }
+    return "every "
+        + length(timing.everyMillis())
+        + (timing.offsetMillis() == 0 ? "" : ", offset " + length(timing.offsetMillis()));
+  }
+
+  /** As it is typed in an option, such as {@code 4d18h}. */
+  private static String length(long millis) {
+    StringBuilder text = new StringBuilder();
+    long rest = millis;
+    for (int at = 0; rest > 0; at++) {
+      if (rest >= UNIT_MILLIS[at]) {
+        text.append(rest / UNIT_MILLIS[at]).append(UNITS[at]);
+        rest %= UNIT_MILLIS[at];
+      }
+    }
+    return text.toString();
+  }
+}
