@@ -29,6 +29,7 @@ class ScriptedPeer:
         self.name = "p1"
         self.leader = None
         self.cluster = "one"
+        self.level = 0
         self.manual = set()
         self.holds = None
         self.members = []
@@ -83,7 +84,10 @@ class ScriptedPeer:
             while True:
                 connection, _ = self._listener.accept()
                 if self.tls:
-                    connection = self.tls.wrap_socket(connection, server_side=True)
+                    try:
+                        connection = self.tls.wrap_socket(connection, server_side=True)
+                    except OSError:
+                        continue
                 self._connections.append(connection)
                 threading.Thread(target=self._serve, args=[connection], daemon=True).start()
 
@@ -113,6 +117,7 @@ class ScriptedPeer:
                 "peer": self.name,
                 "leader": self.leader,
                 "cluster": self.cluster,
+                "level": self.level,
                 "limits": {"requestsInFlightMax": 99},
             },
             "cluster": {

@@ -56,6 +56,15 @@ class CredentialsTest(ScriptedTest):
         context.load_cert_chain(*own)
         self.peer.tls = context
 
+    def test_a_refused_certificate_fails_a_standby_at_once(self):
+        peer, stranger = self.issue("peer"), self.issue("stranger")
+        self.serve_tls(peer, peer[0])
+        for trusted in stranger[0], peer[0]:
+            self.use(tls_ca=trusted, tls_certificate=stranger[0], tls_key=stranger[1])
+            job = self.client.lock("a").once_per(holdfast.JobPeriod.every("1h"), stand_by=True)
+            with self.assertRaisesRegex(holdfast.RefusedError, "a certificate was refused"):
+                self.threads.submit(job.acquire).result(TIMEOUT)
+
     def test_a_rotated_token_fails_neither_a_lease_nor_a_wait(self):
         self.use(token_file=self.token)
         lease, acquiring = self.lease(), self.start("b")

@@ -135,6 +135,11 @@ class PeriodTest(WithService):
             self.assertEqual(result.status, ends[end])
             self.assertEqual(result.lease.attempt if result else result.run.attempt + 1, 2)
 
+    def test_a_retry_delay_keeps_a_failed_period_from_every_host(self) -> None:
+        job = self.client.lock(self.name).once_per(PERIOD, retry_delay=600, late_after=60)
+        job.acquire().lease.release()
+        self.assertEqual(self.job.run_if_free(self.fail).status, "running")
+
     def test_a_skip_names_the_run_that_is_its_reason(self) -> None:
         with self.connect(owner="host-1").lock(self.name).once_per(PERIOD).acquire().lease as lease:
             for wait in 0, 0.05:
@@ -161,6 +166,8 @@ class PeriodTest(WithService):
         for late, hour in (timedelta(0), -10), (timedelta(hours=13), 13):  # A day of 23 hours.
             nightly = JobPeriod.every("1d", "Europe/Berlin", offset="3h", at=NOON + late)
             self.assertEqual(period_of(nightly), NOON + timedelta(hours=hour))
+        weekdays = JobPeriod.cron("0 3 * * mon-fri", "Europe/Berlin", at=NOON + timedelta(days=7))
+        self.assertEqual(period_of(weekdays), NOON + timedelta(days=6, hours=-11))
         hourly = JobPeriod.every(timedelta(hours=1), timezone.utc, offset=timedelta(minutes=7))
         period = period_of(hourly)
         self.assertEqual(period.minute, 7)
@@ -224,6 +231,9 @@ class PeriodTest(WithService):
             "must have a name": lambda: JobPeriod.every("1d", timezone(timedelta(hours=1))),
             "JobPeriod": lambda: lock.once_per("1d"),
             "max_attempts": lambda: lock.once_per(PERIOD, max_attempts=0),
+            "stand_by": lambda: lock.once_per(PERIOD, stand_by=60),
+            "retry_delay": lambda: lock.once_per(PERIOD, retry_delay=-1),
+            "late_after": lambda: lock.once_per(PERIOD, late_after=0),
             "keep_for": lambda: kept.once_per(PERIOD),
             "exclusive": lambda: shared.once_per(PERIOD),
         }.items():
@@ -232,6 +242,7 @@ class PeriodTest(WithService):
             "zone": JobPeriod.every("1d"),
             "Mars": JobPeriod.every("1d", "Mars/Olympus"),
             "every": JobPeriod.every("often"),
+            "cron": JobPeriod.cron("0 0 30 2 *", "UTC"),
             "2999": JobPeriod.beginning_at(NOON.replace(year=2999)),
         }.items():
             run = lock.once_per(period).run

@@ -31,6 +31,8 @@ class Terms:
     keep: Keep = field(default_factory=Keep)
     waiter: str | None = None
     release_on_return: bool | None = None
+    advisory: Message = field(default_factory=dict)
+    stands_by: bool = False
 
     @property
     def locks(self) -> list[str]:
@@ -42,7 +44,7 @@ class Terms:
 
     @property
     def has_period(self) -> bool:
-        return "period" in self.fields or "every" in self.fields
+        return not self.fields.keys().isdisjoint(("period", "every", "cron"))
 
     @property
     def needs_outcome(self) -> bool:
@@ -88,7 +90,7 @@ class Acquisition:
         self._pending.in_cycle = cycles.closed_by_another if terms.waiter else None
         self._cycles = cycles
         self._sent = Moment.now()
-        self._call = Call(self._request)
+        self._call = Call(self._request, advisory=terms.advisory)
         self._queued = False
 
     def _request(self) -> Message:
@@ -117,6 +119,8 @@ class Acquisition:
             holds = self._take(reply) if reply and session.is_alive() else None
             if holds and session.lost_omitted != omitted:
                 session.audit()  # The comparison that followed those losses missed this grant.
+            if reply and holds and reply.get("unconfirmed"):
+                return holds if await self._confirm_start(holds[0], deadline) else None
             return holds
         except SessionEndedError:
             return None
@@ -147,6 +151,22 @@ class Acquisition:
             self._give_back(grant)
         return None
 
+    async def _confirm_start(self, hold: Hold, deadline: float) -> bool:
+        """Makes the attempt count. Until the service answers, any end gives the period back."""
+        session = self._session
+        start = {"op": "start", "session": session.id, **hold.grant._asdict()}
+        hold.outcome = "given-back"
+        try:
+            reply, _ = await session.call(Call(lambda: start, uncertain=True), deadline)
+            if reply.get("error") not in (None, "not-holder"):
+                raise failure(reply, False)
+            if reply["ok"] and hold.remaining():
+                hold.outcome = None
+        finally:
+            if hold.outcome:
+                session.holds.give_back(hold.grant)
+        return not hold.outcome
+
     def _give_back(self, grant: Grant) -> None:
         self._session.holds.give_back_unseen(grant, self._terms.has_period)
 
@@ -174,6 +194,9 @@ class Acquisition:
         session, pending = self._session, self._pending
         while True:
             reply, connection = await session.call(self._call, deadline)
+            is_too_new = "cron" in self._terms.fields and not connection.knows_job_options()
+            if is_too_new and reply.get("error") == "invalid-request":
+                reply["message"] = f"{connection.address} is too old for cron; upgrade the peers"
             if reply.get("result") != "queued":
                 return reply
             self._queued = self._call.uncertain = True

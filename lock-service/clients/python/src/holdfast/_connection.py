@@ -3,6 +3,7 @@
 import asyncio
 import json
 import random
+import ssl
 import time
 from collections import deque
 from collections.abc import Iterator
@@ -20,6 +21,7 @@ FRAME_BYTES_MAX = 1 << 20
 UPGRADE_BYTES_MAX = 16 << 10
 RESERVED_IN_FLIGHT = 8
 """So many of the requests that a peer allows in flight are kept for urgent ones."""
+JOB_OPTIONS_LEVEL = 9
 CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
 PROBE = {"op": "keepAlive", "session": 2**53 - 1}
@@ -82,6 +84,8 @@ class Connection(asyncio.Protocol):
         self.welcome: Message = {}
         self.peer: str | None = None
         self.closed: asyncio.Future[str] = self._loop.create_future()
+        self.error: BaseException | None = None
+        """With which the socket has failed."""
         self.leader: Hint | None = None
         self.leader_named: asyncio.Future[None] = self._loop.create_future()
         """The next event that names a leader."""
@@ -119,6 +123,16 @@ class Connection(asyncio.Protocol):
     def probe(self) -> None:
         """Asks the peer for service."""
         self._probe = self.send(PROBE, urgent=True)
+
+    def knows_job_options(self) -> bool:
+        return bool(self.welcome.get("level", 0) >= JOB_OPTIONS_LEVEL)
+
+    def has_certificate_error(self) -> bool:
+        """Whether either side has refused the certificate of the other."""
+        reason = (
+            str(getattr(self.error, "reason", "")) if isinstance(self.error, ssl.SSLError) else ""
+        )
+        return "CERTIFICATE" in reason or "UNKNOWN_CA" in reason
 
     def is_probing(self) -> bool:
         return self._probe is not None
@@ -174,6 +188,7 @@ class Connection(asyncio.Protocol):
         )
 
     def connection_lost(self, exc: Exception | None) -> None:
+        self.error = exc
         hint = "" if self.greeted else "; check the port and the TLS settings"
         self.close(f"{exc or 'the peer closed the connection'}{hint}")
 

@@ -19,12 +19,14 @@ from ._errors import (
     HoldfastError,
     LeaseLostError,
     OutcomeUnknownError,
+    RefusedError,
     UnavailableError,
 )
 from ._holds import Hold
 from ._link import Call, Link, Scope, SessionEndedError, Settings, failure
 from ._loop import Loop, first
 from ._session import AT_RISK_AFTER, Session
+from ._standby import Retries, Standbys
 from ._threads import log
 
 
@@ -37,20 +39,26 @@ class Engine:
         self._session: Session | None = None
         self._opening: asyncio.Task[HoldfastError | None] | None = None
         self._opens_again = False
+        self._standbys = Standbys(self.loop)
         self._on_session_lost = settings.on_session_lost and settings.on_session_lost.adopted()
         self.loop.start(self._end)
 
     async def acquire(self, terms: Terms) -> list[Hold]:
+        acquiring = self._acquire(terms)
+        return await (self._standbys.unless_stopped(acquiring) if terms.stands_by else acquiring)
+
+    async def _acquire(self, terms: Terms) -> list[Hold]:
         start, timeout, wait = time.monotonic(), self._settings.timeout, terms.wait
         # The service gets time to answer after the wait; a try gives it time to elect a leader.
         deadline = start + max(wait + timeout / 10, timeout / 3)
         cycles = Cycles(self._settings.detect_deadlocks, terms.names, wait)
+        retries = Retries(terms.names, start + wait)
         holds = None
         granted_before = False
         asked, unnamed_until = terms, math.inf
         while holds is None:
             try:
-                session = await self._live_session(deadline)
+                session = await self._live_session(deadline, terms.stands_by)
                 wait_end = min(start + wait, unnamed_until) if wait else None
                 holds = await Acquisition(session, asked, wait_end, cycles).run(deadline)
             except WaitUnnamedError as unnamed:
@@ -62,8 +70,11 @@ class Engine:
                     raise
                 asked, unnamed_until = terms, math.inf
                 continue
-            except UnavailableError:
-                if granted_before:
+            except HoldfastError as error:
+                if terms.stands_by and await retries.pause_after(error):
+                    granted_before |= isinstance(error, OutcomeUnknownError)
+                    continue
+                if granted_before and isinstance(error, UnavailableError):
                     raise self.link.timed_out(True) from None
                 raise
             granted_before = True  # perhaps: in a session that has ended since
@@ -82,13 +93,16 @@ class Engine:
                 ) from None
             raise
 
-    async def _live_session(self, deadline: float) -> Session:
+    async def _live_session(self, deadline: float, stands_by: bool) -> Session:
         deadline = min(deadline, time.monotonic() + self._settings.timeout)
         while self._session is None or not self._session.is_alive():
             if self._opening is None or self._opening.done():
                 self._opening = self.loop.spawn(self._open_session())
             opening = self._opening
-            await first(opening, until=deadline)
+            distrust = [self.link.search.distrust] if stands_by else []
+            await first(opening, *distrust, until=deadline)
+            if distrust and distrust[0].done():
+                raise RefusedError("unauthorized", distrust[0].result())
             if not opening.done():
                 raise self.link.timed_out(False)
             error = opening.result()

@@ -1,7 +1,9 @@
 """All that the client reads from the interpreter's stack and bytecode."""
 
+import asyncio
 import dis
 import inspect
+import signal
 import sys
 from bisect import bisect_right
 from contextlib import AsyncExitStack, ExitStack
@@ -37,8 +39,10 @@ class Frame(NamedTuple):
 
     def is_left_to(self, wrapper: object) -> bool:
         """A method that is still running may be inside a `with`, which it ends itself."""
-        is_over = _instruction_at(self.frame.f_code, self.frame.f_lasti).name.startswith("RETURN")
-        return is_over and self.exit_stack is None and self.wrapper() is wrapper
+        return self.has_returned() and self.exit_stack is None and self.wrapper() is wrapper
+
+    def has_returned(self) -> bool:
+        return _instruction_at(self.frame.f_code, self.frame.f_lasti).name.startswith("RETURN")
 
     def has_site_of(self, other: "Frame") -> bool:
         code = self.frame.f_code
@@ -80,6 +84,35 @@ def executor_future(frame: FrameType | None) -> object:
     while frame and frame.f_code is not item.run.__code__:
         frame = frame.f_back
     return getattr(frame.f_locals.get("self"), "future", None) if frame else None
+
+
+def is_signal_handler(frame: FrameType) -> bool:
+    """Whether a signal made this call. The application may also call its handler, or replace it.
+
+    The interpreter passes a handler the frame that it has interrupted. An event loop calls it
+    outside of any task.
+    """
+    code, (names, rest, _, values) = frame.f_code, inspect.getargvalues(frame)
+    if code is asyncio.Handle._run.__code__:
+        callback = getattr(values.get("self"), "_callback", None)
+        return not asyncio.isfuture(getattr(callback, "__self__", None))
+    further = values.get(rest or "")
+    arguments = [*map(values.get, names), *(further if isinstance(further, tuple) else ())]
+    if frame.f_back and any(it is frame.f_back for it in arguments):
+        return True
+    return _assigns(code, {*names, rest}) and code in map(_code_of_handler, signal.valid_signals())
+
+
+def _assigns(code: CodeType, variables: set[str | None]) -> bool:
+    kinds = ("STORE_FAST", "DELETE_FAST")
+    targets = [it.argument for it in instructions(code) if it.name.startswith(kinds)]
+    return any(variables.intersection(it if isinstance(it, tuple) else [it]) for it in targets)
+
+
+def _code_of_handler(number: int) -> object:
+    handler = signal.getsignal(number)
+    function = getattr(handler, "func", handler)  # of a partial
+    return getattr(function, "__code__", None) or getattr(type(function).__call__, "__code__", None)
 
 
 def _identity_of_stack(stack: object) -> object:

@@ -21,7 +21,7 @@ from typing import Any, NamedTuple, NoReturn, Protocol, cast
 from . import _results, _returned
 from ._cover import Cover, Part
 from ._frames import stack_from
-from ._lease import Holding, is_failure
+from ._lease import Holding
 from ._threads import log, running_loop
 from ._waiter import Claim
 from ._wrappers import Function, Kind, hidden_wrapper, intercepted, kind_of, layers
@@ -288,7 +288,8 @@ class _Layer:
             return
         if self._claim:
             self._claim.leave()
-        self._part.end_and_wait(is_failure(kind, *details), raised=kind is not None)
+        failed = self._part.cover.lease._is_failure(kind, *details)
+        self._part.end_and_wait(failed, raised=kind is not None)
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if sys.is_finalizing():
@@ -297,7 +298,8 @@ class _Layer:
             self._claim.leave()
         if isinstance(details[0], BaseException) and len(list(layers(self._function))) == 1:
             _results.warn_of_abandoned_thread(self._function, details[0])
-        await self._part.end_and_wait_async(is_failure(kind, *details), raised=kind is not None)
+        failed = self._part.cover.lease._is_failure(kind, *details)
+        await self._part.end_and_wait_async(failed, raised=kind is not None)
 
 
 def _first_step(generator: AsyncGenerator[object, object]) -> Awaitable[object]:

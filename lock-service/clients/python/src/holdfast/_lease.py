@@ -19,6 +19,7 @@ from ._errors import (
 )
 from ._holds import Hold, RunOutcome
 from ._loop import Job
+from ._shutdown import is_interruption
 from ._threads import Callback, Outcome, Process, log, wait, wait_async
 
 Self = TypeVar("Self", bound="Holding")
@@ -102,14 +103,27 @@ class Holding:
 
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            self._end(*self._keep.parting(is_failure(kind, *details)))
+            self._end(*self._keep.parting(self._is_failure(kind, *details)))
 
     async def __aenter__(self: Self) -> Self:
         return self
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         with end_of_block(failed=kind is not None):
-            await self._end_async(*self._keep.parting(is_failure(kind, *details)))
+            await self._end_async(*self._keep.parting(self._is_failure(kind, *details)))
+
+    def _is_failure(
+        self, kind: type[BaseException] | None, error: object = None, *_: object
+    ) -> bool:
+        """Takes the arguments of `__exit__`.
+
+        Neither `sys.exit(0)` nor closing a generator fails, unless it interrupts a period's work.
+        """
+        if self._holds[0].period and is_interruption(error):
+            return True
+        if isinstance(error, SystemExit):
+            return error.code not in (None, 0)
+        return kind not in (None, GeneratorExit)
 
     def _end(self, keep_for: float | None, outcome: RunOutcome) -> None:
         with self._releasing(keep_for, outcome) as job:
@@ -158,6 +172,12 @@ class Holding:
         for hold in self._holds:
             if hold.period and not hold.released:
                 hold.outcome = outcome
+            elif (hold.outcome, outcome) == ("failed", "succeeded"):
+                log.warning(
+                    "the work of %r has released its own lease, which records a failure, so the"
+                    " job may run again; return without release(), or call succeed()",
+                    hold.grant.lock,
+                )
             hold.released = True
 
     @contextmanager
@@ -287,13 +307,6 @@ def give_back(holds: list[Hold]) -> None:
         if hold.period and not hold.released:  # The application never had the lease.
             hold.outcome = "given-back"
         hold.session.holds.give_back(hold.grant, hold.loss())
-
-
-def is_failure(kind: type[BaseException] | None, error: object = None, *_: object) -> bool:
-    """Takes the arguments of `__exit__`. Neither `sys.exit(0)` nor closing a generator fails."""
-    if isinstance(error, SystemExit):
-        return error.code not in (None, 0)
-    return kind not in (None, GeneratorExit)
 
 
 @contextmanager

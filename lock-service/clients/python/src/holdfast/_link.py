@@ -69,6 +69,8 @@ class Call:
     """Whether an attempt may have taken effect without a final answer."""
     first_sent: Moment = field(default_factory=Moment.now)
     """No attempt that can have taken effect was sent before this."""
+    advisory: Message = field(default_factory=dict)
+    """Further fields, which a peer below feature level 9 would refuse."""
 
 
 class Link:
@@ -140,7 +142,8 @@ class Link:
         if not was_uncertain:
             call.first_sent = sent
         overdue = sent.monotonic + self.settings.timeout / 4 * backoff
-        answer = connection.send(call.build())
+        advisory = call.advisory if connection.knows_job_options() else {}
+        answer = connection.send(call.build() | advisory)
         try:
             await first(answer, ended, until=min(deadline, overdue))
         finally:

@@ -5,6 +5,7 @@ import sys
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AsyncExitStack, ExitStack, contextmanager
 from dataclasses import replace
+from datetime import timedelta
 from typing import Any, Generic, TypeVar, cast
 
 from . import _arguments, _returned
@@ -215,14 +216,31 @@ class Lock(Acquirable[Lease]):
     _holding = Lease
 
     def once_per(
-        self, period: JobPeriod | Callable[..., JobPeriod], *, max_attempts: int | None = None
+        self,
+        period: JobPeriod | Callable[..., JobPeriod],
+        *,
+        max_attempts: int | None = None,
+        stand_by: bool = False,
+        retry_delay: float | timedelta | None = None,
+        late_after: float | timedelta | None = None,
     ) -> PeriodLock:
         """This lock for a job that must succeed at most once in each period, on whichever host.
 
         For a decorator, `period` may be a function, which gets the arguments of each call. After
         `max_attempts` failures a period counts as done; 1 means at most once.
+
+        With `stand_by`, the lock's `wait` also covers a service that is unavailable. After a
+        failure, no host gets the period for `retry_delay` seconds. The service reports the job as
+        late if it has not started `late_after` seconds after it was due; by default, 300.
         """
-        return PeriodLock(self, period, max_attempts)
+        return PeriodLock(
+            self,
+            period,
+            max_attempts,
+            stand_by=stand_by,
+            retry_delay=retry_delay,
+            late_after=late_after,
+        )
 
 
 class LockGroup(Acquirable[LeaseGroup]):

@@ -2,16 +2,21 @@
 
 import functools
 import logging
+import math
 from collections.abc import Awaitable, Callable, Coroutine
 from dataclasses import replace
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast, overload
 
 from . import _arguments
 from ._acquire import SkippedError
+from ._connection import Message
+from ._cover import Cover
 from ._errors import AcquireTimeoutError
 from ._guard import Guard, current_lease
 from ._lease import Lease
 from ._periods import JobPeriod, PeriodResult, skipped
+from ._shutdown import Cancellations
 from ._threads import log
 from ._turn import Turn, guard_of
 from ._wrappers import Kind, kind_of, layers
@@ -31,7 +36,14 @@ class PeriodLock:
     """
 
     def __init__(
-        self, lock: "Lock", period: JobPeriod | Callable[..., JobPeriod], max_attempts: int | None
+        self,
+        lock: "Lock",
+        period: JobPeriod | Callable[..., JobPeriod],
+        max_attempts: int | None,
+        *,
+        stand_by: bool = False,
+        retry_delay: float | timedelta | None = None,
+        late_after: float | timedelta | None = None,
     ) -> None:
         terms = lock._unnamed
         if terms.fields.get("mode") != "exclusive":
@@ -40,10 +52,22 @@ class PeriodLock:
             raise ValueError("once_per replaces keep_for; remove that")
         self._lock = lock
         self._period = period if callable(period) else _checked(period)
-        self._limit = {}
+        if not isinstance(stand_by, bool):
+            raise TypeError(f"stand_by must be a bool, not {stand_by!r}; the lock has the `wait`")
+        self._stands_by = stand_by
+        self._options: Message = {}
+        self._advisory: Message = {"confirmsStart": True}
         if max_attempts is not None:
             most = _arguments.PERMITS_MAX
-            self._limit = {"maxAttempts": _arguments.count("max_attempts", max_attempts, most)}
+            self._options["maxAttempts"] = _arguments.count("max_attempts", max_attempts, most)
+        if retry_delay is not None and (
+            delay := _millis("retry_delay", retry_delay, 0, _arguments.KEEP_SECONDS_MAX)
+        ):
+            self._options["retryDelayMillis"] = delay
+        if late_after is not None:
+            self._advisory["lateAfterMillis"] = _millis(
+                "late_after", late_after, 0.001, _arguments.HOLD_SECONDS_MAX
+            )
 
     def run(self, work: Callable[[Lease], T]) -> PeriodResult[T]:
         """Calls `work` if the period is granted, under the rules of a `Lock`'s decorator.
@@ -111,7 +135,9 @@ class PeriodLock:
         async def asynchronous(*arguments: object, **options: object) -> PeriodResult[object]:
             request = self._request_of_call(arguments, options)
             async with Turn(request, request._terms.names) as turn:
-                value = turn.cover and await turn.call(guard, function, *arguments, **options)
+                value = turn.cover and await _finish(
+                    turn.cover, turn.call(guard, function, *arguments, **options)
+                )
             return _result(request, turn, value)
 
         return functools.wraps(function)(asynchronous if is_async else plain)
@@ -138,7 +164,9 @@ class PeriodLock:
     ) -> PeriodResult[T]:
         guard = self._guard(work, awaits_result=True)
         async with Turn(request, request._terms.names) as turn:
-            value = turn.cover and await turn.call(guard, work, turn.cover.lease)
+            value = turn.cover and await _finish(
+                turn.cover, turn.call(guard, work, turn.cover.lease)
+            )
         return _result(request, turn, value)
 
     def _request(self) -> "Lock":
@@ -151,8 +179,29 @@ class PeriodLock:
         return self._for_period(self._lock._of_call(arguments, options), _checked(period))
 
     def _for_period(self, lock: "Lock", period: JobPeriod) -> "Lock":
-        fields = lock._terms.fields | period._of_call() | self._limit
-        return lock._with(replace(lock._terms, fields=fields))
+        fields = lock._terms.fields | period._of_call() | self._options
+        return lock._with(
+            replace(lock._terms, fields=fields, advisory=self._advisory, stands_by=self._stands_by)
+        )
+
+
+def _millis(name: str, length: float | timedelta, least: float, most: float) -> int:
+    seconds = length.total_seconds() if isinstance(length, timedelta) else length
+    return math.ceil(_arguments.seconds(name, seconds, least, most) * 1000)
+
+
+async def _finish(cover: Cover, work: Awaitable[T]) -> T:
+    """Work that catches the cancellation of its task, and returns, has failed all the same."""
+    cancellations = Cancellations()
+    value = await cancellations.watch(work)
+    if cancellations.is_pending() and cover.lease.is_valid():
+        cover.function_failed = True
+        log.warning(
+            "the work of %s has returned after a cancellation, which records a failure; if it"
+            " finishes regardless, it must call succeed_async()",
+            cover.terms.names,
+        )
+    return value
 
 
 def _checked(period: object) -> JobPeriod:

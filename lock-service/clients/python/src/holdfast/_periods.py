@@ -12,16 +12,36 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 TEXT_BYTES_MAX = 64
+CRON_BYTES_MAX = 256
 
 
 class JobPeriod:
-    """Names the period of a job. Make one with `every` or `beginning_at`.
+    """Names the period of a job. Make one with `cron`, `every` or `beginning_at`.
 
     The service has the calendar, so it is the acquire that refuses an unknown zone or length.
     """
 
     def __init__(self, fields: Message) -> None:
         self._fields = {name: value for name, value in fields.items() if value is not None}
+
+    @classmethod
+    def cron(
+        cls, expression: str, zone: str | tzinfo | None = None, *, at: datetime | None = None
+    ) -> "JobPeriod":
+        """Periods that last from one firing of a crontab(5) expression to the next.
+
+        Args:
+            expression: such as "0 3 * * 1-5" or "@daily".
+            zone: such as "Europe/Berlin". An expression that names hours or days requires it.
+            at: when the job was started; by default, when each call begins.
+        """
+        return cls(
+            {
+                "cron": _arguments.text("expression", expression, CRON_BYTES_MAX),
+                "zone": None if zone is None else _zone(zone),
+                "at": None if at is None else _instant("at", at),
+            }
+        )
 
     @classmethod
     def every(
@@ -60,7 +80,7 @@ class JobPeriod:
 
     def _of_call(self) -> Message:
         """Reads the clock, so once for each call: no wait or retry may change the period."""
-        now = {"at": _instant("at", datetime.now(timezone.utc))} if "every" in self._fields else {}
+        now = {} if "period" in self._fields else {"at": _instant("at", datetime.now(timezone.utc))}
         return now | self._fields
 
 

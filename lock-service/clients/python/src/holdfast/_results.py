@@ -92,7 +92,13 @@ def when_ended(work: Any, part: Part) -> None:
         else:
             work.add_done_callback(ended)
     else:
-        work.rawlink(lambda greenlet: part.end(not greenlet.successful()))
+        work.rawlink(lambda greenlet: part.end(not _has_succeeded(greenlet, part)))
+
+
+def _has_succeeded(greenlet: Any, part: Part) -> bool:
+    """gevent calls a killed greenlet successful, but it has not finished the work of a period."""
+    was_killed = isinstance(greenlet.value, sys.modules["gevent"].GreenletExit)
+    return greenlet.successful() and not (was_killed and part.cover.terms.has_period)
 
 
 def _when_abandoned(future: object, part: Part) -> "weakref.finalize[..., object]":

@@ -64,6 +64,9 @@ class Search:
         self.used: Connection | None = None
         self.outcome: asyncio.Future[Message | None] = loop.create_future()
         """The next choice of a connection, or a refusal of the credentials while there is none."""
+        self.distrust: asyncio.Future[str] = loop.create_future()
+        """The next refusal of a certificate, once every configured address has ended in one."""
+        self._distrusted: set[str] = set()
         self._loop = loop
         self._endpoints = endpoints
         self._pace = pace
@@ -303,6 +306,7 @@ class Search:
             connection.close("another connection serves")
             return
         self._pace.welcomed(connection)
+        self._distrusted.clear()
         if not self._admits(connection):
             return
         self._endpoints.leader = connection.leader
@@ -347,6 +351,14 @@ class Search:
         elif connection is self.used:
             self._on_event(connection, event)
 
+    def _note_trust(self, ended: Connection, why: str) -> None:
+        if not ended.has_certificate_error():
+            return
+        self._distrusted.add(ended.address)
+        if self.used is None and self._distrusted.issuperset(self._endpoints.configured):
+            self.distrust.set_result(f"a certificate was refused ({ended.address}: {why})")
+            self.distrust = self._loop.create_future()
+
     def ended(self, connection: Connection, why: str, refusal: Message | None) -> None:
         log.debug("disconnected from %s: %s", connection.address, why)
         self._left_over.discard(connection)
@@ -359,6 +371,7 @@ class Search:
             refusal = None
         self._forget(connection)
         self._troubles[connection.address] = why
+        self._note_trust(connection, why)
         self._endpoints.avoid(connection, AVOIDED_BROKEN_SECONDS)
         if connection is used:
             self._pause_after(connection, self._pace.lost(connection))

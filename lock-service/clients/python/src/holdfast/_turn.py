@@ -12,7 +12,6 @@ from ._cover import Cover
 from ._errors import AcquireTimeoutError, DeadlockError
 from ._frames import stack_from
 from ._guard import Guard, NoSecondAcquire, Source
-from ._lease import is_failure
 from ._results import refuse_unstarted
 from ._waiter import Claim
 from ._wrappers import Function, Kind, kind_of, layers
@@ -61,12 +60,13 @@ class Turn:
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if self.cover and not sys.is_finalizing():
             self._claim.leave()
-            self.cover.first.end_and_wait(is_failure(kind, *details), raised=kind is not None)
+            failed = self.cover.lease._is_failure(kind, *details)
+            self.cover.first.end_and_wait(failed, raised=kind is not None)
 
     async def __aexit__(self, kind: type[BaseException] | None, *details: object) -> None:
         if self.cover and not sys.is_finalizing():
             self._claim.leave()
-            failed = is_failure(kind, *details)
+            failed = self.cover.lease._is_failure(kind, *details)
             await self.cover.first.end_and_wait_async(failed, raised=kind is not None)
 
     @contextmanager

@@ -1,0 +1,74 @@
+"""Standing by: until its wait ends, a job retries every failure that time can cure."""
+
+import asyncio
+import time
+from collections.abc import Awaitable
+from typing import Any
+
+from ._errors import ClientClosedError, HoldfastError, OutcomeUnknownError, UnavailableError
+from ._holds import Hold
+from ._lease import give_back
+from ._loop import Loop, backoff
+from ._shutdown import LOOK_SECONDS, MainThread
+from ._threads import log
+
+PAUSE_SECONDS_FIRST = 0.2
+PAUSE_SECONDS_MAX = 5.0
+
+
+class Retries:
+    """Those of one acquire. `end` is a reading of the monotonic clock."""
+
+    def __init__(self, names: str, end: float) -> None:
+        self._names = names
+        self._end = end
+        self._failures = 0
+
+    async def pause_after(self, error: HoldfastError) -> bool:
+        """False, without a pause, if the failure is final."""
+        left = self._end - time.monotonic()
+        if left <= 0 or not isinstance(error, UnavailableError | OutcomeUnknownError):
+            return False
+        report = log.debug if self._failures else log.warning
+        report("standing by for %s until the service is available: %s", self._names, error)
+        self._failures += 1
+        pause = backoff(self._failures, PAUSE_SECONDS_FIRST, PAUSE_SECONDS_MAX)
+        await asyncio.sleep(min(left, pause))
+        return True
+
+
+class Standbys:
+    """Withdraws a client's standbys when the program stops: no signal reaches their threads."""
+
+    def __init__(self, loop: Loop) -> None:
+        self._loop = loop
+        self._main = MainThread()
+        self._tasks: set[asyncio.Task[Any]] = set()
+        self._watching: asyncio.Task[None] | None = None
+
+    async def unless_stopped(self, acquire: Awaitable[list[Hold]]) -> list[Hold]:
+        task = asyncio.current_task()
+        assert task
+        self._tasks.add(task)
+        if self._watching is None or self._watching.done():
+            self._watching = self._loop.spawn(self._watch())
+        try:
+            holds = await acquire
+            if not self._main.was_stopped():
+                return holds
+            give_back(holds)
+        except asyncio.CancelledError:
+            if not self._main.was_stopped():
+                raise
+        finally:
+            self._tasks.remove(task)
+        raise ClientClosedError("the standby has withdrawn, because the program is stopping")
+
+    async def _watch(self) -> None:
+        while not self._main.was_stopped():
+            if not self._tasks:
+                self._main = MainThread()  # Its frames would keep their variables alive.
+                return
+            await asyncio.sleep(LOOK_SECONDS)
+        for task in self._tasks:
+            task.cancel()

@@ -1,0 +1,128 @@
+"""Standing by and the confirmation of a start, against a scripted peer."""
+
+import asyncio
+import random
+from concurrent.futures import Future
+from datetime import timedelta
+from typing import Any
+from unittest import mock
+
+from scripted_peer import TIMEOUT, eventually
+from test_periods import GRANT, STANDBYS
+from test_protocol import ScriptedTest
+
+import holdfast
+from holdfast import JobPeriod, Lease, PeriodLock, _standby
+
+HOURLY = JobPeriod.cron("@hourly")
+
+
+class StandbyTest(ScriptedTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.peer.level = 9
+        self.runs: list[Lease] = []
+        patch = mock.patch.object(_standby, "PAUSE_SECONDS_MAX", 0.001)
+        patch.start()
+        self.addCleanup(patch.stop)
+
+    def job(self, wait: float | None = None, **options: Any) -> PeriodLock:
+        return self.client.lock("a", wait=wait).once_per(HOURLY, **{"stand_by": True} | options)
+
+    def stand_by(self, **options: Any) -> "Future[Any]":
+        return self.threads.submit(self.job(**options).run, self.runs.append)
+
+    def offer(self, acquire: dict[str, Any], token: int) -> dict[str, Any]:
+        """Grants from the queue, and returns the confirmation."""
+        self.peer.answer(acquire, result="queued")
+        grant = GRANT | {"lock": "a", "token": token, "unconfirmed": True}
+        self.peer.event("granted", requestId=acquire["requestId"], **grant)
+        start = self.peer.expect("start")
+        self.assertEqual((start["token"], self.runs), (token, []))
+        return start
+
+    def fail_with(self, fault: str, acquire: dict[str, Any], token: int) -> dict[str, Any]:
+        """Returns the next acquire."""
+        if fault == "lost wait":
+            self.peer.refuse(acquire, "session-expired")
+        else:
+            self.peer.refuse(self.offer(acquire, token), fault, fault != "outcome-unknown")
+        if fault in ("lost wait", "session-expired"):
+            return self.peer.expect("acquire")
+        requests = {it["op"]: it for it in (self.peer.expect(), self.peer.expect())}
+        self.assertEqual(requests["release"]["outcome"], "given-back")
+        self.peer.answer(requests["release"])
+        return requests["acquire"]
+
+    def accept(self, outcome: str) -> None:
+        release = self.peer.expect("release")
+        self.peer.answer(release)
+        self.assertEqual(release["outcome"], outcome)
+
+    def test_generated_failures_end_in_one_run_of_the_same_period_and_one_warning(self) -> None:
+        for seed, way in enumerate(STANDBYS * 3):
+            faults = ["outcome-unknown", "session-expired", "not-holder", "lost wait"] * 2
+            random.Random(seed).shuffle(faults)
+            self.runs.clear()
+            self.peer.seen.clear()
+            with self.assertLogs("holdfast", "WARNING") as logs:
+                running = self.threads.submit(way, self.job(), self.runs.append)
+                acquire = self.peer.expect("acquire")
+                for token, fault in enumerate(faults, 1):
+                    acquire = self.fail_with(fault, acquire, token)
+                self.peer.answer(self.offer(acquire, 99), result="started")
+                self.accept("succeeded")
+                self.assertTrue(running.result(TIMEOUT))
+            self.assertEqual([it.token for it in self.runs], [99])
+            self.assertEqual(len({it["at"] for it in self.seen("acquire")}), 1)
+            self.assertEqual("".join(logs.output).count("standing by"), 1)
+
+    def test_only_a_standby_with_time_left_outlasts_an_absent_service(self) -> None:
+        self.peer.close()
+        self.connect(timeout=0.02)
+        with self.assertLogs("holdfast", "DEBUG") as logs:
+            standby = self.stand_by()
+            eventually(lambda: "".join(logs.output).count("standing by") > 3)
+        for ending in self.stand_by(stand_by=False), self.stand_by(wait=0.1), self.stand_by(wait=0):
+            self.assertIsInstance(ending.exception(TIMEOUT), holdfast.UnavailableError)
+        self.client.close()
+        self.assertIsInstance(standby.exception(TIMEOUT), holdfast.ClientClosedError)
+
+    def test_what_no_retry_can_cure_fails_at_once(self) -> None:
+        self.peer.token = "right"
+        self.assertEqual(self.stand_by().exception(TIMEOUT).code, "unauthorized")
+        self.client.set_token("right")
+        for code in "forbidden", "invalid-request", "limit-exceeded":
+            standby = self.stand_by()
+            self.peer.refuse(self.peer.expect("acquire"), code)
+            self.assertEqual(standby.exception(TIMEOUT).code, code)
+
+    def test_advisory_fields_go_only_to_a_peer_that_knows_them(self) -> None:
+        standby = self.stand_by(retry_delay=timedelta(minutes=1), late_after=2)
+        names = "cron", "retryDelayMillis", "lateAfterMillis", "confirmsStart"
+        sent = self.peer.expect("acquire")
+        self.assertEqual([*map(sent.get, names)], ["@hourly", 60_000, 2000, True])
+        self.peer.level = 8
+        self.peer.disconnect()
+        sent = self.peer.expect("acquire")
+        self.assertEqual([*map(sent.get, names)], ["@hourly", 60_000, None, None])
+        self.peer.refuse(sent, "invalid-request")
+        self.peer.refuse(self.peer.expect("release"), "not-holder")
+        self.assertIn("too old for cron", str(standby.exception(TIMEOUT)))
+
+    def test_a_standby_that_is_closed_during_its_start_gives_the_period_back(self) -> None:
+        standby = self.stand_by()
+        self.offer(self.peer.expect("acquire"), 1)
+        self.threads.submit(self.client.close)
+        self.accept("given-back")
+        self.assertIsInstance(standby.exception(TIMEOUT), holdfast.ClientClosedError)
+
+    def test_a_standby_that_is_cancelled_during_its_start_gives_the_period_back(self) -> None:
+        async def cancel() -> None:
+            standby = asyncio.create_task(self.job().acquire_async())
+            await asyncio.to_thread(lambda: self.offer(self.peer.expect("acquire"), 1))
+            standby.cancel()
+
+        asyncio.run(cancel())
+        self.accept("given-back")
+        self.lease("next", 2)  # The client has read the answer, so closing repeats no release.
