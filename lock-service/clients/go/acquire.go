@@ -28,6 +28,8 @@ type terms struct {
 	period                 *JobPeriod // or nil
 	limitsAttempts         bool
 	maxAttempts            int
+	standsBy, hasLateAfter bool
+	retryDelay, lateAfter  time.Duration
 	keepsAfterFailure      bool
 	wait, maxHold, keep    time.Duration
 	waitEnd                time.Time
@@ -138,7 +140,8 @@ func (t *terms) timeLeft() time.Duration {
 	return math.MaxInt64
 }
 
-func (t *terms) request() fields {
+// request is for a peer of this feature level.
+func (t *terms) request(level int) fields {
 	request := fields{"op": "acquire", "lock": t.locks[0], "mode": t.mode}
 	if len(t.locks) > 1 {
 		request = fields{"op": "acquireAll", "locks": t.locks}
@@ -161,10 +164,7 @@ func (t *terms) request() fields {
 		request["limit"], request["permits"] = t.limit, t.permits
 	}
 	if t.period != nil {
-		t.period.addTo(request)
-	}
-	if t.limitsAttempts {
-		request["maxAttempts"] = t.maxAttempts
+		t.addJobTo(request, level)
 	}
 	return request
 }
@@ -211,12 +211,17 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		defer cancel()
 	}
 	t.patience = t.timeLeft()
+	retries := standby{terms: t, link: c.link}
 	for again := false; ; {
 		wasUnnamed := t.withoutWaiter
 		var leases []*Lease
-		s, err := c.liveSession(ctx)
+		s, err := c.liveSession(ctx, t.standsBy)
 		if err == nil {
 			leases, err = (&acquisition{terms: t, client: c, session: s}).run(ctx)
+		}
+		if err != nil && t.standsBy && retries.pauseAfter(ctx, err) {
+			again = again || errors.Is(err, ErrOutcomeUnknown)
+			continue
 		}
 		if again && errors.Is(err, ErrUnavailable) { // An earlier session may have had the lock.
 			err = c.link.interrupted(ctx, true)

@@ -38,7 +38,7 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	a.number, a.notGranted = s.openNumber(), time.Now()
 	a.outcome, a.recheck = make(chan *message, 1), make(chan struct{}, 1)
 	a.call.build = func() fields {
-		request := s.numbered(a.number, a.request())
+		request := s.numbered(a.number, a.request(a.call.conn.welcome.Level))
 		if a.named != nil {
 			request["waiter"] = a.named.name
 		}
@@ -57,6 +57,9 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	} else {
 		s.closeNumber(a.number)
 	}
+	if granted != nil && granted.Unconfirmed && granted.stands() {
+		granted, err = a.confirmStart(ctx, granted)
+	}
 	if err == errSessionEnded {
 		err = nil
 	}
@@ -74,16 +77,36 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 	return a.takeLocked(context.WithoutCancel(ctx), granted), nil
 }
 
+// stands reports whether the hold of a grant still existed when the message was sent.
+func (m *message) stands() bool {
+	if m.Held != nil {
+		return *m.Held
+	}
+	return !m.Repeated
+}
+
+// confirmStart makes the attempt count and returns its grant, or gives the period back.
+func (a *acquisition) confirmStart(ctx context.Context, granted *message) (*message, error) {
+	s, grants := a.session, granted.grants(a.locks[0])
+	start := fields{"op": "start", "session": s.id, "lock": grants[0].Lock, "token": grants[0].Token}
+	reply, err := s.do(ctx, &call{build: fixed(start), uncertain: true})
+	if err == nil && reply.OK {
+		return granted, nil
+	} else if err == nil && reply.Error != "not-holder" {
+		err = failure(reply, false)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	a.giveBackLocked(grants)
+	return nil, err
+}
+
 // takeLocked makes leases of a grant, or releases all of it if any part has ended.
 func (a *acquisition) takeLocked(base context.Context, granted *message) []*Lease {
 	s, grants := a.session, granted.grants(a.locks[0])
-	stands := !granted.Repeated
-	if granted.Held != nil {
-		stands = *granted.Held
-	}
 	spent := a.spentLocked(granted.Index)
 	isDropped := func(g grant) bool { return slices.Contains(a.dropped, g) }
-	if !stands || a.timed && spent >= a.maxHold || slices.ContainsFunc(grants, isDropped) {
+	if !granted.stands() || a.timed && spent >= a.maxHold || slices.ContainsFunc(grants, isDropped) {
 		a.giveBackLocked(grants)
 		return nil
 	}
@@ -146,6 +169,8 @@ func (a *acquisition) ask(ctx context.Context) (*message, error) {
 		return nil, nil
 	case reply.Error == "deadlock":
 		return nil, a.closeCycle(reply)
+	case reply.Error == "invalid-request" && a.period != nil && a.period.cron != "" && a.call.conn.welcome.Level < jobOptionsLevel:
+		return nil, invalid("%s is too old for Cron; upgrade the peers", a.call.conn.address)
 	case reply.Error != "":
 		return nil, failure(reply, false)
 	case skipped != nil && skipped.Reason != PeriodRunning:
@@ -216,7 +241,7 @@ func (a *acquisition) settle(ctx context.Context) (*message, error) {
 		return nil, err
 	case reply.Outcome == "granted" && len(reply.Grants) > 0:
 		return &message{Grants: reply.Grants, Index: reply.Index, Held: reply.Held, Repeated: true,
-			Period: reply.Period, Attempt: reply.Attempt}, nil
+			Period: reply.Period, Attempt: reply.Attempt, Unconfirmed: reply.Unconfirmed}, nil
 	case reply.skip() != nil:
 		return reply, nil
 	}

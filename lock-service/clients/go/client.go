@@ -206,19 +206,25 @@ func (c *core) closeSession(s *session) error {
 	return failure(reply, false)
 }
 
-func (c *core) liveSession(ctx context.Context) (*session, error) {
+func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error) {
 	s, opening, err := c.sessionOrOpening()
 	if opening == nil {
 		return s, err
 	}
 	ctx, cancel := withTimeout(ctx, c.config.Timeout)
 	defer cancel()
+	distrust := new(task)
+	if standsBy {
+		distrust = c.link.nextDistrust()
+	}
 	for ; opening != nil; s, opening, err = c.sessionOrOpening() {
 		select {
 		case <-opening.done:
 			if opening.err != nil {
 				return nil, opening.err
 			}
+		case <-distrust.done:
+			return nil, distrust.err
 		case <-ctx.Done():
 			return nil, c.link.interrupted(ctx, false)
 		}

@@ -46,6 +46,8 @@ type message struct {
 	Cycle                                []string
 	CycleWaitMillis                      int64
 	Period                               time.Time
+	Unconfirmed                          bool
+	Level                                int
 	Attempt                              int
 	Run                                  *JobRun
 	Skipped                              *skip

@@ -119,7 +119,7 @@ func (s *search) carry(ctx context.Context, l *line) error {
 
 func (s *search) welcomedLocked(l *line, c *conn) {
 	l.conn, l.leader = c, c.welcome.Leader
-	s.pace.handshake = time.Since(l.opened)
+	s.pace.handshake, s.distrusted = time.Since(l.opened), nil
 	if !s.admitsLocked(l) {
 		return
 	}
@@ -243,6 +243,7 @@ func (s *search) endLocked(l *line, why error) {
 		s.log.debug("disconnected", "address", l.address, "reason", why)
 	}
 	s.troubles[l.address] = why.Error()
+	s.noteTrustLocked(l.address, why)
 	s.endpoints.avoid(l, avoidedBroken)
 	s.attempts = slices.DeleteFunc(s.attempts, func(it *line) bool { return it == l })
 	var refusal *RefusedError

@@ -62,6 +62,7 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 		wake:     make(chan struct{}, 1),
 		pace:     pace{config: config, usesTLS: config.TLS != nil || files.roots != nil},
 		choice:   &task{done: make(chan struct{})},
+		distrust: &task{done: make(chan struct{})},
 		troubles: map[string]string{},
 	}}
 	l.dialer = newDialer(net.DefaultResolver.LookupHost)

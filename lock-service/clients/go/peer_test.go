@@ -20,7 +20,14 @@ const (
 	testSession = 7
 )
 
+type jobFields struct {
+	Cron                              string
+	RetryDelayMillis, LateAfterMillis int64
+	ConfirmsStart                     bool
+}
+
 type received struct {
+	jobFields
 	ID, RequestID, Acknowledged, Session, TTLMillis, HoldMillis, KeepMillis, Watch int64
 	WaitMillis                                                                     int64
 	Outcome                                                                        RunOutcome
@@ -43,6 +50,7 @@ type scriptedPeer struct {
 	name    string
 	leader  fields
 	cluster string
+	level   int
 	manual  []string
 	holds   []fields
 	members []fields
@@ -166,7 +174,7 @@ func (p *scriptedPeer) handle(request received) {
 
 func (p *scriptedPeer) answerUpkeep(request received) {
 	reply, isUpkeep := map[string]fields{
-		"hello":        {"peer": p.name, "leader": p.leader, "cluster": p.cluster, "limits": fields{"requestsInFlightMax": 99}},
+		"hello":        {"peer": p.name, "leader": p.leader, "cluster": p.cluster, "level": p.level, "limits": fields{"requestsInFlightMax": 99}},
 		"cluster":      {"result": "cluster", "peer": p.name, "leader": p.leader, "peers": p.members},
 		"openSession":  {"session": testSession, "ttlMillis": request.TTLMillis},
 		"attach":       {"holds": p.holds},

@@ -6,12 +6,16 @@ import (
 	"time"
 )
 
-// A JobPeriod names the period of a job. Make one with [Every] or [BeginningAt]. The service has the
-// calendar, so it is the acquire that refuses an unknown zone or length.
+// A JobPeriod names the period of a job. Make one with [Cron], [Every] or [BeginningAt]. The service
+// has the calendar, so it is the acquire that refuses an unknown zone or length.
 type JobPeriod struct {
-	every, zone, offset string
-	beginning, next, at time.Time
+	cron, every, zone, offset string
+	beginning, next, at       time.Time
 }
+
+// Cron names periods that last from one firing of a crontab(5) expression, such as "0 3 * * 1-5" or
+// "@daily", to the next. The zone may be empty unless the expression names hours or days.
+func Cron(expression, zone string) JobPeriod { return JobPeriod{cron: expression, zone: zone} }
 
 // Every names periods by the clock of a zone, such as "Europe/Berlin". The length is such as "1h",
 // "1d", "1w" or "15m"; up to an hour, the zone may be empty. A day is a date, and a week begins on Monday.
@@ -23,7 +27,7 @@ func BeginningAt(period time.Time) JobPeriod { return JobPeriod{beginning: perio
 // Offset says when in a period of [Every] the job is due: "3h" for 03:00, "4d18h" for Friday at 18:00.
 func (p JobPeriod) Offset(offset string) JobPeriod { p.offset = offset; return p }
 
-// At says when a job of [Every] was started. By default, that is when each call begins.
+// At says when a job of [Cron] or [Every] was started. By default, that is when each call begins.
 func (p JobPeriod) At(start time.Time) JobPeriod { p.at = start; return p }
 
 // Next says when the period after one of [BeginningAt] begins, so that the service knows when the job
@@ -32,26 +36,30 @@ func (p JobPeriod) Next(next time.Time) JobPeriod { p.next = next; return p }
 
 // ofCall reads the clock, so once for each call: no wait or retry may change the period.
 func (p JobPeriod) ofCall() *JobPeriod {
-	if p.every != "" && p.at.IsZero() {
+	if p.beginning.IsZero() && p.at.IsZero() {
 		p.at = time.Now()
 	}
 	return &p
 }
 
-const periodTextBytesMax = 64
+const (
+	periodTextBytesMax = 64
+	cronBytesMax       = 256
+)
 
 func (p *JobPeriod) check() error {
-	if p.every == "" && p.beginning.IsZero() {
-		return invalid("the period is empty; give Every a length, or BeginningAt a time")
+	if p.cron == "" && p.every == "" && p.beginning.IsZero() {
+		return invalid("the period is empty; give Cron an expression, Every a length, or BeginningAt a time")
 	}
 	return cmp.Or(
+		checkText("the cron expression", p.cron, 0, cronBytesMax),
 		checkText("the length", p.every, 0, periodTextBytesMax),
 		checkText("the zone", p.zone, 0, periodTextBytesMax),
 		checkText("the offset", p.offset, 0, periodTextBytesMax))
 }
 
 func (p *JobPeriod) addTo(request fields) {
-	for name, text := range map[string]string{"every": p.every, "zone": p.zone, "offset": p.offset} {
+	for name, text := range map[string]string{"cron": p.cron, "every": p.every, "zone": p.zone, "offset": p.offset} {
 		if text != "" {
 			request[name] = text
 		}

@@ -26,6 +26,16 @@ func MaxAttempts(limit int) Option {
 	return func(t *terms) { t.limitsAttempts, t.maxAttempts = true, limit }
 }
 
+// RetryDelay makes the service grant a period to no host for this time, at most a day, after an attempt
+// of this call has failed.
+func RetryDelay(delay time.Duration) Option { return func(t *terms) { t.retryDelay = delay } }
+
+// LateAfter makes the service report the job as late if it has not started this long after it was due.
+// The default is 5 minutes.
+func LateAfter(grace time.Duration) Option {
+	return func(t *terms) { t.hasLateAfter, t.lateAfter = true, grace }
+}
+
 // Run calls work as [Client.Run] does if the period is granted. Until then it stands by, for as long as
 // [Wait] and ctx allow. A skip is a result and no error.
 //
@@ -59,6 +69,10 @@ func (p PeriodLock) run(ctx context.Context, work func(context.Context, *Lease) 
 	if !result.Granted() {
 		return result, err
 	}
+	if ctx.Err() != nil { // The application is stopping.
+		err := fmt.Errorf("holdfast: the work of %q was not started: %w", p.name, ctx.Err())
+		return PeriodResult{Lock: p.name}, errors.Join(err, result.Lease.GiveBack(context.Background()))
+	}
 	return result, p.client.runOne(ctx, t, result.Lease, work)
 }
 
@@ -83,8 +97,14 @@ func (t *terms) checkPeriod() error {
 	switch {
 	case t.period == nil && t.limitsAttempts:
 		return invalid("MaxAttempts needs a period; use OncePer")
+	case t.period == nil && (t.standsBy || t.retryDelay != 0 || t.hasLateAfter):
+		return invalid("StandBy, RetryDelay and LateAfter need a period; use OncePer")
 	case t.period == nil:
 		return nil
+	case t.retryDelay < 0 || t.retryDelay > keepMax:
+		return invalid("RetryDelay must be from 0 to 24h; it is %v", t.retryDelay)
+	case t.hasLateAfter && (t.lateAfter < time.Millisecond || t.lateAfter > holdMax):
+		return invalid("LateAfter must be from 1ms to 365 days; it is %v", t.lateAfter)
 	case t.limitsAttempts && t.maxAttempts < 1:
 		return invalid("MaxAttempts must be at least 1; it is %d", t.maxAttempts)
 	case !t.isExclusive():
@@ -93,6 +113,25 @@ func (t *terms) checkPeriod() error {
 		return invalid("OncePer replaces KeepFor; remove that")
 	}
 	return t.period.check()
+}
+
+// A peer below this feature level refuses cron, and the fields that a job can do without.
+const jobOptionsLevel = 9
+
+func (t *terms) addJobTo(request fields, level int) {
+	t.period.addTo(request)
+	if t.limitsAttempts {
+		request["maxAttempts"] = t.maxAttempts
+	}
+	if t.retryDelay > 0 {
+		request["retryDelayMillis"] = millis(t.retryDelay)
+	}
+	if level >= jobOptionsLevel {
+		request["confirmsStart"] = true
+		if t.hasLateAfter {
+			request["lateAfterMillis"] = millis(t.lateAfter)
+		}
+	}
 }
 
 // Period returns when the granted period begins, or the zero time for a lock without [Client.OncePer].
@@ -133,10 +172,21 @@ func (l *Lease) report(ctx context.Context, outcome RunOutcome) error {
 }
 
 // beginSuccess is false without a period, after a loss, and if the work has reported another outcome.
-func (l *Lease) beginSuccess() bool {
+func (l *Lease) beginSuccess(ctx context.Context) bool {
 	if l.Period().IsZero() {
 		return false
 	}
+	mayHaveStopped := ctx.Err() != nil && l.Remaining() > 0
 	r, lost := l.beginRelease(parting{outcome: RunSucceeded})
-	return lost == nil && r.outcome == RunSucceeded
+	switch log := l.client.link.log; {
+	case lost != nil:
+		return false
+	case r.outcome == RunFailed:
+		log.warn("the work has released its own lease, which records a failure, so the job may run again; "+
+			"return without Release, or call Succeed", "lock", l.Lock())
+	case mayHaveStopped:
+		log.warn("the work has returned nil after its context ended, which records a success; "+
+			"work that stops early must return an error", "lock", l.Lock())
+	}
+	return r.outcome == RunSucceeded
 }

@@ -124,6 +124,8 @@ func TestTheServiceFindsThePeriodOfAStart(t *testing.T) {
 	nightly := Every("1d", "Europe/Berlin").Offset("3h")
 	equal(t, periodOf(nightly.At(noon)), noon.Add(-10*time.Hour))
 	equal(t, periodOf(nightly.At(noon.Add(13*time.Hour))), noon.Add(13*time.Hour)) // a day of 23 hours
+	weekdays := Cron("0 3 * * mon-fri", "Europe/Berlin")
+	equal(t, periodOf(weekdays.At(noon.AddDate(0, 0, 7))), noon.AddDate(0, 0, 6).Add(-11*time.Hour))
 	equal(t, time.Since(periodOf(Every("1h", ""))).Abs() < 61*time.Minute, true)
 }
 
@@ -163,18 +165,20 @@ func TestABadPeriodIsRefusedByName(t *testing.T) {
 	client, name := realClient(t)
 	for text, period := range map[string]JobPeriod{
 		"is empty": {}, "zone": Every("1d", ""), "Mars": Every("1d", "Mars/Olympus"), "every": Every("often", ""),
-		"offset": BeginningAt(noon).Offset("1h"), "next": Every("1h", "").Next(noon), "2999": BeginningAt(noon.AddDate(975, 0, 0)),
+		"cron": Cron("0 0 30 2 *", "UTC"), "offset": BeginningAt(noon).Offset("1h"), "next": Every("1h", "").Next(noon), "2999": BeginningAt(noon.AddDate(975, 0, 0)),
 	} {
 		_, err := client.OncePer(name, period).Run(background, mustNotRun)
 		mentions(t, err, text)
 	}
 	for text, option := range map[string]Option{
 		"MaxAttempts": MaxAttempts(0), "exclusive": Shared(), "KeepFor": KeepFor(time.Hour), "does not wait": Wait(time.Second),
+		"RetryDelay": RetryDelay(-1), "LateAfter": LateAfter(0),
 	} {
 		_, err := client.OncePer(name, BeginningAt(noon)).RunIfFree(background, mustNotRun, option)
 		mentions(t, err, text)
 	}
 	mentions(t, client.Run(background, name, mustNotRun, MaxAttempts(1)), "needs a period")
+	mentions(t, client.Run(background, name, mustNotRun, StandBy()), "need a period")
 }
 
 func (s script) runJob() <-chan error {

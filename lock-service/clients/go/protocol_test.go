@@ -368,7 +368,7 @@ func TestARefusalCountsEvenIfItComesBeforeTheCallerWaits(t *testing.T) {
 		await(t, s.client.opening.done)
 		s.takeOver()
 	})}
-	_, err := s.client.liveSession(late)
+	_, err := s.client.liveSession(late, false)
 	assertRefused(t, err, "unauthorized")
 }
 

@@ -90,7 +90,7 @@ func (c *Client) runUnder(ctx context.Context, t *terms, leases []*Lease, work f
 	held := newLeases(ctx, leases...)
 	succeeded := false // also after a panic or runtime.Goexit
 	defer func() {
-		if succeeded && leases[0].beginSuccess() {
+		if succeeded && leases[0].beginSuccess(ctx) {
 			lost = leases[0].Succeed(context.Background())
 		} else if succeeded || t.keepsAfterFailure {
 			lost = c.releaseAfterWork(held, t.keep)

@@ -44,6 +44,8 @@ type search struct {
 	troubles  map[string]string
 	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
 	configuredFailed bool
+	distrusted       []string // the addresses at which a certificate was refused since the last welcome
+	distrust         *task    // ends with the next such refusal, once they include every configured address
 }
 
 // connect returns the connection in use. It fails if a peer refuses the credentials.

@@ -1,0 +1,153 @@
+package holdfast
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+)
+
+func (s script) runHourly(ctx context.Context, options ...Option) <-chan error {
+	return inBackground(func() error {
+		_, err := s.client.OncePer("a", Cron("@hourly", "")).Run(ctx, succeeds, options...)
+		return err
+	})
+}
+
+// offer grants from the queue, and returns the confirmation.
+func (s script) offer(acquire received, token int64) received {
+	s.t.Helper()
+	acquire.answer(fields{"result": "queued"})
+	s.event(fields{"event": "granted", "requestId": acquire.RequestID, "lock": "a", "token": token,
+		"period": noon, "attempt": 1, "unconfirmed": true})
+	start := s.expect("start")
+	equal(s.t, start.Token, token)
+	return start
+}
+
+func TestFailuresEndInOneRunOfTheSamePeriodAndOneWarning(t *testing.T) {
+	s := newScript(t)
+	done := s.runHourly(background, StandBy())
+	first := s.expect("acquire")
+	s.offer(first, 1).refuse("session-expired")
+	last := s.expect("acquire")
+	for i, code := range []string{"outcome-unknown", "not-holder", "outcome-unknown"} {
+		s.offer(last, int64(10+i)).answer(fields{"ok": false, "error": code, "definite": code == "not-holder"})
+		for range 2 {
+			if request := await(t, s.requests); request.Op == "acquire" {
+				last = request
+			} else {
+				equal(t, request.Outcome, RunGivenBack)
+				request.answer(nil)
+			}
+		}
+	}
+	equal(t, last.At, first.At)
+	s.offer(last, 3).answer(fields{"result": "started"})
+	release := s.expectOutcome(RunSucceeded)
+	release.answer(nil)
+	equal(t, release.Token, 3)
+	must(t, errors.Join(await(t, done), s.client.Close()))
+	s.log.expect(t, "standing by")
+	for len(s.log) > 0 {
+		equal(t, strings.Contains(<-s.log, "standing by"), false)
+	}
+}
+
+func TestOnlyAStandbyWithTimeLeftOutlastsAnAbsentService(t *testing.T) {
+	s := newScriptWith(t, longTTL, 50*time.Millisecond)
+	s.fail(leaderless)
+	ctx, cancel := context.WithCancel(background)
+	defer cancel()
+	cancelled, closed := s.runHourly(ctx, StandBy()), s.runHourly(background, StandBy())
+	s.log.expect(t, "standing by")
+	s.log.expect(t, "standing by")
+	for _, options := range [][]Option{{Wait(time.Hour)}, {StandBy(), Wait(delay)}, {StandBy(), Wait(0)}} {
+		is(t, await(t, s.runHourly(background, options...)), ErrUnavailable)
+	}
+	cancel()
+	is(t, await(t, cancelled), context.Canceled)
+	must(t, s.client.Close())
+	is(t, await(t, closed), ErrClosed)
+}
+
+func TestWhatNoRetryCanCureFailsAStandbyAtOnce(t *testing.T) {
+	s := newScript(t)
+	for _, code := range []string{"forbidden", "invalid-request", "limit-exceeded"} {
+		done := s.runHourly(background, StandBy())
+		s.expect("acquire").refuse(code)
+		mentions(t, await(t, done), code)
+	}
+	ca, key := selfSigned(t, "peer")
+	stranger, _ := selfSigned(t, "stranger")
+	pair, err := tls.X509KeyPair([]byte(ca), []byte(key))
+	must(t, err)
+	config := &tls.Config{ClientAuth: tls.RequireAnyClientCert, Certificates: []tls.Certificate{pair}}
+	peer := newScriptedPeerOn(t, tls.NewListener(listen(t, "127.0.0.1:0"), config))
+	for _, trusted := range []string{stranger, ca} {
+		s := scriptWithFiles(t, peer, Files{CA: written(t, trusted)})
+		mentions(t, await(t, s.runHourly(background, StandBy())), "a certificate was refused")
+	}
+}
+
+func TestAdvisoryFieldsGoOnlyToAPeerThatKnowsThem(t *testing.T) {
+	s := newScript(t)
+	s.set(func() { s.level = 9 })
+	done := s.runHourly(background, RetryDelay(time.Minute), LateAfter(2*time.Second))
+	equal(t, s.expect("acquire").jobFields, jobFields{"@hourly", 60_000, 2000, true})
+	s.set(func() { s.level = 8 })
+	s.disconnect()
+	request := s.expect("acquire")
+	equal(t, request.jobFields, jobFields{"@hourly", 60_000, 0, false})
+	request.refuse("invalid-request")
+	s.expect("release").refuse("not-holder")
+	mentions(t, await(t, done), "too old for Cron")
+}
+
+func TestAStandbyThatIsStoppedDuringItsStartGivesThePeriodBack(t *testing.T) {
+	s := newScript(t)
+	ctx, cancel := context.WithCancel(background)
+	done := s.runHourly(ctx, StandBy())
+	start := s.offer(s.expect("acquire"), 1)
+	cancel()
+	start.answer(fields{"result": "started"})
+	s.expectOutcome(RunGivenBack).answer(nil)
+	is(t, await(t, done), context.Canceled)
+}
+
+func TestAGrantThatEndsAWaitIsConfirmedToo(t *testing.T) {
+	s := newScript(t)
+	done := s.runHourly(background)
+	s.expect("acquire").answer(fields{"result": "queued"})
+	s.disconnect()
+	s.expect("acquire").refuse("limit-exceeded")
+	request := await(t, s.requests)
+	for ; request.Op != "cancelWait"; request = await(t, s.requests) {
+		request.answer(fields{"result": "queued"})
+	}
+	request.answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}},
+		"held": true, "period": noon, "attempt": 1, "unconfirmed": true})
+	s.expect("start").answer(fields{"result": "started"})
+	s.expectOutcome(RunSucceeded).answer(nil)
+	must(t, await(t, done))
+}
+
+func TestWorkWhoseOutcomeMayBeUnintendedGetsAWarning(t *testing.T) {
+	s := newScript(t)
+	ctx, cancel := context.WithCancel(background)
+	defer cancel()
+	check := func(outcome RunOutcome, warning string, work func(context.Context, *Lease) error) {
+		done := inBackground(func() error {
+			_, err := s.client.OncePer("a", BeginningAt(noon)).Run(ctx, work)
+			return err
+		})
+		s.expect("acquire").answer(grantOfNoon())
+		s.expectOutcome(outcome).answer(nil)
+		must(t, await(t, done))
+		s.log.expect(t, warning)
+	}
+	check(RunFailed, "its own lease", func(_ context.Context, lease *Lease) error { return lease.Release(background) })
+	check(RunSucceeded, "after its context ended", func(context.Context, *Lease) error { cancel(); return nil })
+}
