@@ -1,0 +1,145 @@
+package io.holdfast.service;
+
+import static io.holdfast.service.JobCluster.DAY;
+import static io.holdfast.service.JobCluster.HOUR;
+import static io.holdfast.service.JobCluster.MINUTE;
+import static io.holdfast.service.JobCluster.MONDAY;
+import static io.holdfast.service.JobCluster.ZONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Attempt;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Event;
+import io.holdfast.api.Feature;
+import io.holdfast.api.JobFilter;
+import io.holdfast.api.JobOptions;
+import io.holdfast.api.JobRow;
+import io.holdfast.api.JobScan;
+import io.holdfast.api.JobState;
+import io.holdfast.api.PeriodCalendar;
+import io.holdfast.api.PeriodEntry;
+import io.holdfast.api.PeriodOutcome;
+import io.holdfast.api.PeriodRequest;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
+import io.holdfast.api.Skip;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Retry delays, repairs, filters and the states that depend on how a job names its periods. */
+class JobServiceTest {
+  private static final String NIGHTLY = "0 3 * * *";
+
+  private final JobCluster on = new JobCluster(Feature.JOB_HISTORY);
+
+  private List<PeriodOutcome> outcomes() {
+    return on.status().periods().stream().map(it -> it.entry().outcome()).toList();
+  }
+
+  @Test
+  void aStandbyIsGrantedAfterTheRetryDelayAndConfirms() {
+    PeriodRequest period = on.cron(NIGHTLY).with(new JobOptions(5_000, 0, "", true));
+    Reply.Granted first = on.begin("job", period);
+    on.client.call(Reply.Queued.class, on.acquire("job", period));
+    on.now += MINUTE;
+    on.end(first, 24);
+    on.cluster.world.runUntil(() -> false, 4_800);
+    assertThat(on.status().state()).isEqualTo(JobState.RETRYING);
+    assertThat(on.status().periods().get(0).entry())
+        .isEqualTo(new PeriodEntry(MONDAY, MONDAY + DAY, PeriodOutcome.FAILED, 1, MINUTE, 24));
+
+    Event.Granted second = on.client.awaitEvent(Event.Granted.class);
+    assertThat(second.attempt()).isEqualTo(new Attempt(MONDAY, 2, true));
+    on.client.call(Reply.Started.class, new Request.Start(on.session, "job", second.token()));
+  }
+
+  @Test
+  void aJobWithoutADueTimeIsNeverLateAndMissesAPeriodAtItsEnd() {
+    long midnight = MONDAY + 21 * HOUR;
+    on.now = midnight - HOUR;
+    Reply.Granted run =
+        on.begin("job", new PeriodRequest(on.now, new PeriodCalendar(DAY, 0, ZONE), 0, 0));
+    on.now = midnight + HOUR;
+    assertThat(on.status().state()).isEqualTo(JobState.RUNNING);
+    on.end(run, 0);
+    on.now = midnight + DAY - 1;
+    assertThat(on.status().state()).isEqualTo(JobState.OK);
+    on.now++;
+    assertThat(on.status().state()).isEqualTo(JobState.MISSED);
+    assertThat(on.status().schedule()).isEqualTo("every 1d");
+  }
+
+  @Test
+  void aSchedulersNextTimeAndTheJobsOwnGraceDecideWhenItIsLate() {
+    on.end(
+        on.begin(
+            "job",
+            new PeriodRequest(MONDAY, null, MONDAY + 3 * DAY, 0)
+                .with(JobOptions.NONE.withLateAfter(HOUR))),
+        0);
+    on.now = MONDAY + 3 * DAY + HOUR - 1;
+    assertThat(on.status().state()).isEqualTo(JobState.OK);
+    on.now++;
+    assertThat(on.status().state()).isEqualTo(JobState.LATE);
+  }
+
+  @Test
+  void aScheduleThatMovesToALaterHourMissesNothing() {
+    on.end(on.begin("job", on.cron(NIGHTLY)), 0);
+    on.now += DAY + HOUR;
+    on.end(on.begin("job", on.cron("0 4 * * *")), 0);
+    assertThat(outcomes()).containsExactly(PeriodOutcome.SUCCEEDED, PeriodOutcome.SUCCEEDED);
+  }
+
+  @Test
+  void repairsGoFromTheNewestBadPeriodBackAndSpareARunThatIsNotLate() {
+    on.end(on.begin("job", on.cron(NIGHTLY)), 1);
+    on.now += 4 * DAY;
+    Request repair = new Request.RepairJob("job", 0, null);
+    Request retried = repair.identified(RequestId.of("r"), 0);
+    assertThat(on.client.call(Reply.JobRepaired.class, repair).periodMillis())
+        .isEqualTo(MONDAY + DAY);
+    on.client.call(Reply.JobRepaired.class, retried);
+    assertThat(on.client.call(Reply.JobRepaired.class, retried))
+        .isEqualTo(new Reply.JobRepaired("job", MONDAY, true));
+    assertThat(on.client.call(Reply.Failed.class, repair).error()).isEqualTo(ErrorCode.NOT_FOUND);
+    assertThat(outcomes())
+        .containsExactly(PeriodOutcome.REPAIRED, PeriodOutcome.REPAIRED, PeriodOutcome.PENDING);
+
+    on.client.call(Reply.Failed.class, new Request.RepairJob("job", on.now + DAY, null));
+    on.now += HOUR;
+    on.client.call(Reply.JobRepaired.class, new Request.RepairJob("job", on.now, null));
+    assertThat(on.status().state()).isEqualTo(JobState.OK);
+    assertThat(
+            on.client
+                .call(Reply.Skipped.class, on.acquire("job", on.cron(NIGHTLY)))
+                .skip()
+                .reason())
+        .isEqualTo(Skip.Reason.DONE);
+  }
+
+  @Test
+  void aFilterPagesItsRowsAndCountsBeyondThem() {
+    for (String name : List.of("a/Mail", "b/mail", "c/mail", "d/backup")) {
+      on.end(on.begin(name, on.cron(NIGHTLY)), name.startsWith("b") ? 0 : 1);
+    }
+    JobFilter filter = new JobFilter(JobFilter.TROUBLE, "MAIL", true);
+    JobScan scan = Objects.requireNonNull(on.list("", 1, filter).scan());
+    assertThat(scan.counts()).containsEntry(JobState.FAILING, 2).containsEntry(JobState.OK, 1);
+    Reply.JobPage rest = on.list(scan.after(), 1, filter);
+    assertThat(rest.jobs()).extracting(JobRow::lock).containsExactly("c/mail");
+    assertThat(rest.more()).isFalse();
+  }
+
+  @Test
+  void levelEightServesCronAndRefusesOnlyWhatItCannotKeep() {
+    JobCluster old = new JobCluster(Feature.PERIODS);
+    old.end(old.begin("job", old.cron(NIGHTLY)), 1);
+    Request delayed = old.acquire("job", old.cron(NIGHTLY).with(JobOptions.NONE.withRetryDelay(1)));
+    assertThat(old.client.call(Reply.Failed.class, delayed).message()).contains("feature level 9");
+    assertThat(old.client.call(Reply.Failed.class, new Request.RetireJobs("j", "", null)).message())
+        .contains("upgrade all peers");
+  }
+}
