@@ -9,8 +9,10 @@ import io.holdfast.client.ClientClosedException;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LossReason;
+import io.holdfast.client.PeriodLock;
 import io.holdfast.client.UnavailableException;
 import io.holdfast.client.spi.Connector;
 import io.holdfast.fixtures.Identity;
@@ -18,6 +20,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -307,6 +310,9 @@ class NioTransportTest {
                 .build()) {
       assertThatThrownBy(() -> client.lock("a").acquire()).isInstanceOf(UnavailableException.class);
       assertThat(reasons.poll(30, TimeUnit.SECONDS)).isNotNull();
+      PeriodLock job = client.lock("a").oncePer(JobPeriod.every("1d", ZoneOffset.UTC)).standBy();
+      assertThatThrownBy(() -> job.acquire(Duration.ofMinutes(1)))
+          .hasMessageContaining("a certificate is refused at every endpoint");
     }
   }
 

@@ -1,0 +1,164 @@
+package io.holdfast.client;
+
+import static io.holdfast.client.Script.SESSION;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.api.Attempt;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Event;
+import io.holdfast.api.JobOptions;
+import io.holdfast.api.PeriodRequest;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RunOutcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What the client sends from the request for a period to the start of its work. */
+class RunStartTest {
+  private static final Instant FRIDAY = Instant.parse("2027-01-01T03:00:00Z");
+  private static final Instant MONDAY = Instant.parse("2027-01-04T03:00:00Z");
+  private static final JobPeriod WEEKDAYS = JobPeriod.cron("0 3 * * 1-5", ZoneOffset.UTC);
+  private static final Duration WAIT = Duration.ofHours(1);
+
+  private final Script script = new Script();
+  private final HoldfastClient client = script.client("a:1");
+  private final PeriodLock job = client.lock("x").oncePer(WEEKDAYS.at(FRIDAY.plusSeconds(90_000)));
+
+  private <R extends Request> R sent(Class<R> kind) {
+    return kind.cast(script.line().last(kind).request());
+  }
+
+  private CompletableFuture<PeriodResult> grantedFromTheQueue(PeriodLock lock) {
+    CompletableFuture<PeriodResult> asked = lock.acquireAsync(WAIT);
+    Script.Line line = script.line();
+    line.answer(Request.Acquire.class, new Reply.Queued("x", 1, SESSION));
+    Attempt attempt = new Attempt(FRIDAY.toEpochMilli(), 1, true);
+    line.tell(
+        new Event.Granted(
+            SESSION,
+            Script.idOf(line.last(Request.Acquire.class)),
+            "x",
+            4,
+            100,
+            false,
+            false,
+            attempt));
+    return asked;
+  }
+
+  private static void assertFails(CompletableFuture<?> future, Class<? extends Exception> with) {
+    assertThatThrownBy(() -> future.getNow(null)).hasCauseInstanceOf(with);
+  }
+
+  @Test
+  void theLeaseWaitsForTheConfirmationAcrossConnections() {
+    CompletableFuture<PeriodResult> asked = grantedFromTheQueue(job);
+    script.reconnect();
+    assertThat(asked).isNotDone();
+    assertThat(sent(Request.Start.class)).isEqualTo(new Request.Start(SESSION, "x", 4));
+
+    script.line().answer(Request.Start.class, new Reply.Started("x"));
+
+    assertThat(asked).isCompletedWithValueMatching(PeriodResult::granted);
+  }
+
+  @Test
+  void aHoldOrSessionThatEndedUnconfirmedIsAskedForAgain() {
+    CompletableFuture<PeriodResult> first = grantedFromTheQueue(job);
+    script.line().answer(Request.Start.class, Reply.Failed.of(ErrorCode.NOT_HOLDER, "gone"));
+    assertThat(script.line().all(Request.Acquire.class)).hasSize(2);
+
+    CompletableFuture<PeriodResult> second = grantedFromTheQueue(job);
+    script.line().answer(Request.Start.class, Reply.Failed.of(ErrorCode.SESSION_EXPIRED, "over"));
+
+    assertThat(script.line().all(Request.Acquire.class))
+        .filteredOn(it -> it.request().session() == SESSION + 1)
+        .hasSize(2);
+    assertThat(first).isNotDone();
+    assertThat(second).isNotDone();
+  }
+
+  @Test
+  void aRefusedConfirmationFailsAndGivesThePeriodBack() {
+    CompletableFuture<PeriodResult> asked = grantedFromTheQueue(job.standBy());
+    script.reconnect();
+
+    script.line().answer(Request.Start.class, Reply.Failed.of(ErrorCode.FORBIDDEN, "no"));
+
+    assertFails(asked, AccessDeniedException.class);
+    assertThat(sent(Request.Release.class).outcome()).isEqualTo(RunOutcome.GIVEN_BACK);
+  }
+
+  @Test
+  void aStandbyThatClosesWhileItConfirmsGivesThePeriodBackFirst() {
+    CompletableFuture<PeriodResult> asked = grantedFromTheQueue(job.standBy());
+
+    CompletableFuture<Void> unused = client.closeAsync();
+
+    assertFails(asked, ClientClosedException.class);
+    assertThat(sent(Request.Release.class).outcome()).isEqualTo(RunOutcome.GIVEN_BACK);
+    assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
+  }
+
+  @Test
+  void aStandbyWhoseTokenIsRefusedFailsAtOnce() {
+    script.answersGreetings = false;
+    CompletableFuture<PeriodResult> asked = job.standBy().acquireAsync(WAIT);
+
+    script.line().answer(Request.Hello.class, Reply.Failed.of(ErrorCode.UNAUTHORIZED, "no"));
+
+    assertFails(asked, AccessDeniedException.class);
+  }
+
+  @Test
+  void aRetryAtAnOlderPeerNamesTheSamePeriodWithoutTheNewFields() {
+    CompletableFuture<PeriodResult> unused = job.lateAfter(WAIT).acquireAsync(WAIT);
+    assertThat(sent(Request.Acquire.class).period())
+        .extracting(PeriodRequest::options)
+        .isEqualTo(new JobOptions(0, WAIT.toMillis(), "", true));
+
+    script.level = 8;
+    script.reconnect();
+
+    assertThat(sent(Request.Acquire.class).period())
+        .isEqualTo(new PeriodRequest(FRIDAY.toEpochMilli(), null, MONDAY.toEpochMilli(), 0));
+  }
+
+  @Test
+  void theExitCodeIsSentOnlyToAPeerThatKnowsIt() {
+    CompletableFuture<PeriodResult> asked = grantedFromTheQueue(job);
+    script.line().answer(Request.Start.class, new Reply.Started("x"));
+    CompletableFuture<Void> unused = asked.join().lease().reportExitCode(3).releaseAsync();
+    CompletableFuture<Void> unusedClose = client.closeAsync();
+    assertThat(sent(Request.Release.class).exitCode()).isEqualTo(3);
+
+    script.level = 8;
+    script.reconnect();
+
+    assertThat(sent(Request.Release.class).exitCode()).isNull();
+  }
+
+  @Test
+  void aDescriptionIsSentWithItsPeriod() {
+    JobPeriod tick = JobPeriod.beginningAt(FRIDAY).describedAs("on weekdays").next(MONDAY);
+
+    assertThat(tick.request(0, 0, JobOptions.NONE).options().schedule()).isEqualTo("on weekdays");
+  }
+
+  @Test
+  void invalidOptionsAreRefusedBeforeAnyRequest() {
+    assertThatThrownBy(() -> JobPeriod.cron("0 0 30 2 *", ZoneOffset.UTC))
+        .hasMessageContaining("'0 0 30 2 *'");
+    assertThatThrownBy(() -> WEEKDAYS.offset("1h")).hasMessageContaining("JobPeriod.every");
+    assertThatThrownBy(() -> WEEKDAYS.describedAs("x")).hasMessageContaining("beginningAt");
+    assertThatThrownBy(() -> JobPeriod.beginningAt(FRIDAY).describedAs("x".repeat(257)))
+        .hasMessageContaining("256");
+    assertThatThrownBy(() -> job.retryDelay(Duration.ofDays(2))).hasMessageContaining("retryDelay");
+    assertThatThrownBy(() -> job.lateAfter(Duration.ZERO)).hasMessageContaining("lateAfter");
+  }
+}
