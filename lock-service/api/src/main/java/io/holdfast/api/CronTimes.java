@@ -35,7 +35,8 @@ record CronTimes(
       throw new IllegalArgumentException(
           "cron must have five fields (minute, hour, day of the month, month, day of the week),"
               + " as in '0 3 * * 1-5'"
-              + (fields.length > 5 ? ", without seconds, year, zone or command" : ""));
+              + (fields.length > 5 ? ", without seconds, year, zone or command" : "")
+              + (Lengths.parse(lower).isPresent() ? "; for a length, use 'every'" : ""));
     }
     // The daemon looks only at a field's first character, so */2 counts as unrestricted.
     CronTimes times =
