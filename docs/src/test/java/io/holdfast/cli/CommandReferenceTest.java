@@ -27,6 +27,10 @@ class CommandReferenceTest {
       The commands and their options, as `./holdfast COMMAND --help` prints them. A checkout also has
       [`compare` and `jmh`](../performance.md#how-to-measure), and [`mutate`](../simulator.md).
 
+      A length of time is one or more whole numbers with units: `500ms`, `90s`, `1h30m`, `1d`, `2w`. Case and spaces do not matter, and
+      units may be spelled out, as in `15min` or `'2 days'`. `0`, `hourly`, `daily` and `weekly` are lengths too. An option with a unit of
+      its own, such as `--seconds`, also takes a plain number. A [period](../periods.md) cannot be `1M`, which might mean a month.
+
       [`check`](#check), [`chaos`](#chaos) and [`simulate`](#simulate) have their own exit codes. The others use these:
 
       | Exit code | Means |

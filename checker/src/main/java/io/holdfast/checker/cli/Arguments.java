@@ -6,6 +6,7 @@ import io.holdfast.checker.input.ReadOptions;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
+import io.holdfast.pages.Lengths;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -301,16 +302,14 @@ final class Arguments {
     return Integer.parseInt(text);
   }
 
-  /** Reads durations like the JDK, and also milliseconds. */
   private static Duration duration(String text) {
-    boolean isTime = text.matches("\\d{1,9}(ms|s|m|h)");
-    if (!isTime) {
-      throw new IllegalArgumentException(
-          "--time-limit " + text + "; expected a number and a unit, such as 500ms, 60s or 5m");
-    }
-    return text.endsWith("ms")
-        ? Duration.ofMillis(Long.parseLong(text.substring(0, text.length() - 2)))
-        : Duration.parse("PT" + text);
+    return Lengths.parse(text)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "--time-limit "
+                        + text
+                        + "; expected a number and a unit, such as 500ms, 60s or 5m"));
   }
 
   private static long bytes(String text) {

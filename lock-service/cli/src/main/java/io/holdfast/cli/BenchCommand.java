@@ -4,6 +4,7 @@ import io.holdfast.cli.bench.BenchPlot;
 import io.holdfast.cli.bench.BenchReport;
 import io.holdfast.cli.bench.ClusterCosts;
 import io.holdfast.cli.bench.Load;
+import io.holdfast.cli.text.InUnits;
 import io.holdfast.locks.Limit;
 import io.holdfast.server.storage.DurableFile;
 import java.io.ByteArrayOutputStream;
@@ -73,6 +74,7 @@ final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = {"-s", "--seconds"},
+      converter = InUnits.WholeSeconds.class,
       paramLabel = "SECONDS",
       defaultValue = "10",
       description = "Duration of the measurement (default: ${DEFAULT-VALUE}).")

@@ -5,6 +5,7 @@ import io.holdfast.cli.cluster.ClusterPlan.PeerPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.cli.cluster.RunningJava;
+import io.holdfast.cli.text.InUnits;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
@@ -77,6 +78,7 @@ final class DevCommand implements Callable<Integer> {
 
   @Option(
       names = "--restart-after",
+      converter = InUnits.WholeSeconds.class,
       paramLabel = "SECONDS",
       defaultValue = "1",
       description =

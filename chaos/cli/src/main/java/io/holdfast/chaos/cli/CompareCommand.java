@@ -209,8 +209,8 @@ final class CompareCommand implements Callable<Integer> {
             RunningJava.launcher(),
             String.join(",", systems),
             String.join(",", faults),
-            timeLimit,
-            every,
+            ClientSetup.quoted(timeLimit),
+            ClientSetup.quoted(every),
             seed);
   }
 

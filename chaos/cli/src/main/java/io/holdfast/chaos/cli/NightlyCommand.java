@@ -9,6 +9,7 @@ import io.holdfast.chaos.report.Night.Attempt;
 import io.holdfast.chaos.report.ResultsPage;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.cli.text.Durations;
+import io.holdfast.cli.text.InUnits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -77,6 +78,7 @@ final class NightlyCommand implements Callable<Integer> {
 
   @Option(
       names = "--minutes",
+      converter = InUnits.WholeMinutes.class,
       paramLabel = "N",
       description =
           "Repeat the groups, and start no run after N minutes. Default: each group runs once.")

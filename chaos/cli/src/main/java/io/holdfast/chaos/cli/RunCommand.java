@@ -477,9 +477,9 @@ final class RunCommand implements Callable<Integer> {
     }
     command.append(" --workload ").append(String.join(",", workloads));
     command.append(" --faults ").append(String.join(",", faults));
-    command.append(" --time-limit ").append(timeLimit);
+    command.append(" --time-limit ").append(ClientSetup.quoted(timeLimit));
     if (!on.equals(SimulatedConductor.ON)) {
-      command.append(" --every ").append(every).append(scheduling.arguments());
+      command.append(" --every ").append(ClientSetup.quoted(every)).append(scheduling.arguments());
     } else if (spec.commandLine().getParseResult().hasMatchedOption("--every")) {
       spec.commandLine()
           .getErr()
@@ -487,7 +487,7 @@ final class RunCommand implements Callable<Integer> {
               "holdfast chaos: --every is ignored: in a simulation the seed sets the intervals");
     }
     command.append(" --rate ").append(rate == Math.rint(rate) ? "" + (long) rate : "" + rate);
-    command.append(" --clients ").append(clients).append(" --ttl ").append(ttl);
+    command.append(" --clients ").append(clients).append(" --ttl ").append(ClientSetup.quoted(ttl));
     peerSettings.forEach(
         setting -> command.append(" --peer-set ").append(ClientSetup.quoted(setting)));
     if (former != null) {

@@ -11,6 +11,7 @@ import io.holdfast.chaos.sim.SimReport;
 import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.chaos.sim.plan.SimOptions;
+import io.holdfast.cli.text.InUnits;
 import io.holdfast.raft.sim.Coverage;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,6 +76,7 @@ public final class SimulateCommand
 
   @Option(
       names = "--minutes",
+      converter = InUnits.Minutes.class,
       paramLabel = "N",
       description = "Continue past the last seed until this many minutes have passed.")
   private @Nullable Double minutes;
@@ -107,6 +109,7 @@ public final class SimulateCommand
 
   @Option(
       names = "--fault-millis",
+      converter = InUnits.WholeMillis.class,
       paramLabel = "N",
       description = "Simulated duration of the fault phase (default: random).")
   private @Nullable Long faultMillis;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.text;
 
+import io.holdfast.api.Lengths;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.StringJoiner;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -13,29 +13,22 @@ public final class Durations implements ITypeConverter<Duration> {
 
   @Override
   public Duration convert(String text) {
-    String given = text.toLowerCase(Locale.ROOT);
-    if (given.equals("forever")) {
-      return FOREVER;
-    }
-    if (given.equals("0")) {
-      return Duration.ZERO;
-    }
-    return parse(given);
+    return text.equalsIgnoreCase("forever") ? FOREVER : parse(text);
   }
 
   /**
-   * A number with a unit.
+   * A {@link Lengths length of time}.
    *
    * @throws TypeConversionException if it is none
    */
   public static Duration parse(String text) {
-    if (!text.matches("\\d{1,12}(ms|s|m|h)")) {
-      throw new TypeConversionException(
-          "'" + text + "' is not a duration: write a number with a unit, as in 500ms, 10s, 2m, 1h");
-    }
-    return text.endsWith("ms")
-        ? Duration.ofMillis(Long.parseLong(text.substring(0, text.length() - 2)))
-        : Duration.parse("PT" + text);
+    return Lengths.parse(text)
+        .orElseThrow(
+            () ->
+                new TypeConversionException(
+                    "'"
+                        + text
+                        + "' is not a duration: write a number with a unit, as in 500ms, 10s, 2m, 1h30m, 1d"));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.holdfast.bench.compare;
 
 import io.holdfast.cli.cluster.Folders;
 import io.holdfast.cli.cluster.ProcessCpu;
+import io.holdfast.cli.text.InUnits;
 import io.holdfast.server.storage.DurableFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -105,6 +106,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
+      converter = InUnits.WholeSeconds.class,
       paramLabel = "SECONDS",
       defaultValue = "5",
       description = "Measured time per system and round (default: ${DEFAULT-VALUE}).")
@@ -112,6 +114,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--warm-up",
+      converter = InUnits.WholeSeconds.class,
       paramLabel = "SECONDS",
       defaultValue = "2",
       description = "Warm-up before each measurement (default: ${DEFAULT-VALUE}).")
@@ -119,6 +122,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--first-warm-up",
+      converter = InUnits.WholeSeconds.class,
       paramLabel = "SECONDS",
       defaultValue = "10",
       description = "Minimum time of each warm-up load after a start (default: ${DEFAULT-VALUE}).")
@@ -126,6 +130,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--first-warm-up-max",
+      converter = InUnits.WholeSeconds.class,
       paramLabel = "SECONDS",
       defaultValue = "120",
       description = "End that warm-up even if the rate still rises (default: ${DEFAULT-VALUE}).")
@@ -176,6 +181,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--extra-seconds",
+      converter = InUnits.WholeSeconds.class,
       paramLabel = "SECONDS",
       description = {
         "Maximum extra time per measurement, to replace seconds that other processes disturbed",
@@ -227,6 +233,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--delays",
+      converter = InUnits.Millis.class,
       paramLabel = "MILLIS",
       split = ",",
       description = {
