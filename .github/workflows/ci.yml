@@ -12,7 +12,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 jobs:
   parts:
-    name: ${{ matrix.part }}, on JDK 17
+    name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     strategy:
@@ -31,6 +31,7 @@ jobs:
           - clients
           - integrations
           - core
+          - newest-jdk
           - harness
           - etcd
           - docs
@@ -56,8 +57,8 @@ jobs:
             target/ci
             **/target/*-reports
             chaos/target/container-campaign
-  readme:
-    name: the README's commands, on JDK 25 and without root
+  verify:
+    name: mvn verify, on JDK 25 and without root
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -69,13 +70,12 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - run: ./holdfast demo
-      - run: nohup mvn -B -ntp verify
+      - run: .ci/run long-verify
       - name: Keep the reports
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: reports-jdk-25
           path: |
-            **/target/*-reports
-            chaos/target/container-campaign
+            /tmp/tmp.*/my sources/**/target/*-reports
+            /tmp/tmp.*/my sources/chaos/target/container-campaign

@@ -6,11 +6,14 @@ on:
   workflow_dispatch:
     inputs:
       minutes:
-        description: How long each group runs
+        description: How long each group of faults and each attack runs
         default: "60"
 permissions:
   contents: read
 concurrency: nightly
+env:
+  CI_MINUTES: ${{ inputs.minutes || '60' }}
+  CI_SEED: ${{ github.run_number }}
 jobs:
   attack:
     name: ${{ matrix.group }}
@@ -34,25 +37,20 @@ jobs:
           sudo apt-get update -qq
           sudo apt-get install -y -qq "linux-modules-extra-$(uname -r)" || true
           sudo modprobe sch_netem || true
-      - name: Pack the newest recorded release
-        if: matrix.group == 'upgrade'
-        run: |
-          releases=(lock-service/compatibility/releases/*)
-          .ci/former-program "$(git rev-list -1 "${releases[@]##*/}")" "$RUNNER_TEMP/former.jar"
-          echo "FORMER=$RUNNER_TEMP/former.jar" >>"$GITHUB_ENV"
-      - name: Attack
-        env:
-          MINUTES: ${{ inputs.minutes || '60' }}
-        run: docker/nightly.sh "${{ matrix.group }}" "$MINUTES" chaos-runs ${FORMER:+--upgrade-from "$FORMER"}
+      - env:
+          CI_GROUP: ${{ matrix.group }}
+        run: sudo --preserve-env=CI_GROUP,CI_MINUTES,CI_SEED env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run long-containers
+      - if: always()
+        run: sudo chown -R "$USER" .
       - name: Show the summary
         if: always()
-        run: cat chaos-runs/summary.md >>"$GITHUB_STEP_SUMMARY"
+        run: cat target/ci/long-containers/summary.md >>"$GITHUB_STEP_SUMMARY"
       - name: Keep the reports
         if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: chaos-${{ matrix.group }}
-          path: chaos-runs
+          path: target/ci/long-containers
           retention-days: 30
       - name: Pass the records on to the index
         if: always()
@@ -60,8 +58,8 @@ jobs:
         with:
           name: records-${{ matrix.group }}
           path: |
-            chaos-runs/*/run.json
-            chaos-runs/*/failed.json
+            target/ci/long-containers/*/run.json
+            target/ci/long-containers/*/failed.json
           retention-days: 1
   index:
     name: index of all nights
@@ -115,6 +113,9 @@ jobs:
           - nightly-full-sweeps
           - nightly-lint
           - nightly-one-peer
+          - nightly-hosts
+          - nightly-jdk-21
+          - nightly-jdk-25
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -135,35 +136,24 @@ jobs:
             **/target/*-reports
             chaos/cli/target/defects-*
             chaos/holdfast/target/failover
-  simulate:
-    name: simulated clusters under the attack ${{ matrix.attack }}, from seeds that no earlier run used
+  long:
+    name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        attack: [simulation, applications, failover]
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - env:
-          MINUTES: ${{ inputs.minutes || '60' }}
-          ATTACK: ${{ matrix.attack }}
-        run: ./holdfast simulate --attacks "$ATTACK" --seeds "${GITHUB_RUN_NUMBER}000000" --minutes "$MINUTES" --keep-going
-      - name: Keep the reports
-        if: failure()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with:
-          name: simulation-${{ matrix.attack }}
-          path: simulation
-  speed:
-    name: speed against the last release
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
+        part:
+          - long-simulation
+          - long-speed
+          - long-conformance
+          - long-fuzz
+          - long-mutants
+          - long-release
+          - long-kubernetes
+          - long-package
+          - long-install
+          - long-compose
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -173,197 +163,21 @@ jobs:
           distribution: temurin
           java-version: "17"
           cache: maven
-      - name: Check out the newest recorded release
-        run: |
-          releases=(lock-service/compatibility/releases/*)
-          git worktree add --detach ../baseline "$(git rev-list -1 "${releases[@]##*/}")"
-      - name: Compare; a loss beyond the noise exits with 3
-        run: ./holdfast compare --systems holdfast --baseline ../baseline --rounds 9 --starts 8 --out speed
-      - name: Show the tables
-        if: always()
-        run: cat speed/performance.md >>"$GITHUB_STEP_SUMMARY"
-      - name: Keep every round
-        if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with:
-          name: speed
-          path: speed
-  conformance:
-    name: wear and random faults for the ${{ matrix.client }} client, from seeds that no earlier run used
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - client: Java
-          - client: Python
-            driver: python3 lock-service/clients/python/tools/driver.py
-          - client: Go
-            driver: go -C lock-service/clients/go run -race ./internal/driver
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - env:
-          DRIVER: ${{ matrix.driver }}
-          GORACE: halt_on_error=1
-        run: >-
-          ./holdfast chaos conformance --strict --seed "${GITHUB_RUN_NUMBER}000" --repeat 40
-          --log driver.log ${DRIVER:+--driver "$DRIVER"}
-      - name: Keep the driver's log
-        if: failure()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with:
-          name: conformance-${{ matrix.client }}
-          path: driver.log
-  fuzz:
-    name: fuzzing of the peer's inputs and the checker's readers
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - run: mvn -B -ntp -DskipTests -pl lock-service/server -am install
-      - run: .ci/fuzz 120
-      - name: Keep the inputs that failed
-        if: failure()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with:
-          name: fuzz-findings
-          path: lock-service/server/target/fuzz/*.findings
-  embedded:
-    name: an embedded peer in ${{ matrix.name }}
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - name: Spring Boot 4.0.0
-            host: 4.0.0
-          - name: the newest Spring Boot 4
-            host: "[4,4.99)"
-          - name: an application with Fabric8, gRPC and JGroups
-            host: neighbours
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - run: mvn -B -ntp -DskipTests -pl lock-service/bom,lock-service/embedded,lock-service/integrations/spring-boot-starter -am install
-      - env:
-          HOST: ${{ matrix.host }}
-        run: lock-service/embedded/hosts/check "$HOST"
-  release:
-    name: a release, without publishing it
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - run: .ci/reproducible
-      - run: .ci/check-release
-  kubernetes:
-    name: the Kubernetes page, on one node with cached DNS
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - run: |
-          sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends containernetworking-plugins conntrack jq
-      - name: Follow the page; the script installs Kubernetes and Helm from conda-forge
-        run: >-
-          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository"
-          lock-service/dist/try-kubernetes
+      - run: sudo --preserve-env=CI_GROUP,CI_MINUTES,CI_SEED env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "${{ matrix.part }}"
       - if: always()
-        run: sudo chown -R "$USER" lock-service/dist/target
-      - name: Keep the logs and reports
+        run: sudo chown -R "$USER" .
+      - name: Show the summary
+        if: always()
+        run: find target/ci -maxdepth 2 -name '*.md' -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
+      - name: Keep the reports
         if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: kubernetes
+          name: reports-${{ matrix.part }}
           path: |
+            target/ci
+            chaos-runs
+            lock-service/server/target/fuzz/*.findings
             lock-service/dist/target/kubernetes/logs
             lock-service/dist/target/kubernetes/runs
           retention-days: 30
-  install:
-    name: the installation page, on three bare machines
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - run: lock-service/dist/build
-      - run: |
-          sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends lintian
-          lintian --fail-on error,warning lock-service/dist/target/holdfast_*.deb
-      - run: lock-service/dist/try-install
-  compose:
-    name: the Compose file under faults, and its recovery procedures
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - run: docker/try-compose
-      - name: Keep the report
-        if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with:
-          name: compose
-          path: chaos-runs
-          retention-days: 30
-  mutate:
-    name: mutants of the day's changes, against the simulator
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: "17"
-          cache: maven
-      - name: Mutate; an hour more than a day covers a late start
-        run: |
-          since=$(git rev-list -1 --first-parent --before='25 hours ago' HEAD)
-          since=${since:-$(git rev-list --max-parents=0 HEAD | tail -n 1)}
-          ./holdfast mutate --since "$since" --sample 400 --seed "$GITHUB_RUN_NUMBER" >mutants.txt
-      - name: Show the report
-        if: always()
-        run: sed 's/^/    /' mutants.txt >>"$GITHUB_STEP_SUMMARY"

@@ -25,6 +25,7 @@ class PartsTest {
   private static final String TEST_SOURCES = "/src/test/java/";
   private static final String FULL_SWEEPS = "full_sweeps";
   private static final String EXAMPLES = "docs/examples/";
+  private static final String WORKFLOWS = ".github/workflows/";
   private static final Pattern OPTION = Pattern.compile(" -D([\\w.]+)=");
 
   private static List<Part> parts;
@@ -43,6 +44,10 @@ class PartsTest {
 
     boolean isNightly() {
       return name.startsWith("nightly-");
+    }
+
+    boolean isOrdinary() {
+      return !isNightly() && !name.startsWith("long-");
     }
 
     List<String> selectors() {
@@ -171,15 +176,31 @@ class PartsTest {
 
   @Test
   void theWorkflowsCallEveryPartByName() throws IOException {
-    assertThat(calledBy("ci.yml"))
-        .isEqualTo(parts.stream().filter(it -> !it.isNightly()).map(Part::name).toList());
-    assertThat(calledBy("nightly.yml"))
-        .isEqualTo(parts.stream().filter(Part::isNightly).map(Part::name).toList());
+    List<String> called = calledBy("ci.yml");
+    assertThat(called)
+        .containsAll(parts.stream().filter(Part::isOrdinary).map(Part::name).toList());
+    called.addAll(calledBy("nightly.yml"));
+    assertThat(called).containsExactlyInAnyOrderElementsOf(parts.stream().map(Part::name).toList());
+  }
+
+  /** The index of all nights is no check, and reads the artifacts of earlier runs from GitHub. */
+  @Test
+  void noCheckExistsOnlyInAWorkflow() throws IOException {
+    String program = "(\\./holdfast|\\bmvn -\\S+|\\.ci/\\S+|docker/\\S+|run: (?!\\|)\\S+)";
+    for (String workflow : List.of("ci.yml", "nightly.yml")) {
+      assertThat(found(program, WORKFLOWS + workflow))
+          .map(it -> it.replace("run: ", ""))
+          .as("what %s runs", workflow)
+          .isSubsetOf(".ci/run", ".ci/nightly-index", "sudo", "cat", "find");
+    }
   }
 
   private static List<String> calledBy(String workflow) throws IOException {
-    String matrix = found("part:\\n((?: +- \\S+\\n)+)", ".github/workflows/" + workflow).get(0);
-    return matrix.lines().map(line -> line.strip().substring("- ".length())).toList();
+    List<String> called = new ArrayList<>(found("\\.ci/run ([\\w-]+)", WORKFLOWS + workflow));
+    for (String matrix : found("part:\\n((?: +- \\S+\\n)+)", WORKFLOWS + workflow)) {
+      matrix.lines().forEach(line -> called.add(line.strip().substring("- ".length())));
+    }
+    return called;
   }
 
   private static List<String> found(String pattern, String file) throws IOException {
