@@ -1,5 +1,5 @@
 #!/bin/sh
-# A job for cron on several machines: holdfast lock jobs/nightly --every 1d --zone UTC --wait 0s -- ./nightly.sh
+# A job for cron on several machines: holdfast once jobs/nightly --cron @daily --zone UTC -- ./nightly.sh
 set -eu
 echo "running under token $HOLDFAST_TOKEN"
 sleep "${1:-1}"

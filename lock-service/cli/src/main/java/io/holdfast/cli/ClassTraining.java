@@ -88,6 +88,7 @@ final class ClassTraining {
         "classes/job",
         "--",
         "true");
+    run("once", "-e", peers, "--cron", "@hourly", "--wait", "10s", "classes/cron", "--", "true");
     run("jobs", "-e", peers);
     try (HoldfastClient client = HoldfastClient.connect(peers)) {
       for (int entries = 0; entries <= SNAPSHOT_ENTRIES; entries += 2) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,6 +44,9 @@ final class Connection {
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
+
+  private Consumer<String> warnings =
+      message -> spec.commandLine().getErr().println("holdfast: warning: " + message);
 
   @Option(
       names = {"-e", "--endpoints"},
@@ -212,7 +216,11 @@ final class Connection {
   }
 
   private void warn(String message) {
-    spec.commandLine().getErr().println("holdfast: warning: " + message);
+    warnings.accept(message);
+  }
+
+  void sendWarningsTo(Consumer<String> target) {
+    warnings = target;
   }
 
   /** The options that lead another command to the same peers; empty where the defaults do. */

@@ -1,5 +1,8 @@
 package io.holdfast.cli;
 
+import io.holdfast.client.OutcomeUnknownException;
+import io.holdfast.client.UnavailableException;
+
 /**
  * What the command's exit codes mean. They are part of its interface: see docs/generated/cli.md.
  */
@@ -31,4 +34,12 @@ final class ExitCodes {
   static final int COMMAND_NOT_STARTED = 127;
 
   private ExitCodes() {}
+
+  /** The code for an exception of the Java client. */
+  static int ofClient(Exception failure) {
+    if (failure instanceof OutcomeUnknownException) {
+      return OUTCOME_UNKNOWN;
+    }
+    return failure instanceof UnavailableException ? UNAVAILABLE : REFUSED;
+  }
 }

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,6 +32,7 @@ final class Job {
   private final Process command;
   private final Optional<JobGuard> guard;
   private final Duration grace;
+  private final Set<Terminated> terminatedHere = new CopyOnWriteArraySet<>();
 
   private Job(Process command, Optional<JobGuard> guard, Duration grace) {
     this.command = command;
@@ -95,8 +98,27 @@ final class Job {
     }
   }
 
-  boolean isAlive() {
-    return command.isAlive();
+  /**
+   * A process that was sent SIGTERM or SIGKILL.
+   *
+   * @param name of its program; the arguments may hold secrets
+   * @param isDaemon whether it had left the command's session, as ssh-agent does
+   */
+  record Terminated(long pid, String name, boolean isDaemon) {}
+
+  /** The processes that did not end by themselves. Complete once the job has ended. */
+  List<Terminated> terminated() {
+    return Stream.concat(
+            guard.stream().flatMap(it -> it.terminated().stream()), terminatedHere.stream())
+        .toList();
+  }
+
+  /**
+   * Whether the ended command was certainly never executed. Its exit code cannot tell, because a
+   * script also exits with 127 if its last line names a missing program.
+   */
+  boolean failedToStart() {
+    return guard.isPresent() && guard.get().failedToStart();
   }
 
   /**
@@ -134,9 +156,16 @@ final class Job {
 
   /** Ends the command and all that it started, and waits until they are gone. */
   void end() throws InterruptedException {
+    endAfter(Duration.ZERO);
+  }
+
+  /**
+   * As {@link #end}, but on Linux they first have some time to finish, which that call cuts short.
+   */
+  void endAfter(Duration wait) throws InterruptedException {
     try {
       if (guard.isPresent()) {
-        guard.get().end();
+        guard.get().endAfter(wait);
       } else {
         endDescendants();
       }
@@ -149,7 +178,12 @@ final class Job {
   private void endDescendants() throws InterruptedException {
     List<ProcessHandle> all =
         Stream.concat(command.descendants(), Stream.of(command.toHandle())).toList();
-    all.forEach(ProcessHandle::destroy);
+    for (ProcessHandle process : all) {
+      String name = process.info().command().orElse("a process");
+      if (process.isAlive() && process.destroy()) {
+        terminatedHere.add(new Terminated(process.pid(), name, false));
+      }
+    }
     if (!command.waitFor(TimeUnit.MILLISECONDS.convert(grace), TimeUnit.MILLISECONDS)) {
       all.forEach(ProcessHandle::destroyForcibly);
     }

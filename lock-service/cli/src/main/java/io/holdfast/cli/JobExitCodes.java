@@ -14,25 +14,11 @@ final class JobExitCodes {
           "Exit with this code if the command is skipped: 0, or from 5 to 125 except 76 (default: 75).")
   private @Nullable Integer skip;
 
-  @Option(
-      names = "--give-back-exit-code",
-      paramLabel = "CODE",
-      description =
-          "If the command exits with this code, it did none of the work: a standby gets the period,"
-              + " and the attempt does not count.")
-  private @Nullable Integer giveBack;
-
   /** What is wrong with the options, if anything. */
-  Optional<String> problem(boolean hasPeriod) {
+  Optional<String> problem() {
     if (ofSkip() != ExitCodes.OK && isAFailureOfLockOrTheShell(ofSkip())) {
       return Optional.of(
           "--skip-exit-code must be 0, or from 5 to 125 except 76; the other codes report failures");
-    }
-    if (giveBack != null && !hasPeriod) {
-      return Optional.of("--give-back-exit-code requires --every or --period");
-    }
-    if (giveBack != null && (giveBack < 1 || giveBack > 255)) {
-      return Optional.of("--give-back-exit-code must be from 1 to 255");
     }
     return Optional.empty();
   }
@@ -43,10 +29,6 @@ final class JobExitCodes {
 
   int ofSkip() {
     return Objects.requireNonNullElse(skip, ExitCodes.LOCK_NOT_GRANTED);
-  }
-
-  boolean givesBack(int exitCode) {
-    return Objects.equals(giveBack, exitCode);
   }
 
   /**

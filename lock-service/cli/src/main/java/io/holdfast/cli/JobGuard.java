@@ -1,15 +1,18 @@
 package io.holdfast.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,16 +42,21 @@ final class JobGuard {
    * <p>A shell cannot read with a time limit. So a clock writes the time into the same pipe. A time
    * after the limit then proves that no later limit was written before it, however slowly the shell
    * reads. Times are hundredths of a second.
+   *
+   * <p>The word {@code end} has the time until which the processes may finish by themselves. The
+   * guard reports the processes that it signals on its output, but no more than fit into a pipe. If
+   * it acts alone, it also names them on standard error, afterwards, because that write can block.
    */
   private static final String SCRIPT =
       """
-      trap '' HUP INT QUIT TERM TSTP
-      marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending= known=
+      trap '' HUP INT QUIT TERM TSTP PIPE
+      marks=$1 grace_alone=$2 grace=$3 tick=$4 limit=$5 command= ending= known= named= names= count=0
+      read -r state <"/proc/$PPID/stat" && set -- ${state##*) } && home=$4
       read_clock() { read -r now _ </proc/uptime && now=${now%.*}${now#*.}; }
-      runs() { # and is no zombie without threads, and may be ended by us; sets born
+      runs() { # and is no zombie without threads, and may be ended by us; sets born, session
         kill -0 "$1" && read -r state <"/proc/$1/stat" || return
         set -- ${state##*) }
-        born=${20}
+        born=${20} session=$4
         [ "$1 ${18}" != 'Z 1' ]
       }
       add() { # files of processes, or NUMBER, or NUMBER:BORN
@@ -72,14 +80,27 @@ final class JobGuard {
           add $(grep -lsxE "PPid:.(${parents#|})" /proc/[0-9]*/status)
         done
       }
-      end_by() {
+      report() {
+        for process in $found; do
+          case $named in *" $process "*) continue ;; esac
+          [ $count -lt 100 ] && runs "$process" || continue
+          name=${state#*(} kind=daemon
+          name=${name%)*}
+          [ "$session" != "$home" ] || kind=child
+          named="$named $process " names="$names, $name (pid $process)" count=$((count + 1))
+          printf '%s %s %s\\n' $kind "$process" "$name"
+        done
+      }
+      end_by() { # the times for SIGKILL and for SIGTERM
         told= empty=0
         while look; [ "$found" != ' ' ] || [ $((empty += 1)) -lt 3 ]; do
           [ "$found" = ' ' ] || empty=0
           read_clock
           if [ "$now" -ge "$1" ]; then
+            report
             kill -KILL $found
-          elif [ ! "$cleaning" ]; then
+          elif [ ! "$cleaning" ] && [ "$now" -ge "$2" ]; then
+            report
             kill -TERM $found
             told=$found
           fi
@@ -88,7 +109,7 @@ final class JobGuard {
       }
       while sleep "$tick" && read_clock && echo "now $now" >"/proc/$$/fd/0"; do
         :
-      done &
+      done 3>&- &
       clock=$!
       while read -r word value; do
         case $word in
@@ -96,17 +117,23 @@ final class JobGuard {
           until) limit=$value ;;
           now) [ "$value" -lt "$limit" ] || break ;;
           end)
-            [ ! "$ending" ] || continue
+            read_clock
+            [ "${value:-0}" -gt "$now" ] || value=$now
+            if [ "$ending" ]; then
+              [ "$value" -lt "$ending" ] || continue
+              kill -KILL $!
+            fi
             look # while the parents live
-            { read_clock; end_by $((now + grace)); echo done >"/proc/$$/fd/0"; } &
-            ending=yes
+            { end_by $((value + grace)) "$value"; echo done >"/proc/$$/fd/0"; } &
+            ending=$value
             ;;
           *) break ;;
         esac
       done
       kill -KILL $clock
       read_clock
-      [ "$word" = done ] || end_by $((now + grace_alone < limit ? now + grace_alone : limit))
+      [ "$word" = done ] || end_by $((now + grace_alone < limit ? now + grace_alone : limit)) 0
+      [ ! "$names" ] || printf 'holdfast: the watchdog terminated %s\\n' "${names#, }" | tr -c ' -~\\n' '?' >&3
       wait
       """;
 
@@ -115,8 +142,11 @@ final class JobGuard {
    * path the caller has.
    */
   private static final String APART =
-      "export LC_ALL=C PATH=\"$PATH:/usr/bin:/bin\";"
+      "exec 3>&2 2>/dev/null; export LC_ALL=C PATH=\"$PATH:/usr/bin:/bin\";"
           + " command -v setsid && exec setsid \"$@\"; exec \"$@\"";
+
+  private static final String NOT_STARTED = "not-started";
+  private static final Pattern TERMINATED = Pattern.compile("(?m)^(child|daemon) (\\d+) (.*)$");
 
   private final JobMarks marks;
   private final Job.Terms terms;
@@ -125,6 +155,8 @@ final class JobGuard {
   private Process script;
   private @Nullable Process command;
   private boolean ending;
+  private long endTime = Long.MAX_VALUE;
+  private final StringBuilder reports = new StringBuilder();
 
   /**
    * Starts to keep watch.
@@ -138,39 +170,48 @@ final class JobGuard {
   }
 
   private Process startScript() throws IOException {
-    return startShell(
-        APART,
-        "apart",
-        "sh",
-        "-c",
-        SCRIPT,
-        "guard",
-        marks.pattern(),
-        Long.toString(terms.graceWithoutUs().toMillis() / 10),
-        Long.toString(TimeUnit.MILLISECONDS.convert(terms.grace()) / 10),
-        BigDecimal.valueOf(terms.wordMillis(), 3).toPlainString(),
-        limit());
+    return shell(
+            APART,
+            "apart",
+            "sh",
+            "-c",
+            SCRIPT,
+            "guard",
+            marks.pattern(),
+            Long.toString(terms.graceWithoutUs().toMillis() / 10),
+            Long.toString(TimeUnit.MILLISECONDS.convert(terms.grace()) / 10),
+            BigDecimal.valueOf(terms.wordMillis(), 3).toPlainString(),
+            limit())
+        .redirectError(Redirect.INHERIT)
+        .start();
   }
 
   static Process startShell(String... scriptAndArguments) throws IOException {
-    List<String> words = new ArrayList<>(List.of("sh", "-c"));
-    words.addAll(List.of(scriptAndArguments));
-    return new ProcessBuilder(words)
+    return shell(scriptAndArguments)
         .redirectOutput(Redirect.DISCARD)
         .redirectError(Redirect.DISCARD)
         .start();
   }
 
+  private static ProcessBuilder shell(String... scriptAndArguments) {
+    List<String> words = new ArrayList<>(List.of("sh", "-c"));
+    words.addAll(List.of(scriptAndArguments));
+    return new ProcessBuilder(words);
+  }
+
   /** Reads the time before the lease, so that a pause between the two makes the limit earlier. */
   private String limit() throws IOException {
+    return Long.toString(now() + terms.silenceMillis() / 10);
+  }
+
+  private static long now() throws IOException {
     String uptime = Files.readString(UPTIME);
-    long now = Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", ""));
-    return Long.toString(now + terms.silenceMillis() / 10);
+    return Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", ""));
   }
 
   /** Starts the job's command. If that fails, the watch is over. */
   synchronized Process start(ProcessBuilder builder) throws IOException {
-    marks.putOn(builder);
+    marks.putOn(builder, "echo " + NOT_STARTED + " 2>/dev/null >>/proc/" + script.pid() + "/fd/1");
     try {
       Process started = builder.start();
       command = started;
@@ -195,15 +236,16 @@ final class JobGuard {
   }
 
   /**
-   * Ends the job, and waits until it is gone.
+   * Ends the job unless it finishes within a time, and waits until it is gone.
    *
    * @throws IOException if the script was killed and no other can be started
    */
-  void end() throws IOException, InterruptedException {
+  void endAfter(Duration wait) throws IOException, InterruptedException {
     Process ender;
     do {
       synchronized (this) {
         ending = true;
+        endTime = Math.min(endTime, now() + TimeUnit.MILLISECONDS.convert(wait) / 10);
         revive();
         tellState();
         ender = script;
@@ -212,12 +254,40 @@ final class JobGuard {
     } while (wasKilled(ender));
   }
 
+  synchronized List<Job.Terminated> terminated() {
+    readReports();
+    return TERMINATED
+        .matcher(reports)
+        .results()
+        .map(
+            it ->
+                new Job.Terminated(
+                    Long.parseLong(it.group(2)), it.group(3), it.group(1).equals("daemon")))
+        .distinct()
+        .toList();
+  }
+
+  synchronized boolean failedToStart() {
+    readReports();
+    return reports.toString().lines().anyMatch(NOT_STARTED::equals);
+  }
+
+  private void readReports() {
+    try {
+      InputStream output = script.getInputStream();
+      reports.append(new String(output.readNBytes(output.available()), StandardCharsets.UTF_8));
+    } catch (IOException closed) {
+      // It has no more to report.
+    }
+  }
+
   /**
    * Replaces a script that was killed, and continues one that was stopped. Its children end the
    * job; to find them costs too much to do it while the job simply runs.
    */
   private synchronized void revive() throws IOException {
     if (wasKilled(script)) {
+      readReports();
       script = startScript();
       tellState();
     } else if (ending || isStopped(script.toHandle())) {
@@ -250,7 +320,7 @@ final class JobGuard {
       tell("command " + command.pid());
     }
     if (ending) {
-      tell("end");
+      tell("end " + endTime);
     }
   }
 

@@ -26,9 +26,13 @@ record JobMarks(String number, boolean isOutermost) {
   private static final String LIMIT = "Max file locks *";
   private static final int HALF_DIGITS = 9;
 
-  /** The shells have two letters for that limit. */
+  /**
+   * The shells have two letters for that limit. The trap runs only if exec fails, and in bash only
+   * with execfail.
+   */
   private static final String SET_LIMIT =
-      "{ ulimit -S -x $1 || ulimit -S -w $1; } 2>/dev/null; shift; exec \"$@\"";
+      "{ ulimit -S -x $1 || ulimit -S -w $1; [ ! \"$BASH\" ] || shopt -s execfail; } 2>/dev/null;"
+          + " trap \"$2\" EXIT; shift 2; exec \"$@\"";
 
   /**
    * @throws IOException if this is not Linux
@@ -46,9 +50,11 @@ record JobMarks(String number, boolean isOutermost) {
     return Integer.toString(new SecureRandom().nextInt(100_000_000, 1_000_000_000));
   }
 
-  void putOn(ProcessBuilder command) {
+  /** Marks a command. The shell runs {@code ifNotStarted} if it cannot execute it. */
+  void putOn(ProcessBuilder command, String ifNotStarted) {
     command.environment().merge(VARIABLE, number, (outer, own) -> outer + " " + own);
-    List<String> marked = new ArrayList<>(List.of("sh", "-c", SET_LIMIT, "holdfast", number));
+    List<String> marked =
+        new ArrayList<>(List.of("sh", "-c", SET_LIMIT, "holdfast", number, ifNotStarted));
     marked.addAll(command.command());
     command.command(marked);
   }

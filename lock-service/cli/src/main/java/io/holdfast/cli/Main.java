@@ -3,8 +3,6 @@ package io.holdfast.cli;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.cli.text.MaskingWriter;
-import io.holdfast.client.OutcomeUnknownException;
-import io.holdfast.client.UnavailableException;
 import io.holdfast.raft.spi.StorageException;
 import io.holdfast.server.Version;
 import io.holdfast.server.config.ConfigException;
@@ -37,6 +35,7 @@ import picocli.CommandLine.ParseResult;
       ServerCommand.class,
       PodCommand.class,
       LockCommand.class,
+      OnceCommand.class,
       AcquireCommand.class,
       ReleaseCommand.class,
       RenewCommand.class,
@@ -213,10 +212,7 @@ public final class Main {
       if (failure instanceof StorageException refused && refused.damage().isPresent()) {
         return ExitCodes.DATA_DAMAGED;
       }
-      if (failure instanceof OutcomeUnknownException) {
-        return ExitCodes.OUTCOME_UNKNOWN;
-      }
-      return failure instanceof UnavailableException ? ExitCodes.UNAVAILABLE : ExitCodes.REFUSED;
+      return ExitCodes.ofClient(failure);
     }
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +20,12 @@ final class OrderlyExit {
   private final Thread hook;
 
   // All guarded by this.
-  private Runnable afterJob = () -> {};
+  private Consumer<Job> afterJob = ended -> {};
   private @Nullable Job job;
   private boolean signalled;
 
-  OrderlyExit(HoldfastClient client) {
-    hook = new Thread(() -> leave(client), "end-command");
+  OrderlyExit(HoldfastClient client, Runnable report) {
+    hook = new Thread(() -> leave(client, report), "end-command");
   }
 
   synchronized void install() throws InterruptedException {
@@ -50,7 +51,10 @@ final class OrderlyExit {
    * @param afterSignal runs once a signal has ended the job, before the session ends
    */
   synchronized Job start(
-      List<String> command, Map<String, String> variables, Job.Terms terms, Runnable afterSignal)
+      List<String> command,
+      Map<String, String> variables,
+      Job.Terms terms,
+      Consumer<Job> afterSignal)
       throws IOException, InterruptedException {
     stayIfSignalled();
     job = Job.start(command, variables, terms);
@@ -65,13 +69,14 @@ final class OrderlyExit {
     }
   }
 
-  private synchronized void leave(HoldfastClient client) {
+  private synchronized void leave(HoldfastClient client, Runnable report) {
     signalled = true;
     try {
       if (job != null) {
         job.end();
-        afterJob.run();
+        afterJob.accept(job);
       }
+      report.run();
       client.closeAsync().completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // The job may still run, so the lock stays.

@@ -1,21 +1,37 @@
 package io.holdfast.cli;
 
+import io.holdfast.api.CronCalendar;
+import io.holdfast.api.JobOptions;
+import io.holdfast.api.Limits;
 import io.holdfast.api.PeriodCalendar;
+import io.holdfast.api.Schedule;
+import io.holdfast.api.Times;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.JobPeriod;
 import io.holdfast.client.PeriodLock;
-import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options with which {@code holdfast lock} names a period. */
+/** The options with which {@code holdfast lock} and {@code holdfast once} name a period. */
 final class PeriodOptions {
+  /** One period. Its end is unknown if it is named by {@code --period} alone. */
+  record Named(JobPeriod period, Instant beginning, @Nullable Instant end) {}
+
+  @Option(
+      names = "--cron",
+      paramLabel = "EXPRESSION",
+      description =
+          "Run the command once per firing of this crontab(5) schedule, such as '0 3 * * 1-5' or @daily.")
+  private @Nullable String cron;
+
   @Option(
       names = "--every",
       paramLabel = "LENGTH",
@@ -26,20 +42,20 @@ final class PeriodOptions {
       names = "--zone",
       paramLabel = "ZONE",
       description =
-          "The time zone of --every, such as Europe/Berlin or UTC. Required for periods of more than an hour.")
+          "The time zone of --cron or --every, such as Europe/Berlin or UTC. Required for periods of more than an hour.")
   private @Nullable String zone;
 
   @Option(
       names = "--offset",
       paramLabel = "LENGTH",
       description =
-          "When in the hour, day or week the job is due, such as 3h for 03:00 or 4d18h for Friday at 18:00.")
+          "With --every, when the job is due, such as 03:00, or 4d18h for Friday at 18:00.")
   private @Nullable String offset;
 
   @Option(
       names = "--at",
       paramLabel = "INSTANT",
-      description = "With --every, when the job was started (default: now).")
+      description = "With --cron or --every, when the job was started (default: now).")
   private @Nullable String at;
 
   @Option(
@@ -65,64 +81,128 @@ final class PeriodOptions {
               + " (default: no limit).")
   private @Nullable Integer maxAttempts;
 
+  @Option(
+      names = "--retry-delay",
+      paramLabel = "DURATION",
+      description =
+          "After a failed attempt, no host starts the next one for this long, at most 24h.")
+  private @Nullable Duration retryDelay;
+
+  @Option(
+      names = "--late-after",
+      paramLabel = "DURATION",
+      description =
+          "Report the job as late if it has not started this long after it was due (default: 5m).")
+  private @Nullable Duration lateAfter;
+
+  @Option(
+      names = "--give-back-exit-code",
+      paramLabel = "CODE",
+      description =
+          "If the command exits with this code, it did none of the work: a standby gets the period,"
+              + " and the attempt does not count.")
+  private @Nullable Integer giveBack;
+
   /**
    * The period that the options name, if any.
    *
    * @throws IllegalArgumentException that names the option at fault
    */
-  Optional<JobPeriod> resolve(Instant now) {
-    require(every == null || period == null, "--every and --period exclude each other; remove one");
-    require(zone == null || every != null, "--zone requires --every");
-    require(offset == null || every != null, "--offset requires --every");
-    require(at == null || every != null, "--at requires --every");
-    require(next == null || period != null, "--next requires --period");
-    if (maxAttempts != null) {
-      require(every != null || period != null, "--max-attempts requires --every or --period");
-      require(maxAttempts >= 1, "--max-attempts must be at least 1");
-    }
+  Optional<Named> resolve(Instant now) {
+    checkCombination();
+    require(maxAttempts == null || maxAttempts >= 1, "--max-attempts must be at least 1");
+    require(
+        giveBack == null || (giveBack >= 1 && giveBack <= 255),
+        "--give-back-exit-code must be from 1 to 255");
+    require(isUpTo(retryDelay, Limits.KEEP_MILLIS_MAX), "--retry-delay must be from 1ms to 24h");
+    require(
+        isUpTo(lateAfter, JobOptions.LATE_AFTER_MILLIS_MAX),
+        "--late-after must be from 1ms to 366 days");
     try {
+      Instant start = at == null ? now : instant("at", at);
+      if (cron != null) {
+        return Optional.of(byCron(cron, start));
+      }
       return every != null
-          ? Optional.of(byCalendar(every, now))
+          ? Optional.of(byLength(every, start))
           : Optional.ofNullable(period).map(this::byInstant);
     } catch (IllegalArgumentException beginsWithField) {
-      throw new IllegalArgumentException("--" + beginsWithField.getMessage(), beginsWithField);
+      throw new IllegalArgumentException(
+          Times.withOptionNames(String.valueOf(beginsWithField.getMessage())), beginsWithField);
     }
   }
 
-  private JobPeriod byCalendar(String length, Instant now) {
-    JobPeriod calendar = JobPeriod.every(length, zoneId());
-    require(
-        zone != null || !PeriodCalendar.needsZone(PeriodCalendar.millisOf("every", length)),
-        "zone is required for periods of more than an hour, so that all hosts agree on them;"
-            + " add one such as --zone Europe/Berlin or --zone UTC");
-    return (offset == null ? calendar : calendar.offset(offset))
-        .at(at == null ? now : instant("at", at));
+  private void checkCombination() {
+    require(every == null || period == null, "--every and --period exclude each other; remove one");
+    require(cron == null || every == null, "--cron and --every exclude each other; remove one");
+    require(cron == null || period == null, "--cron and --period exclude each other; remove one");
+    boolean hasCalendar = every != null || cron != null;
+    require(zone == null || hasCalendar, "--zone requires --every or --cron");
+    require(offset == null || every != null, "--offset requires --every");
+    require(at == null || hasCalendar, "--at requires --every or --cron");
+    require(next == null || period != null, "--next requires --period");
+    if (!hasCalendar && period == null) {
+      String needsPeriod = " requires --every or --period, or --cron";
+      require(maxAttempts == null, "--max-attempts" + needsPeriod);
+      require(retryDelay == null, "--retry-delay" + needsPeriod);
+      require(lateAfter == null, "--late-after" + needsPeriod);
+      require(giveBack == null, "--give-back-exit-code" + needsPeriod);
+    }
   }
 
-  private JobPeriod byInstant(String beginning) {
-    JobPeriod named = JobPeriod.beginningAt(instant("period", beginning));
-    return next == null ? named : named.next(instant("next", next));
+  private static boolean isUpTo(@Nullable Duration time, long millisMax) {
+    return time == null || (!time.isZero() && time.compareTo(Duration.ofMillis(millisMax)) <= 0);
+  }
+
+  private Named byCron(String expression, Instant start) {
+    ZoneId zoneId = zoneId();
+    Schedule schedule = read(expression, text -> CronCalendar.parse(text, zoneId));
+    requireZoneIf(CronCalendar.needsZone(expression));
+    return named(JobPeriod.cron(expression, zoneId).at(start), schedule, start);
+  }
+
+  private Named byLength(String length, Instant start) {
+    long everyMillis = read(length, text -> PeriodCalendar.millisOf("every", text));
+    long offsetMillis = offset == null ? 0 : read(offset, Times::offsetMillis);
+    Schedule schedule = new PeriodCalendar(everyMillis, offsetMillis, zoneId());
+    requireZoneIf(PeriodCalendar.needsZone(everyMillis));
+    JobPeriod calendar = JobPeriod.every(length, zoneId()).offset(Duration.ofMillis(offsetMillis));
+    return named(calendar.at(start), schedule, start);
+  }
+
+  private void requireZoneIf(boolean isNeeded) {
+    require(
+        zone != null || !isNeeded,
+        "zone is required for periods of more than an hour, so that all hosts agree on them;"
+            + " add one such as --zone Europe/Berlin or --zone UTC");
+  }
+
+  private static Named named(JobPeriod period, Schedule schedule, Instant start) {
+    long beginning = schedule.periodFor(start.toEpochMilli());
+    return new Named(
+        period, Instant.ofEpochMilli(beginning), Instant.ofEpochMilli(schedule.next(beginning)));
+  }
+
+  private Named byInstant(String text) {
+    Instant beginning = instant("period", text);
+    Instant end = next == null ? null : instant("next", next);
+    JobPeriod named = JobPeriod.beginningAt(beginning);
+    return new Named(end == null ? named : named.next(end), beginning, end);
   }
 
   private ZoneId zoneId() {
-    try {
-      return zone == null ? ZoneOffset.UTC : ZoneId.of(zone);
-    } catch (DateTimeException unknown) {
-      throw new IllegalArgumentException(
-          "zone must be a time zone such as Europe/Berlin or UTC; it is '" + zone + "'", unknown);
-    }
+    return zone == null ? ZoneOffset.UTC : read(zone, Times::zone);
   }
 
-  /** RFC 3339 allows a space for the T, and both date(1) and Python print one. */
-  private static Instant instant(String option, String text) {
+  private static Instant instant(String option, String value) {
+    return Instant.ofEpochMilli(read(value, text -> Times.instantMillis(option, text)));
+  }
+
+  private static <T> T read(String text, Function<String, T> parser) {
     try {
-      return Instant.ofEpochMilli(
-          OffsetDateTime.parse(text.replace(' ', 'T')).toInstant().toEpochMilli());
-    } catch (DateTimeException | ArithmeticException invalid) {
-      throw new IllegalArgumentException(
-          "%s must be a date and time with an offset, such as 2026-03-01T03:00:00Z; it is '%s'"
-              .formatted(option, text),
-          invalid);
+      return parser.apply(text);
+    } catch (IllegalArgumentException invalid) {
+      throw new IllegalArgumentException(invalid.getMessage() + "; it is '" + text + "'", invalid);
     }
   }
 
@@ -132,9 +212,19 @@ final class PeriodOptions {
     }
   }
 
-  PeriodLock apply(DistributedLock lock, JobPeriod resolved) {
-    PeriodLock once = lock.oncePer(resolved);
+  PeriodLock apply(DistributedLock lock, Named resolved) {
+    PeriodLock once = lock.oncePer(resolved.period());
+    once = retryDelay == null ? once : once.retryDelay(retryDelay);
+    once = lateAfter == null ? once : once.lateAfter(lateAfter);
     return maxAttempts == null ? once : once.maxAttempts(maxAttempts);
+  }
+
+  boolean givesBack(int exitCode) {
+    return Objects.equals(giveBack, exitCode);
+  }
+
+  boolean hasRetryDelay() {
+    return retryDelay != null;
   }
 
   /** With the offset of the zone, so that the text begins with the local date. */

@@ -55,7 +55,7 @@ class JobGuardTest {
   void anOrphanThatLostOneMarkIsEnded(String child) throws Exception {
     String orphan = firstLineOf("(setsid " + child + " &); exec sleep 300");
 
-    guard.end();
+    guard.endAfter(Duration.ZERO);
 
     assertThat(ClusterTest.runs(orphan)).isFalse();
   }
@@ -70,7 +70,7 @@ class JobGuardTest {
     assertThat(ClusterTest.runs(descendant)).isTrue();
 
     guard.tell("until 0\ngone");
-    guard.end();
+    guard.endAfter(Duration.ZERO);
 
     assertThat(ClusterTest.runs(descendant)).isFalse();
   }
@@ -81,7 +81,7 @@ class JobGuardTest {
     other.environment().put("NOTE", firstLineOf("echo $HOLDFAST_JOB"));
     Process bystander = other.start();
 
-    guard.end();
+    guard.endAfter(Duration.ZERO);
 
     assertThat(bystander.destroyForcibly().waitFor()).isEqualTo(BY_SIGKILL);
   }
@@ -90,7 +90,7 @@ class JobGuardTest {
   void aScriptMayRunProgramsToCleanUp() throws Exception {
     firstLineOf("trap 'sleep 1 && exit 7' TERM;" + CHILD + " & wait");
 
-    guard.end();
+    guard.endAfter(Duration.ZERO);
 
     assertThat(command.waitFor()).isEqualTo(7);
   }
@@ -141,7 +141,7 @@ class JobGuardTest {
     }
     command.getOutputStream().close();
 
-    guard.end();
+    guard.endAfter(Duration.ZERO);
 
     assertThat(command.waitFor()).isEqualTo(7);
   }

@@ -216,8 +216,9 @@ class LauncherTest {
   }
 
   @Test
-  void onlyTheLockCommandTakesUsr2FromTheJvm() throws IOException {
+  void onlyCommandsThatRunAJobTakeUsr2FromTheJvm() throws IOException {
     assertThat(seenByJava("sh $0 lock x true", "x$_JAVA_SR_SIGNUM")).isEqualTo("x26");
+    assertThat(seenByJava("sh $0 once x true", "x$_JAVA_SR_SIGNUM")).isEqualTo("x26");
     assertThat(seenByJava("sh $0 status", "x$_JAVA_SR_SIGNUM")).isEqualTo("x");
   }
 
