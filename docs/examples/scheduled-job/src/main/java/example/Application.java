@@ -18,7 +18,7 @@ public class Application {
 
   /** Every five seconds. A machine that starts a tick late finds its period done. */
   @Scheduled(cron = "*/5 * * * * *")
-  @HoldfastLock(value = "jobs/report", oncePerPeriod = true)
+  @HoldfastLock(value = "jobs/report", oncePerPeriod = true, standBy = true, waitFor = "30s")
   public void report() throws InterruptedException {
     Lease lease = CurrentLease.get();
     String period = lease.period().map(Object::toString).orElse("no period");

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.SimpleTriggerContext;
@@ -17,7 +17,7 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
 final class ManualScheduler extends ThreadPoolTaskScheduler {
   private static final long serialVersionUID = 1L;
 
-  private record Entry(Runnable task, Trigger trigger, Instant due) {}
+  private record Entry(Runnable task, Trigger trigger, Instant due, ScheduledFuture<?> handle) {}
 
   private final transient List<Entry> entries = new ArrayList<>();
   private volatile Instant now;
@@ -44,13 +44,14 @@ final class ManualScheduler extends ThreadPoolTaskScheduler {
   }
 
   @Override
-  public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-    add(task, trigger, new SimpleTriggerContext(getClock()));
-    return null;
+  public ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
+    ScheduledFuture<?> handle = getScheduledExecutor().schedule(() -> {}, 1, TimeUnit.DAYS);
+    add(task, trigger, new SimpleTriggerContext(getClock()), handle);
+    return handle;
   }
 
-  private void add(Runnable task, Trigger trigger, SimpleTriggerContext context) {
-    entries.add(new Entry(task, trigger, Objects.requireNonNull(trigger.nextExecution(context))));
+  private void add(Runnable task, Trigger trigger, SimpleTriggerContext context, ScheduledFuture<?> handle) {
+    entries.add(new Entry(task, trigger, Objects.requireNonNull(trigger.nextExecution(context)), handle));
   }
 
   List<Trigger> triggers() {
@@ -80,6 +81,7 @@ final class ManualScheduler extends ThreadPoolTaskScheduler {
   }
 
   private Entry take(long lateMillis) {
+    entries.removeIf(entry -> entry.handle.isCancelled());
     Entry entry = entries.stream().min(Comparator.comparing(Entry::due)).orElseThrow();
     entries.remove(entry);
     now = entry.due.plusMillis(lateMillis);
@@ -89,6 +91,6 @@ final class ManualScheduler extends ThreadPoolTaskScheduler {
   private void reschedule(Entry entry) {
     SimpleTriggerContext context = new SimpleTriggerContext(getClock());
     context.update(entry.due, now, now);
-    add(entry.task, entry.trigger, context);
+    add(entry.task, entry.trigger, context, entry.handle);
   }
 }

@@ -15,6 +15,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -56,6 +57,7 @@ abstract class PeriodFixture {
   final HoldfastClient observer = holdfast.newClient();
   final Runs runs = new Runs();
   final List<String> log = new CopyOnWriteArrayList<>();
+  volatile Supplier<HoldfastClient> clients = holdfast::newClient;
 
   private final List<AnnotationConfigApplicationContext> contexts = new CopyOnWriteArrayList<>();
   private final List<Logger> loggers =
@@ -93,7 +95,7 @@ abstract class PeriodFixture {
         .addFirst(new MapPropertySource("test", Map.of("cron", cron, "holdfast.strict", true)));
     context.register(HoldfastGuards.class, Scheduling.class);
     context.register(beans);
-    context.registerBean(HoldfastClient.class, () -> holdfast.newClient());
+    context.registerBean(HoldfastClient.class, clients);
     context.registerBean(Runs.class, () -> runs);
     context.registerBean("taskScheduler", ManualScheduler.class, () -> scheduler);
     context.refresh();

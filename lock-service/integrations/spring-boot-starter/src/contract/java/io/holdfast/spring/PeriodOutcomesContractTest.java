@@ -167,6 +167,19 @@ class PeriodOutcomesContractTest extends PeriodFixture {
     assertThat(warnings()).singleElement().asString().contains("is done", "attempt 2", "failed at");
   }
 
+  @Test
+  void workThatReleasesItsOwnLeaseHasFailedWithAWarning() {
+    runs.work = () -> CurrentLease.get().close();
+    scheduler(Standby.class).tick();
+    awaitOutcome(FIRST, 1, Outcome.FAILED);
+
+    runs.work = () -> CurrentLease.get().succeed();
+    scheduler(Standby.class).tick();
+    awaitOutcome(FIRST, 2, Outcome.SUCCEEDED);
+
+    assertThat(warnings()).singleElement().asString().contains("attempt 1", "its own lease");
+  }
+
   static class Transactions extends AbstractPlatformTransactionManager {
     private static final long serialVersionUID = 1L;
 

@@ -90,6 +90,15 @@ final class CronSchedule {
         .allMatch(time -> time.equals(timesOfDay.next(time.minusNanos(1))));
   }
 
+  /** The expression, and its zone if it names one. */
+  String describe() {
+    return namedZone == null ? toString() : describe(namedZone);
+  }
+
+  String describe(ZoneId ofScheduler) {
+    return expression + " (" + zone(ofScheduler) + ")";
+  }
+
   @Override
   public String toString() {
     return expression.toString();

@@ -44,6 +44,11 @@ interface Guard<A extends Annotation> {
     default boolean oncePerPeriod() {
       return false;
     }
+
+    /** Whether the application has begun to stop. Only plans with periods need to know. */
+    default boolean isStopping() {
+      return false;
+    }
   }
 
   /** What one call asks the service for. The methods are those of {@link Plan}. */

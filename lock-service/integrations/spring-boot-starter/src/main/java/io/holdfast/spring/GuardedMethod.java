@@ -133,6 +133,11 @@ final class GuardedMethod {
     return plan;
   }
 
+  /** A job keeps the values that its placeholders had when its bean instance was created. */
+  Guard.Plan planOf(ProxyMethodInvocation call) {
+    return plan.oncePerPeriod() ? TickCarrier.of(call).map(TickCarrier::plan).orElse(plan) : plan;
+  }
+
   RunningCalls running() {
     return running;
   }

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.InvalidRequestException;
+import io.holdfast.client.JobRun;
 import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.OutcomeUnknownException;
@@ -105,6 +106,29 @@ final class Hold {
   void methodSucceeded() {
     succeededLate = failed.isDone();
     progress.succeed();
+  }
+
+  /**
+   * For a thread on which work has ended normally. Code that is interrupted commonly restores the
+   * flag and returns, so such a run does not complete its period.
+   */
+  void failIfInterrupted() {
+    if (!Thread.currentThread().isInterrupted() || progress.isVoid()) {
+      return;
+    }
+    for (Part part : parts) {
+      if (part.endsPeriod && part.lease.isValid()) {
+        progress.makeVoid();
+        warnOfFailure(part.lease, "its thread was interrupted, so its work may be unfinished");
+      }
+    }
+  }
+
+  private static void warnOfFailure(Lease lease, String why) {
+    LOG.log(
+        Level.WARNING,
+        "attempt %d at period %s of '%s' counts as failed: %s"
+            .formatted(lease.attempt(), lease.period().orElseThrow(), lease.lock(), why));
   }
 
   Progress progress() {
@@ -274,6 +298,7 @@ final class Hold {
   }
 
   private void releaseWithoutSuccess(Part part) {
+    warnIfReleasedByWork(part);
     try {
       if (givesBack(part)) {
         part.lease.giveBack();
@@ -288,6 +313,16 @@ final class Hold {
   /** A success that may be unrecorded is thrown, unlike a release that is merely late. */
   private boolean recordsSuccess(Part part) {
     return part.endsPeriod && progress.hasSucceeded() && !part.lease.isReleased();
+  }
+
+  private void warnIfReleasedByWork(Part part) {
+    if (part.endsPeriod
+        && progress.hasSucceeded()
+        && part.lease.reportedOutcome().orElse(null) == JobRun.Outcome.FAILED) {
+      warnOfFailure(
+          part.lease,
+          "the method released or closed its own lease, so the period can run again. Leave the release to @HoldfastLock");
+    }
   }
 
   private boolean givesBack(Part part) {
@@ -342,6 +377,7 @@ final class Hold {
     if (recordsSuccess(part)) {
       return part.lease.succeedAsync();
     }
+    warnIfReleasedByWork(part);
     return (givesBack(part) ? part.lease.giveBackAsync() : part.lease.releaseAsync(keepFor(part)))
         .handle(
             (done, failure) -> {

@@ -71,7 +71,8 @@ public class HoldfastGuards {
             client::getObject,
             placeholders(beans),
             shared.skips(),
-            beans.getBean(ScheduledJobs.BEAN, ScheduledJobs.class)),
+            beans.getBean(ScheduledJobs.BEAN, ScheduledJobs.class),
+            beans.getBean(Standbys.BEAN, Standbys.class)),
         shared,
         ORDER);
   }
@@ -99,8 +100,14 @@ public class HoldfastGuards {
 
   @Bean(ScheduledJobs.BEAN)
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  static ScheduledJobs holdfastScheduledJobs(ConfigurableBeanFactory beans) {
+  static ScheduledJobs holdfastScheduledJobs(ConfigurableListableBeanFactory beans) {
     return new ScheduledJobs(beans);
+  }
+
+  @Bean(Standbys.BEAN)
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static Standbys holdfastStandbys(ConfigurableBeanFactory beans) {
+    return new Standbys(beans);
   }
 
   private static GuardPostProcessor.Shared shared(

@@ -80,6 +80,9 @@ public @interface HoldfastLock {
    * CurrentLease#get}, and may call {@link Lease#giveBack}. A direct call takes the lock without a
    * period.
    *
+   * <p>When the application begins to stop, ticks withdraw and start no work. A run that ends with
+   * its thread's interrupt flag set has failed.
+   *
    * <p>Startup fails without a cron expression, and with {@code fixedRate}, {@code fixedDelay},
    * {@link #keepFor} or {@link #releaseOnReturn}.
    */
@@ -90,6 +93,28 @@ public @interface HoldfastLock {
    * limit of 1 means at most once; 0 means no limit.
    */
   int maxAttempts() default 0;
+
+  /**
+   * With {@link #oncePerPeriod}, whether {@link #waitFor} covers an absent service as well as a
+   * busy lock. The tick then retries for the same period, also after a lost session, and warns
+   * once. An error that no retry can cure, such as a refused token, still fails at once. Set {@code
+   * waitFor} too, to longer than a run or an outage may last.
+   */
+  boolean standBy() default false;
+
+  /**
+   * With {@link #oncePerPeriod}, how long after a failed attempt the next one may begin on any
+   * instance, from {@code "0s"} to one day. A standby's {@link #waitFor} must cover it. A delay
+   * needs feature level 9.
+   */
+  String retryDelay() default "0s";
+
+  /**
+   * With {@link #oncePerPeriod}, how long after a tick the job is reported as late if it has
+   * neither succeeded nor is running. From {@code "1ms"} to 366 days; empty for the service's
+   * default of five minutes.
+   */
+  String lateAfter() default "";
 
   /**
    * How long the lock stays taken after the method has returned, from {@code "0s"} to one day. That

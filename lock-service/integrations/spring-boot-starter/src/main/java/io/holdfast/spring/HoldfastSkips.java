@@ -27,7 +27,9 @@ public final class HoldfastSkips {
     /** The tick's period had succeeded, or had used up its attempts. */
     DONE,
     /** A later period than the tick's had been granted. */
-    SUPERSEDED
+    SUPERSEDED,
+    /** The application began to stop before the tick got its period. */
+    STOPPING
   }
 
   private final Map<Reason, LongAdder> counts = new ConcurrentHashMap<>();

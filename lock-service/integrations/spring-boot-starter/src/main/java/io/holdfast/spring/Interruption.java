@@ -1,12 +1,10 @@
 package io.holdfast.spring;
 
-/** Interrupts a thread when its lease is lost, but never after its call has ended. */
+/** Interrupts the thread that created it, but never after its call has ended. */
 final class Interruption {
   private final Thread thread = Thread.currentThread();
   private boolean begun;
   private boolean ended;
-
-  private Interruption() {}
 
   /** For the calling thread. Does nothing unless it is {@code wanted}. */
   static Interruption onLoss(Hold hold, boolean wanted) {
@@ -17,7 +15,7 @@ final class Interruption {
     return interruption;
   }
 
-  private synchronized void begin() {
+  synchronized void begin() {
     if (!ended) {
       begun = true;
       thread.interrupt();

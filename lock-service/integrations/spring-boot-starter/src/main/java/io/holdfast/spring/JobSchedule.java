@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.api.JobOptions;
 import io.holdfast.client.JobPeriod;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -81,6 +83,22 @@ final class JobSchedule {
         : "initialDelay";
   }
 
+  /** The expressions with their zones, as resolved. */
+  String describe() {
+    return crons.stream().map(CronSchedule::describe).collect(Collectors.joining("; "));
+  }
+
+  /** For the job's record. Valid expressions and zones are ASCII. */
+  private String describe(ZoneId ofScheduler) {
+    String text =
+        crons.stream()
+            .map(cron -> cron.describe(ofScheduler))
+            .collect(Collectors.joining("; "))
+            .replaceAll("[^!-~]+", " ");
+    int max = JobOptions.SCHEDULE_BYTES_MAX;
+    return text.length() <= max ? text : text.substring(0, max - 3) + "...";
+  }
+
   Method method() {
     return method;
   }
@@ -141,7 +159,7 @@ final class JobSchedule {
       begin = next.get();
       next = next(begin, zone);
     }
-    JobPeriod period = JobPeriod.beginningAt(begin);
+    JobPeriod period = JobPeriod.beginningAt(begin).describedAs(describe(zone));
     return next.map(period::next).orElse(period);
   }
 

@@ -34,8 +34,8 @@ final class LeasedCall {
     try {
       admitted =
           future
-              ? await(method.plan().admitAsync(invocation.getArguments(), enclosing))
-              : method.plan().admit(invocation.getArguments(), enclosing);
+              ? await(method.planOf(invocation).admitAsync(invocation.getArguments(), enclosing))
+              : method.planOf(invocation).admit(invocation.getArguments(), enclosing);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       // The method may not declare the checked exception.
@@ -108,6 +108,7 @@ final class LeasedCall {
       if (!returned(hold).await(result)) {
         hold.progress().makeVoid();
       }
+      hold.failIfInterrupted();
     } catch (LateWork late) {
       method.report(late.risk);
     }

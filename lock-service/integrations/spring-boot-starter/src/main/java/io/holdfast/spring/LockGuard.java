@@ -9,7 +9,6 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -40,20 +39,22 @@ final class LockGuard implements Guard<HoldfastLock> {
       Supplier<HoldfastClient> client,
       Set<Hold> asynchronous,
       FailedHolds failures,
-      HoldfastSkips skips) {}
+      HoldfastSkips skips,
+      Standbys standbys) {}
 
   private final Instance instance;
   private final UnaryOperator<String> placeholders;
   private final ScheduledJobs jobs;
   private final Set<Method> warned = ConcurrentHashMap.newKeySet();
-  private final Map<String, Method> jobsByLock = new ConcurrentHashMap<>();
 
   LockGuard(
       Supplier<HoldfastClient> client,
       UnaryOperator<String> placeholders,
       HoldfastSkips skips,
-      ScheduledJobs jobs) {
-    this.instance = new Instance(client, ConcurrentHashMap.newKeySet(), new FailedHolds(), skips);
+      ScheduledJobs jobs,
+      Standbys standbys) {
+    this.instance =
+        new Instance(client, ConcurrentHashMap.newKeySet(), new FailedHolds(), skips, standbys);
     this.placeholders = placeholders;
     this.jobs = jobs;
   }
@@ -76,41 +77,34 @@ final class LockGuard implements Guard<HoldfastLock> {
       keepFor = nearest;
     }
     prepareSchedule(method, wish, keepFor);
-    return new LockPlan(
-        instance,
-        method,
-        new LockName(placeholders.apply(wish.value()), method, risk),
-        waitFor,
-        skip,
-        keepFor,
-        wish.keepAfterFailure() && !isRetryable(method) && !isRetryable(method.getDeclaringClass()),
-        maxHold(method, wish),
-        wish.interruptOnLoss(),
-        wish.releaseOnReturn(),
-        wish.oncePerPeriod(),
-        wish.maxAttempts());
+    String name = placeholders.apply(wish.value());
+    LockPlan plan =
+        new LockPlan(
+            instance,
+            method,
+            new LockName(name, method, risk),
+            waitFor,
+            skip,
+            keepFor,
+            wish.keepAfterFailure()
+                && !isRetryable(method)
+                && !isRetryable(method.getDeclaringClass()),
+            maxHold(method, wish),
+            wish.interruptOnLoss(),
+            wish.releaseOnReturn(),
+            wish.oncePerPeriod(),
+            PeriodOptions.of(method, wish, placeholders));
+    if (wish.oncePerPeriod()) {
+      jobs.add(method, name, plan);
+    }
+    return plan;
   }
 
   private void prepareSchedule(Method method, HoldfastLock wish, Duration keepFor) {
-    if (wish.maxAttempts() < 0 || (wish.maxAttempts() > 0 && !wish.oncePerPeriod())) {
-      throw new IllegalArgumentException(
-          "@HoldfastLock on %s: maxAttempts must be positive and needs oncePerPeriod = true; it is %d"
-              .formatted(method, wish.maxAttempts()));
-    }
     if (wish.oncePerPeriod()) {
       if (!keepFor.isZero()) {
         throw JobSchedule.refusal(
             method, "a kept lock could block the next period. Remove keepFor");
-      }
-      jobs.add(method);
-      String lock = placeholders.apply(wish.value());
-      Method first = jobsByLock.computeIfAbsent(lock, name -> method);
-      if (!first.equals(method)) {
-        // Not a risk: jobs whose ticks differ may share a lock to exclude each other.
-        warnOnce(
-            method,
-            "it shares the periods of '%s' with %s, so only one of them runs in each. Give each job its own lock"
-                .formatted(lock, first));
       }
     } else if (!keepFor.isZero() && !JobSchedule.annotations(method).isEmpty()) {
       // Not a risk: applications with holdfast.strict and keepFor must still start.
@@ -162,7 +156,7 @@ final class LockGuard implements Guard<HoldfastLock> {
       boolean interruptOnLoss,
       boolean releaseOnReturn,
       boolean oncePerPeriod,
-      int maxAttempts)
+      PeriodOptions periodOptions)
       implements Plan {
     @Override
     public Optional<Hold> admit(@Nullable Object[] arguments, Enclosing enclosing)
@@ -186,6 +180,11 @@ final class LockGuard implements Guard<HoldfastLock> {
     @Override
     public Optional<Duration> waitForEarlierAttempt() {
       return Optional.of(waitFor);
+    }
+
+    @Override
+    public boolean isStopping() {
+      return instance.standbys.isStopping();
     }
 
     DistributedLock lock(String lockName) {

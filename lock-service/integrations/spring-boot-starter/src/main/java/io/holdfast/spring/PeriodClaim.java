@@ -14,18 +14,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Asks for the period of one tick. A tick that is not granted is skipped. */
+/**
+ * Asks for the period of one tick. A tick is skipped if it is not granted, or if the application
+ * begins to stop first.
+ */
 final class PeriodClaim implements Guard.Request {
   private final LockGuard.LockPlan plan;
   private final PeriodLock lock;
+  private final Standbys standbys;
 
   PeriodClaim(LockGuard.LockPlan plan, List<String> names, JobPeriod period) {
     if (names.size() != 1) {
       throw JobSchedule.refusal(plan.method(), "a job has one lock, but its name yields " + names);
     }
-    PeriodLock unlimited = plan.lock(names.get(0)).oncePer(period);
     this.plan = plan;
-    this.lock = plan.maxAttempts() == 0 ? unlimited : unlimited.maxAttempts(plan.maxAttempts());
+    this.standbys = plan.instance().standbys();
+    this.lock = plan.periodOptions().applyTo(plan.lock(names.get(0)).oncePer(period));
   }
 
   /** Whether the call is part of a run that has a period of the lock already. */
@@ -38,36 +42,73 @@ final class PeriodClaim implements Guard.Request {
 
   @Override
   public Optional<Hold> admit() throws InterruptedException {
-    return settle(lock.acquire(plan.waitFor()));
+    Interruption interruption = new Interruption();
+    Runnable withdrawal = interruption::begin;
+    PeriodResult result;
+    standbys.add(withdrawal);
+    try {
+      result = lock.acquire(plan.waitFor());
+    } catch (InterruptedException | RuntimeException failure) {
+      if (standbys.isWithdrawal(failure)) {
+        return withdrawn();
+      }
+      throw failure;
+    } finally {
+      standbys.remove(withdrawal);
+      interruption.end();
+    }
+    return settle(result);
   }
 
   @Override
   public CompletableFuture<Optional<Hold>> admitAsync() {
+    if (standbys.isStopping()) {
+      return CompletableFuture.completedFuture(withdrawn());
+    }
     CompletableFuture<Optional<Hold>> admission = new CompletableFuture<>();
     CompletableFuture<PeriodResult> request = lock.acquireAsync(plan.waitFor());
+    Runnable withdrawal = () -> request.cancel(false);
+    standbys.add(withdrawal);
     CompletableFuture<?> unused =
         request
             .thenApply(this::settle)
             .whenComplete(
                 (hold, failure) -> {
-                  if (failure != null) {
+                  standbys.remove(withdrawal);
+                  if (failure != null && standbys.isWithdrawal(Hold.cause(failure))) {
+                    admission.complete(withdrawn());
+                  } else if (failure != null) {
                     admission.completeExceptionally(Hold.cause(failure));
                   } else if (!admission.complete(hold)) {
                     hold.ifPresent(Hold::abandon);
                   }
                 });
     CompletableFuture<?> unusedWithdrawal =
-        admission.whenComplete((hold, failure) -> request.cancel(false));
+        admission.whenComplete((hold, failure) -> withdrawal.run());
     return admission;
   }
 
   private Optional<Hold> settle(PeriodResult result) {
     return switch (result.status()) {
-      case GRANTED -> Optional.of(hold(result.lease()));
+      case GRANTED -> start(hold(result.lease()));
       case RUNNING -> skip(result, Reason.RUNNING, Level.INFO);
       case DONE -> skip(result, Reason.DONE, hasSucceeded(result) ? Level.INFO : Level.WARNING);
       case SUPERSEDED -> skip(result, Reason.SUPERSEDED, Level.WARNING);
     };
+  }
+
+  private Optional<Hold> start(Hold hold) {
+    if (standbys.isStopping()) {
+      hold.abandon(); // No work has begun, so this gives the period back.
+      return withdrawn();
+    }
+    return Optional.of(hold);
+  }
+
+  private Optional<Hold> withdrawn() {
+    String why = "the application is stopping, and leaves the period to other instances";
+    plan.instance().skips().add(plan.method(), Reason.STOPPING, Level.INFO, why);
+    return Optional.empty();
   }
 
   private static boolean hasSucceeded(PeriodResult result) {

@@ -33,11 +33,15 @@ final class Progress {
     }
   }
 
-  /** The run was rolled back, or a future in its result has failed. */
+  /** The run was interrupted or rolled back, or a future in its result has failed. */
   synchronized void makeVoid() {
     if (state != State.NOT_BEGUN) {
       state = State.VOID;
     }
+  }
+
+  synchronized boolean isVoid() {
+    return state == State.VOID;
   }
 
   synchronized boolean hasBegun() {

@@ -68,7 +68,7 @@ final class ReactiveCall {
     boolean tick = method.isTick(period);
     CompletableFuture<Optional<Hold>> admission =
         method
-            .plan()
+            .planOf(invocation)
             .admitAsync(invocation.getArguments(), new Guard.Enclosing(outer, kept, tick, period));
     return Mono.fromFuture(admission, true)
         .onErrorComplete(withdrawn -> admission.isCancelled())

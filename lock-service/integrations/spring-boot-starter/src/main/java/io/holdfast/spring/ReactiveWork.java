@@ -40,6 +40,7 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
   }
 
   private final CoreSubscriber<? super Object> advice;
+  private final Guard.Plan plan;
   private final Hold hold;
   private final CompletableFuture<Boolean> ended;
   private final List<Hold> enclosing;
@@ -48,8 +49,12 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
   private volatile boolean cancelled;
 
   private ReactiveWork(
-      CoreSubscriber<? super Object> advice, Hold hold, CompletableFuture<Boolean> ended) {
+      CoreSubscriber<? super Object> advice,
+      Guard.Plan plan,
+      Hold hold,
+      CompletableFuture<Boolean> ended) {
     this.advice = advice;
+    this.plan = plan;
     this.hold = hold;
     this.ended = ended;
     List<Hold> known = ReactiveCall.holds(advice.currentContext());
@@ -74,7 +79,8 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
     CompletableFuture<Void> unused = ended.thenRun(hold::leaveUnheard);
     Publisher<Object> watched =
         advice -> {
-          ReactiveWork run = new ReactiveWork(Operators.toCoreSubscriber(advice), hold, ended);
+          ReactiveWork run =
+              new ReactiveWork(Operators.toCoreSubscriber(advice), method.plan(), hold, ended);
           counted(
               run.all,
               () -> {
@@ -161,6 +167,10 @@ final class ReactiveWork implements CoreSubscriber<Object>, Subscription {
   @Override
   public void onComplete() {
     if (!cancelled) {
+      // At other times, Reactor's own operators interrupt the workers that they no longer need.
+      if (plan.isStopping()) {
+        hold.failIfInterrupted();
+      }
       hold.progress().succeed();
     }
     ended.complete(true);

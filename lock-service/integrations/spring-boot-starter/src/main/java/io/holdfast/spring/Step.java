@@ -50,6 +50,9 @@ final class Step {
     if (result instanceof CompletionStage<?> stage
         && method.followsResult()
         && method.canReturnFuture()) {
+      if (ofMethod) {
+        hold.failIfInterrupted();
+      }
       return copy(stage);
     }
     end(result, null);
@@ -124,6 +127,7 @@ final class Step {
     if (failure != null) {
       failed(Hold.cause(failure));
     } else if (ofMethod && !method.isReactive()) {
+      hold.failIfInterrupted();
       hold.methodSucceeded();
     }
     if (ofMethod && method.followsResult() && method.hasOpenResult()) {

@@ -18,18 +18,20 @@ import org.springframework.core.ReactiveAdapterRegistry;
 /**
  * Takes a job's tick from the scheduler's thread to its guard, past advice that changes threads or
  * retries. The tick travels with the invocation. A method that returns a publisher is called only
- * once, so there it travels with the subscription.
+ * once, so there it travels with the subscription. Each bean instance has its own carrier.
  */
 final class TickCarrier extends StaticMethodMatcherPointcut {
   private static final String CARRIER = TickCarrier.class.getName();
   private static final String TICK = Tick.class.getName();
 
   private final JobSchedule job;
+  private final Guard.Plan plan;
   private final Class<?> beanType;
   private final @Nullable ReactiveAdapter publisher;
 
-  TickCarrier(JobSchedule job, Class<?> beanType) {
+  TickCarrier(JobSchedule job, Guard.Plan plan, Class<?> beanType) {
     this.job = job;
+    this.plan = plan;
     this.beanType = beanType;
     ReactiveAdapter adapter =
         ReactiveAdapterRegistry.getSharedInstance().getAdapter(job.method().getReturnType());
@@ -94,6 +96,10 @@ final class TickCarrier extends StaticMethodMatcherPointcut {
               + " Spring's own ScheduledAnnotationBeanPostProcessor");
     }
     return tick;
+  }
+
+  Guard.Plan plan() {
+    return plan;
   }
 
   JobSchedule job() {
