@@ -29,7 +29,7 @@ class CommandLineTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"10", "s", "-5s", "1d", "1.5s", ""})
+  @ValueSource(strings = {"10", "s", "-5s", "1y", "1.5s", ""})
   void durationWithoutUnitIsAnErrorThatSaysHowToWriteIt(String text) {
     assertThat(run("lock", "a", "--ttl=" + text, "--", "true")).isEqualTo(ExitCodes.USAGE);
     assertThat(err.toString()).contains("--ttl", "is not a duration", "10s");
