@@ -11,8 +11,10 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,20 +31,21 @@ class CronCalendarTest {
 
   private record Change(ZoneId zone, long millis) {}
 
-  /** Of every zone. Samoa skipped a date in 2011. */
+  /** Of every zone, without duplicates. Samoa skipped a date in 2011. */
   private static List<Change> changes() {
     List<Change> changes = new ArrayList<>();
+    Set<ZoneOffsetTransition> seen = new HashSet<>();
     for (String id : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
       for (String from : List.of("2011-10-01", "2026-01-01", "2026-07-01")) {
         ZoneId zone = ZoneId.of(id);
         ZoneOffsetTransition change =
             zone.getRules().nextTransition(Instant.parse(from + "T00:00:00Z"));
-        if (change != null) {
+        if (change != null && seen.add(change)) {
           changes.add(new Change(zone, change.getInstant().toEpochMilli()));
         }
       }
     }
-    assertThat(changes).hasSizeGreaterThan(500);
+    assertThat(changes).hasSizeGreaterThan(80);
     return changes;
   }
 
