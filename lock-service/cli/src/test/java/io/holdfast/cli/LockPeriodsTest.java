@@ -230,7 +230,7 @@ class LockPeriodsTest {
       value = {
         "--every=1d                                | --zone is required",
         "--every=1d --zone=Berlin                  | --zone must name a time zone",
-        "--every=daily --zone=UTC                  | --every must be a length",
+        "--every=often --zone=UTC                  | --every must be a length",
         "--every=10ms                              | --every must be from 100ms",
         "--every=1h --offset=1h                    | --offset must be at least 0 and shorter",
         "--every=1h --at=noon                      | --at must be a time with its offset",

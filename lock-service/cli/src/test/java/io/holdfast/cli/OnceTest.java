@@ -11,6 +11,8 @@ import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +137,11 @@ class OnceTest {
     assertThat(output(job(ONCE, "exit 9"), 9))
         .hasLineCount(1)
         .contains(lock, "attempt 1 failed with exit code 9");
+    URI history = URI.create("http://" + endpoint() + "/v1/jobs?search=" + lock);
+    try (InputStream body = history.toURL().openStream()) {
+      assertThat(new ObjectMapper().readTree(body).findValuesAsText("exitCode"))
+          .containsExactly("9");
+    }
     assertThat(output(job(ONCE + " --max-attempts=1", NOTE), 75))
         .hasLineCount(1)
         .contains("out of attempts");
