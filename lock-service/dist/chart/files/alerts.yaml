@@ -135,6 +135,66 @@ groups:
           description: The console and 'holdfast jobs' show which jobs, and how their last attempts ended.
           runbook_url: docs/monitoring.md#holdfastjoboverdue
 
+      # The next four rules ignore followers, which may lag, but only while there is a leader. So an election does not
+      # interrupt an alert. The series without the label 'lock' counts the jobs that are not named.
+      - alert: HoldfastJobFailing
+        expr: >-
+          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="failing"}
+          unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Failing in {{ $labels.job }}: {{ with $labels.lock }}{{ . }}{{ else }}{{ $value }} job(s){{ end }}"
+          description: The last attempt failed, and nobody is retrying. See 'holdfast jobs --check'.
+          runbook_url: docs/monitoring.md#holdfastjobfailing
+
+      - alert: HoldfastJobLate
+        expr: >-
+          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="late"}
+          unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Late in {{ $labels.job }}: {{ with $labels.lock }}{{ . }}{{ else }}{{ $value }} job(s){{ end }}"
+          description: The due time and the grace have passed, and no host has started the job. See 'holdfast jobs --check'.
+          runbook_url: docs/monitoring.md#holdfastjoblate
+
+      - alert: HoldfastJobOverrunning
+        expr: >-
+          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="overrunning"}
+          unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Overrunning in {{ $labels.job }}: {{ with $labels.lock }}{{ . }}{{ else }}{{ $value }} job(s){{ end }}"
+          description: A run has outlasted its period, and blocks the next one. See 'holdfast jobs --check'.
+          runbook_url: docs/monitoring.md#holdfastjoboverrunning
+
+      - alert: HoldfastJobMissed
+        expr: >-
+          max by (job, lock) (holdfast_peer_jobs_in_trouble{state="missed"}
+          unless on (job, peer) (holdfast_peer_leader == 0 and on (job) holdfast_peer_leader == 1)) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Missed period in {{ $labels.job }}: {{ with $labels.lock }}{{ . }}{{ else }}{{ $value }} job(s){{ end }}"
+          description: A period ended without a success. A later success does not make up for it. See 'holdfast jobs --check'.
+          runbook_url: docs/monitoring.md#holdfastjobmissed
+
+      - alert: HoldfastJobCapacity
+        expr: max by (job) (holdfast_peer_jobs_capacity_used_percent) >= 80
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The records of jobs in {{ $labels.job }} use {{ $value }}% of their capacity
+          description: New jobs are refused from 100%. Retire unused jobs, or raise the limits.
+          runbook_url: docs/monitoring.md#holdfastjobcapacity
+
       # Peers of earlier releases publish neither metric, so one upgraded peer is enough to notice.
       - alert: HoldfastFeatureLevelHeldBack
         expr: max by (job) (holdfast_peer_feature_level_supported) > max by (job) (holdfast_peer_feature_level)

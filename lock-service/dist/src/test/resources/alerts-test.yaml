@@ -113,3 +113,30 @@ tests:
               description: The console and 'holdfast jobs' show which jobs, and how their last attempts ended.
               runbook_url: docs/monitoring.md#holdfastjoboverdue
       - {alertname: HoldfastJobOverdue, eval_time: 18m, exp_alerts: []}
+
+  - name: a lagging follower raises no alert, and the leader's alerts outlast its crash and an election
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_peer_leader{job="holdfast-a", peer="peer-1"}', values: 1x4 stale}
+      - {series: 'holdfast_peer_leader{job="holdfast-a", peer="peer-2"}', values: 0x5 1x4}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", peer="peer-2", state="late"}', values: 1x3 0x6}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", peer="peer-1", state="missed", lock="report"}', values: 1x4 stale}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", peer="peer-2", state="missed", lock="report"}', values: 1x7 stale}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", peer="peer-1", state="missed"}', values: 3x4 stale}
+      - {series: 'holdfast_peer_jobs_in_trouble{job="holdfast-a", peer="peer-2", state="missed"}', values: 3x7 0x2}
+    alert_rule_test:
+      - {alertname: HoldfastJobLate, eval_time: 3m, exp_alerts: []}
+      - alertname: HoldfastJobMissed
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: holdfast-a, lock: report, severity: warning}
+            exp_annotations:
+              summary: "Missed period in holdfast-a: report"
+              description: A period ended without a success. A later success does not make up for it. See 'holdfast jobs --check'.
+              runbook_url: docs/monitoring.md#holdfastjobmissed
+          - exp_labels: {job: holdfast-a, severity: warning}
+            exp_annotations:
+              summary: "Missed period in holdfast-a: 3 job(s)"
+              description: A period ended without a success. A later success does not make up for it. See 'holdfast jobs --check'.
+              runbook_url: docs/monitoring.md#holdfastjobmissed
+      - {alertname: HoldfastJobMissed, eval_time: 8m, exp_alerts: []}

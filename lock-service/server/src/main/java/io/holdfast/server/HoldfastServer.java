@@ -8,6 +8,7 @@ import io.holdfast.server.gateway.Gatekeeper;
 import io.holdfast.server.gateway.Gateway;
 import io.holdfast.server.gateway.GatewayException;
 import io.holdfast.server.gateway.GatewaySettings;
+import io.holdfast.server.gateway.MetricsText;
 import io.holdfast.server.log.Logging;
 import io.holdfast.server.metrics.ServerMetrics;
 import io.holdfast.server.peer.Cleanup;
@@ -21,7 +22,6 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,9 +138,10 @@ public final class HoldfastServer implements AutoCloseable {
     CompletableFuture<Gateway> opened = new CompletableFuture<>();
     MetricsPage metrics = new MetricsPage(() -> metrics(config, peer, opened.join()));
     try {
-      Optional<Supplier<String>> page =
+      Optional<MetricsText> page =
           config.get(ConfigKeys.METRICS_ENABLED) ? Optional.of(metrics::text) : Optional.empty();
-      Gateway gateway = Gateway.open(GatewaySettings.from(config, gatekeeper), peer, page);
+      Gateway gateway =
+          Gateway.openWithMetrics(GatewaySettings.from(config, gatekeeper), peer, page);
       opened.complete(gateway);
       Runnable reopenAudit = ownsProcess ? () -> Logging.reopenAudit(AuditLog.LOGGER) : () -> {};
       Secrets secrets = new Secrets(config, principals, gateway, peer, reopenAudit);

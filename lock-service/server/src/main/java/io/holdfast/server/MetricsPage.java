@@ -1,6 +1,7 @@
 package io.holdfast.server;
 
 import io.holdfast.server.metrics.ServerMetrics;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +18,11 @@ final class MetricsPage implements AutoCloseable {
     this.builder = builder;
   }
 
-  synchronized String text() {
+  synchronized String text(Predicate<String> mayRead) {
     if (metrics == null) {
       metrics = builder.get();
     }
-    return metrics.scrape();
+    return metrics.scrape(mayRead);
   }
 
   @Override

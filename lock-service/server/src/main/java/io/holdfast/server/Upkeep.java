@@ -30,6 +30,7 @@ final class Upkeep implements AutoCloseable {
   private final Secrets secrets;
   private final Shortages shortages;
   private final Peer peer;
+  private final JobCapacityWarning jobCapacity = new JobCapacityWarning();
   private Optional<String> shortage = Optional.empty();
   private long loggedLevel = -1;
 
@@ -68,6 +69,7 @@ final class Upkeep implements AutoCloseable {
       peer.refuseGrowth(found);
     }
     logFeatureLevel();
+    jobCapacity.at(peer.metrics().gauge(PeerGauge.JOBS_CAPACITY_PERCENT)).ifPresent(LOG::warn);
     secrets.reloadIfChanged();
   }
 

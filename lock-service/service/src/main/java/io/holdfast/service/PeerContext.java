@@ -39,6 +39,7 @@ final class PeerContext {
   private @Nullable LeaderHint leaderHint;
   private boolean nodeAsked;
   private long contentionScanNanos;
+  private @Nullable JobSweep jobSweep;
 
   PeerContext(
       PeerId self, PeerServiceSettings settings, LockStateMachine machine, RandomGenerator random) {
@@ -150,10 +151,19 @@ final class PeerContext {
       contentionScanNanos = nowNanos;
       metrics.set(PeerGauge.JOBS, machine.jobCount());
       metrics.set(PeerGauge.JOBS_OVERDUE, machine.overdueJobs(wallMillis()));
+      double capacity = (100 - settings.periods().reservePercent()) / 100.0;
+      metrics.set(PeerGauge.JOBS_CAPACITY_PERCENT, (long) (machine.jobFill() / capacity * 100));
+      if (jobSweep == null) {
+        jobSweep = new JobSweep();
+      }
       OptionalLong oldest = machine.oldestContendedGrant();
       metrics.set(
           PeerGauge.CONTENDED_HOLD_MILLIS,
           oldest.isPresent() ? millisSince(oldest.getAsLong()) : 0);
+    }
+    if (jobSweep != null && jobSweep.advance(machine, wallMillis())) {
+      metrics.setJobTrouble(jobSweep.found());
+      jobSweep = null;
     }
   }
 

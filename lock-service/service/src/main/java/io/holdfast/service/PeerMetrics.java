@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,6 +13,7 @@ public final class PeerMetrics {
   private final Map<PeerCounter, AtomicLong> counters = new EnumMap<>(PeerCounter.class);
   private final Map<PeerGauge, AtomicLong> gauges = new EnumMap<>(PeerGauge.class);
   private final Map<PeerTimer, TimeHistogram> timers = new EnumMap<>(PeerTimer.class);
+  private volatile List<JobTrouble> jobTrouble = new JobSweep().found();
 
   /** All zero, as for a peer that was never started. */
   public PeerMetrics() {
@@ -36,6 +38,15 @@ public final class PeerMetrics {
 
   public TimeHistogram times(PeerTimer timer) {
     return cell(timers, timer);
+  }
+
+  /** One entry for each kind of trouble, as of the last complete pass over the jobs. */
+  public List<JobTrouble> jobTrouble() {
+    return jobTrouble;
+  }
+
+  void setJobTrouble(List<JobTrouble> found) {
+    jobTrouble = found;
   }
 
   void record(PeerTimer timer, long nanos) {

@@ -6,6 +6,7 @@ import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Holder;
 import io.holdfast.api.JobRow;
+import io.holdfast.api.JobState;
 import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
@@ -15,6 +16,7 @@ import io.holdfast.api.Skip;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -142,6 +144,38 @@ class PeriodServiceTest {
                             peer -> peer.service().metrics().gauge(PeerGauge.JOBS_OVERDUE) == 1),
                 3_000))
         .isTrue();
+  }
+
+  @Test
+  void everyPeerCountsTheTroubleOfSeveralSlicesAndNamesTheFirstJobs() {
+    List<String> jobs =
+        IntStream.rangeClosed(0, JobSweep.SLICE_JOBS_MAX).mapToObj("job-%04d"::formatted).toList();
+    run("healthy", TODAY);
+    jobs.forEach(job -> run(job, TODAY - 2 * DAY));
+
+    awaitTrouble(JobState.LATE, jobs);
+    awaitTrouble(JobState.FAILING, List.of());
+  }
+
+  @Test
+  void aMissedPeriodIsReportedForADayDespiteALaterSuccess() {
+    run("job", TODAY - 2 * DAY);
+    run("job", TODAY);
+    wallMillis = TODAY + DAY - 1;
+    awaitTrouble(JobState.MISSED, List.of("job"));
+
+    wallMillis++;
+    awaitTrouble(JobState.MISSED, List.of());
+  }
+
+  private void awaitTrouble(JobState state, List<String> jobs) {
+    JobTrouble expected =
+        new JobTrouble(state, jobs.size(), jobs.stream().limit(JobTrouble.NAMES_MAX).toList());
+    for (var peer : cluster.peers()) {
+      PeerMetrics metrics = peer.service().metrics();
+      cluster.world.runUntil(() -> metrics.jobTrouble().contains(expected), 3_000);
+      assertThat(metrics.jobTrouble()).contains(expected);
+    }
   }
 
   @Test

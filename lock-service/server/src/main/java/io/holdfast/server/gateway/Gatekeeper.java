@@ -144,6 +144,10 @@ public final class Gatekeeper implements Authority {
         : forbidden(principal, permission, "lock", lock);
   }
 
+  boolean mayRead(@Nullable Principal principal, String lock) {
+    return principals.isEmpty() || (principal != null && principal.may(Permission.READ, lock));
+  }
+
   private static Reply.@Nullable Failed everything(Principal principal) {
     return principal.may(Permission.ADMIN, EVERY_LOCK)
         ? null

@@ -59,6 +59,13 @@ public final class Gateway implements AutoCloseable {
   public static Gateway open(
       GatewaySettings settings, PeerPort peer, Optional<Supplier<String>> metricsPage)
       throws GatewayException {
+    return openWithMetrics(settings, peer, metricsPage.map(page -> mayRead -> page.get()));
+  }
+
+  /** As {@link #open}, with metrics that depend on the scraper's permissions. */
+  public static Gateway openWithMetrics(
+      GatewaySettings settings, PeerPort peer, Optional<MetricsText> metricsPage)
+      throws GatewayException {
     OpenConnections connections = new OpenConnections(settings.bounds());
     Admission admission = new Admission(settings.bounds());
     GatewayParts parts =

@@ -27,7 +27,7 @@ final class GatewayLoop extends VerticleBase {
 
   private final GatewayParts parts;
   private final HttpServerOptions options;
-  private final Optional<Supplier<String>> metricsPage;
+  private final Optional<MetricsText> metricsPage;
   private final IdentityHashMap<HttpConnection, ConnectionState> connections =
       new IdentityHashMap<>();
   private HttpServer server;
@@ -36,8 +36,7 @@ final class GatewayLoop extends VerticleBase {
   private Outbox outbox;
   private boolean stopping;
 
-  GatewayLoop(
-      GatewayParts parts, HttpServerOptions options, Optional<Supplier<String>> metricsPage) {
+  GatewayLoop(GatewayParts parts, HttpServerOptions options, Optional<MetricsText> metricsPage) {
     this.parts = parts;
     this.options = options;
     this.metricsPage = metricsPage;

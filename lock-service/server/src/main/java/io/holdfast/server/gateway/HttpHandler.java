@@ -80,7 +80,7 @@ final class HttpHandler {
         call.because(given.get(Parameters.REASON));
         EndSessions.begin(call, given.get("principal"));
       }
-      case METRICS -> pages.metrics(call);
+      case METRICS -> pages.metrics(call, principal);
       case HEALTH_LIVE -> pages.live(call);
       case HEALTH_READY -> pages.ready(call, stopping);
       case OPENAPI -> pages.openApi(call);

@@ -3,6 +3,7 @@ package io.holdfast.server.gateway;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.server.console.ConsoleFiles;
+import io.holdfast.server.security.Principal;
 import io.holdfast.service.PeerState;
 import io.holdfast.service.StateDigest;
 import io.vertx.core.Context;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -31,14 +31,14 @@ final class StatusPages {
 
   private final GatewayParts parts;
   private final Vertx vertx;
-  private final Optional<Supplier<String>> metrics;
+  private final Optional<MetricsText> metrics;
   private final Buffer openApi;
   private final ConsoleFiles console = new ConsoleFiles();
 
   /**
    * @param metrics in the text format of Prometheus; empty where metrics are switched off
    */
-  StatusPages(GatewayParts parts, Vertx vertx, Optional<Supplier<String>> metrics) {
+  StatusPages(GatewayParts parts, Vertx vertx, Optional<MetricsText> metrics) {
     this.parts = parts;
     this.vertx = vertx;
     this.metrics = metrics;
@@ -154,14 +154,14 @@ final class StatusPages {
             + "}");
   }
 
-  void metrics(HttpCall call) {
+  void metrics(HttpCall call, Optional<Principal> scraper) {
     if (metrics.isEmpty()) {
       throw HttpProblem.of(
           404, ErrorCode.NOT_FOUND, "metrics are disabled; set metrics.enabled = true");
     }
-    Supplier<String> scrape = metrics.get();
+    Predicate<String> mayRead = lock -> parts.gatekeeper().mayRead(scraper.orElse(null), lock);
     vertx
-        .executeBlocking(scrape::get)
+        .executeBlocking(() -> metrics.get().scrape(mayRead))
         .onComplete(
             result -> {
               if (result.succeeded()) {

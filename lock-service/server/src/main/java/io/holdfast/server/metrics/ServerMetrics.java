@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -72,6 +73,7 @@ public final class ServerMetrics implements AutoCloseable {
   private final String peer;
   private Runnable beforeScrape = () -> {};
   private Set<PeerId> linked = Set.of();
+  private Predicate<String> scraperMayRead = lock -> false;
 
   /** Keeps the sources of the counters: the registry itself refers to them only weakly. */
   private final List<Object> sources = new ArrayList<>();
@@ -118,6 +120,9 @@ public final class ServerMetrics implements AutoCloseable {
     for (PeerTimer timer : PeerTimer.values()) {
       time("peer." + timer.metricName(), timer.description(), metrics.times(timer));
     }
+    registry
+        .getPrometheusRegistry()
+        .register(() -> JobTroubleGauge.of(peer, metrics.jobTrouble(), scraperMayRead));
   }
 
   /** Adds what the client port counts. */
@@ -187,8 +192,14 @@ public final class ServerMetrics implements AutoCloseable {
     count("storage.scrubs", SCRUBS, health::scrubs);
   }
 
-  /** The text of /metrics. One thread at a time. */
+  /** The text of /metrics, without names of locks. One thread at a time. */
   public String scrape() {
+    return scrape(lock -> false);
+  }
+
+  /** The text of /metrics for a scraper that may read these locks. One thread at a time. */
+  public String scrape(Predicate<String> mayRead) {
+    scraperMayRead = mayRead;
     beforeScrape.run();
     return registry.scrape();
   }

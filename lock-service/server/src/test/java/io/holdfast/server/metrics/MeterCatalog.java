@@ -32,6 +32,7 @@ final class MeterCatalog {
     for (PeerGauge gauge : PeerGauge.values()) {
       families.add(gauge("peer", gauge.metricName(), gauge.description()));
     }
+    families.add(new Family(JobTroubleGauge.NAME, "gauge", "state, lock", JobTroubleGauge.MEANING));
     families.add(gauge("peer", "ready", ServerMetrics.READY));
     for (PeerTimer timer : PeerTimer.values()) {
       families.add(histogram("peer", timer.metricName(), timer.description()));
