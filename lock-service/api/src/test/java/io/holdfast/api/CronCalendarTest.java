@@ -90,7 +90,7 @@ class CronCalendarTest {
         handled = handled.plusMinutes(1);
         due |= cron.firesAt(handled);
       }
-      if (cron.minute().star() || cron.hour().star() ? cron.firesAt(shown) : due) {
+      if ((cron.minute().star() || cron.hour().star()) ? cron.firesAt(shown) : due) {
         starts.add(now);
       }
     }

@@ -72,7 +72,7 @@ record DrawnCron(Field minute, Field hour, Field day, Field month, Field weekday
     boolean byWeekday = weekday.values.get(number) || weekday.values.get(number % 7);
     boolean byDay = day.values.get(date.getDayOfMonth());
     return month.values.get(date.getMonthValue())
-        && (day.star() || weekday.star() ? byDay && byWeekday : byDay || byWeekday);
+        && ((day.star() || weekday.star()) ? (byDay && byWeekday) : (byDay || byWeekday));
   }
 
   boolean firesAt(LocalDateTime time) {
