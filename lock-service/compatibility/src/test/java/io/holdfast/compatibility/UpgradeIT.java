@@ -90,8 +90,15 @@ class UpgradeIT {
       peers.get(0).lead();
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(2);
+      boolean hasPeriods = release.equals(LAST);
+      if (hasPeriods) {
+        runJob(1);
+      }
 
       peers.get(2).lead();
+      if (hasPeriods) {
+        runJob(2);
+      }
       assertThat(client.applyAsLong("release", "passed")).isEqualTo(2);
       assertThat(client.applyAsLong("acquire", "passed")).isEqualTo(3);
 
@@ -108,8 +115,44 @@ class UpgradeIT {
       assertThat(client.applyAsLong("release", "throughout")).isEqualTo(1);
       assertThat(client.applyAsLong("acquire", "throughout")).isEqualTo(2);
       assertTriesRecallCachedLocks(endpoints, client, "upgraded");
+      if (hasPeriods) {
+        assertJobGainsItsHistory();
+      }
       peers.get(0).await("all peers have the same state", this::digestsAreEqual);
     }
+  }
+
+  /** Sends the fields of level 9 to the first peer, which is upgraded, whoever leads. */
+  private void runJob(int day) throws Exception {
+    Peer peer = peers.get(0);
+    String acquire =
+        "{'ttlMillis':600000,'cron':'@daily','zone':'UTC','confirmsStart':true,"
+            + "'requestId':'day-%d','at':'2025-06-0%<dT00:00:05Z'}";
+    Callable<Peer.Answer> ask = () -> peer.post("/v1/locks/job/acquire", acquire.formatted(day));
+    peer.await("the period is granted", () -> ask.call().status() == 200);
+    var grant = ask.call().json();
+    assertThat(grant.path("period").asText()).isEqualTo("2025-06-0%dT00:00:00Z", day);
+    String release =
+        "{'session':%s,'token':%s,'requestId':'end','outcome':'succeeded','exitCode':0}"
+            .formatted(grant.get("session"), grant.get("token"));
+    peer.await(
+        "the success is recorded",
+        () -> peer.post("/v1/locks/job/release", release).status() == 200);
+  }
+
+  private void assertJobGainsItsHistory() throws Exception {
+    Peer peer = peers.get(0);
+    peer.await(
+        "level 9 is in force",
+        () -> peer.get("/v1/cluster").json().path("enabledLevel").asInt() >= 9);
+    runJob(3);
+    runJob(5);
+    assertThat(
+            peer.get("/v1/jobs?state=all&stale=true")
+                .json()
+                .at("/jobs/0/periods")
+                .findValuesAsText("outcome"))
+        .startsWith("succeeded", "succeeded", "missed");
   }
 
   private static HoldfastClient currentClient(String[] endpoints) {
