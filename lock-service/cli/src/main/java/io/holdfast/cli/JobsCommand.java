@@ -1,10 +1,12 @@
 package io.holdfast.cli;
 
 import io.holdfast.api.Holder;
+import io.holdfast.api.JobFilter;
 import io.holdfast.api.JobRow;
 import io.holdfast.api.Run;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Waiter;
+import io.holdfast.cli.http.Response;
 import io.holdfast.cli.text.Durations;
 import java.io.PrintWriter;
 import java.time.DateTimeException;
@@ -14,12 +16,16 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -35,13 +41,19 @@ import picocli.CommandLine.Spec;
           + " success has ended without one. Times have the offset of the job's zone. The durations"
           + " of holders and standbys are lower bounds.",
       "",
+      "With --state, --search or --check, each job has one line that ends with its recent periods,"
+          + " oldest first: + succeeded, F failed, M missed, R repaired, > running, . pending."
+          + " These options and --history need peers that support feature level 9.",
+      "",
       "Examples:",
       "  holdfast jobs",
+      "  holdfast jobs --check",
+      "  holdfast jobs reports/daily --history",
       "  holdfast jobs reports/ --json"
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the arguments
 final class JobsCommand implements Callable<Integer> {
-  private static final String NOTHING = "-";
+  static final String NOTHING = "-";
 
   @Spec private CommandSpec spec;
   @Mixin private Connection connection;
@@ -55,19 +67,80 @@ final class JobsCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
+  @Option(
+      names = "--state",
+      paramLabel = "STATE",
+      description =
+          "Only jobs in this state: failing, late, overrunning, missed, trouble (any of these"
+              + " four), running, retrying, ok or all.")
+  private @Nullable String state;
+
+  @Option(
+      names = "--search",
+      paramLabel = "TEXT",
+      description = "Only jobs whose names contain this text, in any case.")
+  private String search = "";
+
+  @Option(names = "--history", description = "Print a line for each recent period.")
+  private boolean history;
+
+  @Option(
+      names = "--check",
+      description =
+          "Print the jobs in trouble, or those of --state, and exit with 1 if there are any."
+              + " Otherwise print nothing.")
+  private boolean check;
+
+  private boolean foundAny;
+
   private final Table table =
       new Table("JOB", "WHAT", "PERIOD", "ATTEMPT", "OUTCOME", "SINCE", "DURATION", "CLIENT");
 
   @Override
   public Integer call() throws InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      connection.admin().eachJob(prefix, job -> out.println(job.json()));
+    if (history) {
+      list(filter(), JobTables.periods(), JobTables::addPeriods);
+    } else if (check || state != null || !search.isEmpty()) {
+      list(filter(), JobTables.states(), JobTables::addState);
     } else {
-      connection.admin().eachJob(prefix, job -> addRows(job.reply()));
-      table.print(out);
+      list(null, table, (unused, row) -> addRows(row));
     }
-    return ExitCodes.OK;
+    return check && foundAny ? ExitCodes.REFUSED : ExitCodes.OK;
+  }
+
+  private JobFilter filter() {
+    try {
+      return new JobFilter(
+          Objects.requireNonNullElse(state, check ? JobFilter.TROUBLE : JobFilter.ALL),
+          search,
+          false);
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(
+          spec.commandLine(), "--" + invalid.getMessage() + "; it is '" + state + "'", invalid);
+    }
+  }
+
+  private void list(@Nullable JobFilter filter, Table shown, BiConsumer<Table, JobRow> add)
+      throws InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    Consumer<Response<JobRow>> each =
+        job -> {
+          foundAny = true;
+          if (json) {
+            out.println(job.json());
+          } else {
+            add.accept(shown, job.reply());
+            shown.printIfLong(out);
+          }
+        };
+    if (filter == null) {
+      connection.admin().eachJob(prefix, each);
+    } else {
+      connection.admin().eachJob(prefix, filter, each);
+    }
+    if (!json && (foundAny || !check)) {
+      shown.print(out);
+    }
   }
 
   private void addRows(JobRow row) {
@@ -133,7 +206,7 @@ final class JobsCommand implements Callable<Integer> {
     table.row(lock, what, NOTHING, NOTHING, NOTHING, NOTHING, LockUsers.rounded(millis), client);
   }
 
-  private static String took(long millis) {
+  static String took(long millis) {
     return Durations.exact(millis < 1_000 ? millis : Duration.ofMillis(millis).toSeconds() * 1_000);
   }
 

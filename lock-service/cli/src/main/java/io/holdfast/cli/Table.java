@@ -8,10 +8,13 @@ import java.util.List;
 /** Rows in aligned columns, as wide as their widest cell. */
 final class Table {
   private static final String GAP = "  ";
+  private static final int HELD_ROWS_MAX = 20_000;
 
   private final List<List<String>> rows = new ArrayList<>();
+  private final int[] widths;
 
   Table(String... headings) {
+    widths = new int[headings.length];
     row((Object[]) headings);
   }
 
@@ -23,9 +26,16 @@ final class Table {
     rows.add(row);
   }
 
+  /** Bounds the memory of a long table. Its columns may then widen further down. */
+  void printIfLong(PrintWriter out) {
+    if (rows.size() >= HELD_ROWS_MAX) {
+      print(out);
+      rows.clear();
+    }
+  }
+
   void print(PrintWriter out) {
-    int columns = rows.get(0).size();
-    int[] widths = new int[columns];
+    int columns = widths.length;
     for (List<String> row : rows) {
       for (int i = 0; i < columns; i++) {
         widths[i] = Math.max(widths[i], row.get(i).length());

@@ -171,24 +171,37 @@ class ConsoleTest {
     Queues.await(client, "nightly/report", 1);
 
     go("#/jobs");
-    browser.await(text("#summary") + " === '3 jobs, 2 overdue.'");
+    browser.await(text("#summary") + " === '2 of 3 jobs in trouble: 1 failing, 1 missed.'");
     browser.screenshot(Path.of("target", "console-jobs.webp"));
-    assertThat(browser.evaluate(text("tbody tr:nth-child(2)")))
-        .contains("overdue", "never", "2025-03-03 03:00:00 Europe/Berlin", "failed, took")
+    assertThat(browser.evaluate(text("tbody tr")))
+        .contains("nightly/invoices", "failing", "every 1d, offset 3h");
+    assertThat(browser.evaluate("document.querySelector('.strip').ariaLabel"))
+        .matches("Oldest first: failed, [0-9,]+ periods missed, pending");
+    click("tbody a");
+    browser.await(text("main") + ".includes('Overdue since')");
+    assertThat(browser.evaluate(text("main")))
+        .contains("never", "2025-03-03 03:00:00 Europe/Berlin", "failed, took", "periods missed")
         .contains("attempt 1", "settlement on app-1");
-    assertThat(browser.evaluate(text("tbody tr:nth-child(3)")))
+    go("#/jobs?state=trouble&q=P");
+    browser.await(text("#summary") + " === '1 of 2 jobs in trouble: 1 missed.'");
+    assertThat(browser.evaluate(text("tbody"))).doesNotContain("backup");
+    click("tbody a");
+    browser.await(text("main") + ".includes('Standing by')");
+    assertThat(browser.evaluate(text("main")))
         .contains("succeeded, took", "running", "settlement on app-1 (second)")
         .doesNotContain("Reset");
     running.succeed();
     assertThat(standby.get().status()).isEqualTo(PeriodResult.Status.DONE);
 
+    go("#/job/nightly%2Fbackup");
+    browser.await(text("dl") + ".includes('nightly/backup')");
     press("Reset...");
     browser.type("retired");
     click("dialog .danger");
     browser.await(text("dialog") + ".includes('does not match')");
     browser.type("nightly/backup");
     click("dialog .danger");
-    browser.await(text("#summary") + " === '2 jobs, 1 overdue.'");
+    browser.await(text("main") + ".includes('no record of periods')");
     assertThat(client.reads().job("nightly/backup")).isEmpty();
   }
 

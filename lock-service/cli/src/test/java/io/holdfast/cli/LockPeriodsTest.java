@@ -85,6 +85,27 @@ class LockPeriodsTest {
     return command.output();
   }
 
+  @Test
+  void aCheckFailsUntilThePeriodIsRepairedAndRetiringRemovesTheJob() throws Exception {
+    output(job(MONDAY, "exit 24"), 24);
+    assertThat(output(start(cluster, "jobs", "--check"), 1))
+        .containsPattern(lock + " +failing .* F\n");
+    assertThat(ask("repair-job", "--reason=sent-by-hand")).contains("2025-03-03T00:00:00Z");
+    assertThat(ask("jobs", "--check")).isEmpty();
+    assertThat(ask("jobs", "--history"))
+        .containsPattern("2025-03-03T00:00:00Z +repaired +1 +1 .* 24\n");
+    assertThat(output(start(cluster, "repair-job", MONDAY), 1))
+        .contains("no such failed or missed period");
+    output(job(MONDAY + "--skip-exit-code=0", NOTE), 0);
+    assertThat(runs()).isEmpty();
+
+    assertThat(ask("retire-jobs", "--reason=not-needed")).contains("retired: 1");
+    assertThat(ask("jobs", "--json")).isEmpty();
+    Path log = cluster.plan().peer(1).logFile();
+    await("the audit trail").until(() -> Files.readString(log).contains("not-needed"));
+    assertThat(Files.readString(log)).containsPattern("repairJob.*sent-by-hand");
+  }
+
   private String ask(String command, String options) throws Exception {
     return output(start(cluster, command, options), ExitCodes.OK);
   }

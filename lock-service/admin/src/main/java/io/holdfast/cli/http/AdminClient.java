@@ -2,6 +2,7 @@ package io.holdfast.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.JobFilter;
 import io.holdfast.api.JobRow;
 import io.holdfast.api.LockMode;
 import io.holdfast.api.LockOrder;
@@ -258,6 +259,38 @@ public final class AdminClient {
       passOn(rows, page.body().path("jobs"), each);
       after = next(page.reply().more(), rows, JobRow::lock);
     }
+  }
+
+  /** Passes on the jobs that a filter finds, with their periods. */
+  public void eachJob(String prefix, JobFilter filter, Consumer<Response<JobRow>> each)
+      throws InterruptedException {
+    String search =
+        filter.search().isEmpty() ? "" : "search=" + HttpApi.encode(filter.search()) + "&";
+    String path =
+        "/v1/jobs?prefix=" + HttpApi.encode(prefix) + "&state=" + filter.state() + "&" + search;
+    String after = "";
+    do {
+      Response<Reply.JobPage> page = page(path, after, Reply.JobPage.class);
+      passOn(page.reply().jobs(), page.body().path("jobs"), each);
+      after = Objects.requireNonNull(page.reply().scan(), "the peer ignored the filter").after();
+    } while (!after.isEmpty());
+  }
+
+  /** Marks the period with this instant as done; for null, the newest bad one. */
+  public Response<Reply.JobRepaired> repairJob(
+      String lock, @Nullable String period, @Nullable String reason) throws InterruptedException {
+    String path = withReason("/v1/jobs/" + HttpApi.encodeName(lock) + "/repair", reason);
+    return post(path, withRequestId().put("period", period), Reply.JobRepaired.class);
+  }
+
+  /**
+   * Removes a batch of records; {@code after} is empty at first, and then as the last reply says.
+   */
+  public Response<Reply.JobsRetired> retireJobs(
+      String prefix, String after, @Nullable String reason) throws InterruptedException {
+    ObjectNode body =
+        withRequestId().put("prefix", prefix).put("after", after.isEmpty() ? null : after);
+    return post(withReason("/v1/retire-jobs", reason), body, Reply.JobsRetired.class);
   }
 
   /** Removes the record of a job's periods. */

@@ -42,6 +42,8 @@ public final class ConsoleFiles {
     "past.js",
     "sessions.js",
     "jobs.js",
+    "job.js",
+    "periods.js",
     "waits.js",
     "cluster.js",
     "dialog.js",

@@ -1,120 +1,121 @@
-// The jobs that run once per period: what each did last, and who is running it or standing by.
-import { confirm } from "./dialog.js";
+// The jobs that run once per period, a line each, with those in trouble first.
 import { follow } from "./live.js";
-import { curl, heldFor, holderOf, link, lockLink, readable, state, table, terminal, who } from "./parts.js";
-import { ask, lockPath, path, read, requestId } from "./peer.js";
+import { curl, link, notice, readable, state, table, terminal } from "./parts.js";
+import { path } from "./peer.js";
+import { legend, readJobs, stateOf, strip, time, TROUBLE } from "./periods.js";
 import { h } from "./view.js";
 import { count, name, shell, some, span } from "./words.js";
 
-const ROWS = 100;
+const ROWS = 50;
+const FILTERS = { all: "All", trouble: "In trouble", failing: "Failing", late: "Late", running: "Running" };
 
 const COLUMNS = [
   { title: "Job", kind: "main" },
-  { title: "Last success" },
-  { title: "Last attempt" },
-  { title: "Running" },
-  { title: "Standing by" },
+  { title: "State" },
+  { title: "Schedule" },
+  { title: "Last run" },
+  { title: "Next run" },
+  { title: "Recent periods", kind: "recent" },
 ];
-const ACTIONS = { title: "Actions" };
-const SIGNS = { succeeded: "sign good", failed: "sign bad", lost: "sign bad" };
 
-/** An instant on the clock of a job's zone. A browser may not know that zone. */
-function time(instant, zone = "UTC") {
-  try {
-    return `${new Date(instant).toLocaleString("sv-SE", { timeZone: zone === "Z" ? "UTC" : zone })} ${zone === "Z" ? "UTC" : zone}`;
-  } catch {
-    return instant;
+/** One request looks at a bounded number of jobs, so this continues until the page is full. */
+async function list(query) {
+  const jobs = [];
+  let page = { after: query.after };
+  do {
+    page = await readJobs({ ...query, after: page.after, max: ROWS - jobs.length });
+    jobs.push(...page.jobs);
+  } while (page.after !== undefined && jobs.length < ROWS);
+  return { ...page, jobs };
+}
+
+/** Counts all jobs by state, and keeps the first of those in trouble. */
+async function survey(query) {
+  const counts = {};
+  const trouble = [];
+  let page = {};
+  do {
+    page = await readJobs({ ...query, state: "trouble", counts: true, after: page.countAfter, max: Math.max(1, ROWS - trouble.length) });
+    trouble.push(...page.jobs.filter((job) => job.trouble).slice(0, ROWS - trouble.length));
+    Object.entries(page.counts ?? {}).forEach(([each, number]) => { counts[each] = (counts[each] ?? 0) + number; });
+  } while (page.countAfter !== undefined);
+  return { counts, trouble };
+}
+
+function summary({ counts, unfiltered }) {
+  if (unfiltered) {
+    return notice("warn", "The leader runs an older version.", h("p", null, "States, search and filters need an upgraded leader."));
   }
+  const sum = (states) => states.reduce((total, each) => total + (counts[each] ?? 0), 0);
+  const all = sum(Object.keys(counts));
+  const kinds = TROUBLE.filter((each) => counts[each] > 0).map((each) => `${count(counts[each])} ${each}`);
+  return all === 0 ? null : h("div", { id: "summary", key: "summary" }, kinds.length === 0
+    ? notice("good", `${some(all, "job")}, none in trouble.`)
+    : notice("bad", `${count(sum(TROUBLE))} of ${some(all, "job")} in trouble: ${kinds.join(", ")}.`));
 }
 
-function runOf(run) {
-  const took = Date.parse(run.endedAt) - Date.parse(run.startedAt);
-  return h("div", null,
-    h("div", null, "Period ", time(run.period, run.zone)),
-    h("div", null, h("span", { class: SIGNS[run.outcome] }, run.outcome.replace("-", " ")),
-      took >= 0 ? `, took ${span(took)}` : "", `, attempt ${count(run.attempt)}`),
-    h("div", { class: "quiet" }, run.client === undefined ? name(run.owner ?? "") : who(run)),
-    run.startedAt === undefined ? null : h("div", { class: "quiet" }, "started ", time(run.startedAt, run.zone)));
-}
-
-function running(job) {
-  if (job.holder === undefined) {
-    return "";
-  }
-  return h("div", null, holderOf(job), job.holder.kept ? null
-    : h("div", { class: "quiet" }, `for at least ${heldFor(job.holder)}`, job.lastAttempt.outcome === "running" ? "" : ", without a period"));
-}
-
-function standbys({ waiters = [], waiting }) {
-  return waiters.length === 0 ? "" : h("div", null, waiters.map((waiter) => h("div", null, who(waiter))),
-    waiting > waiters.length ? h("div", { class: "quiet" }, `and ${count(waiting - waiters.length)} more`) : null);
-}
-
-function askToReset(app, job, then) {
-  const id = requestId();
-  confirm(app, {
-    title: ["Reset ", name(job.lock), "?"],
-    consequences: [
-      "Its record is removed, so any period can be granted again, even one that has succeeded.",
-      "The job leaves this list until its next run.",
+function rows({ jobs, now }) {
+  const present = now === undefined ? Date.now() : Date.parse(now);
+  const when = (job, instant, words) => (instant === undefined ? ""
+    : h("time", { datetime: instant, title: time(instant, job.lastAttempt.zone) }, words(span(Math.abs(Date.parse(instant) - present)))));
+  return h("div", { class: "card flush", key: "jobs" }, table("Jobs", COLUMNS, jobs.map((job) => ({
+    key: job.lock,
+    cells: [
+      h("a", { href: link("job", job.lock) }, name(job.lock)),
+      stateOf(job),
+      job.schedule === undefined ? "" : h("span", null, name(job.schedule), " ", h("span", { class: "quiet" }, job.lastAttempt.zone === "Z" ? "UTC" : job.lastAttempt.zone)),
+      when(job, job.lastAttempt.startedAt, (length) => `${length} ago`),
+      Date.parse(job.dueAt) <= present ? when(job, job.dueAt, (length) => `due ${length} ago`) : when(job, job.nextAt, (length) => `in ${length}`),
+      job.periods === undefined ? "" : h("a", { href: link("job", job.lock) }, strip(job)),
     ],
-    type: job.lock,
-    button: "Reset job",
-    act: async ({ reason }) => {
-      await ask("POST", path(`${lockPath(job.lock).replace("locks", "jobs")}/reset`, { reason }), { requestId: id });
-      then();
-      return [name(job.lock), " was reset."];
-    },
-  });
+  }))));
 }
 
 export function open(app, unused, query) {
   const prefix = query.get("prefix") ?? "";
   const after = query.get("after") ?? "";
-  const shown = follow(app, () => read("v1/jobs", { prefix, after, max: ROWS }));
+  const search = query.get("q") ?? "";
+  const filter = query.get("state") ?? "all";
+  const address = (changes) => link("jobs", "", { prefix, q: search, state: filter, ...changes });
+  let typed = search;
+  let typing = 0;
 
-  function rows({ jobs }) {
-    const mayReset = jobs.some((job) => app.may("admin", job.lock));
-    const reset = (job) => (!app.may("admin", job.lock) || job.lastAttempt.outcome === "running" ? ""
-      : h("div", { class: "inline small" },
-        h("button", { onclick: () => askToReset(app, job, shown.refresh), "aria-label": `Reset ${job.lock}` }, "Reset...")));
-    return h("div", { class: "card flush", key: "jobs" }, table("Jobs", mayReset ? [...COLUMNS, ACTIONS] : COLUMNS, jobs.map((job) => ({
-      key: job.lock,
-      cells: [
-        h("div", null, lockLink(job.lock), job.overdue ? h("div", null, h("span", { class: "sign bad" }, "overdue"),
-          h("div", { class: "quiet" }, "since ", time(job.overdueAt, job.lastAttempt.zone))) : null),
-        job.lastSuccess === undefined ? h("span", { class: "quiet" }, "never") : runOf(job.lastSuccess),
-        job.lastAttempt.outcome === "succeeded" ? h("span", { class: "quiet" }, "the last success") : runOf(job.lastAttempt),
-        running(job), standbys(job), ...mayReset ? [reset(job)] : [],
-      ],
-    }))));
+  const shown = follow(app, async () => {
+    const [page, { counts, trouble }] = await Promise.all([list({ prefix, search, after, state: filter }), survey({ prefix, search })]);
+    const jobs = new Map([...filter === "all" && after === "" ? trouble : [], ...page.jobs].map((job) => [job.lock, job]));
+    const rank = (job) => (job.trouble ? TROUBLE.indexOf(job.state) : TROUBLE.length);
+    return { ...page, counts, jobs: [...jobs.values()].sort((one, other) => rank(one) - rank(other)) };
+  });
+
+  function type(event) {
+    clearTimeout(typing);
+    typed = event.target.value;
+    typing = setTimeout(() => app.replace(address({ q: typed })), 200);
   }
 
-  function list(page) {
-    if (page.jobs.length === 0) {
-      return h("div", { class: "empty" }, h("p", null, prefix === "" && after === "" ? "No job has run yet." : "No job matches."),
-        h("p", null, "A lock is listed here once it has granted a period, as with ", h("code", null, "holdfast lock --every 1h"), "."));
-    }
-    const overdue = page.jobs.filter((job) => job.overdue).length;
-    return [
-      h("p", { class: "quiet", id: "summary" },
-        `${some(page.jobs.length, "job")}${page.more || after !== "" ? " on this page" : ""}, ${overdue === 0 ? "none" : count(overdue)} overdue.`),
-      rows(page),
-      page.more ? h("p", null, h("a", { href: link("jobs", "", { prefix, after: page.jobs.at(-1).lock }) }, "Next page")) : null,
-    ];
+  function nothing() {
+    return h("div", { class: "empty" }, h("p", null, prefix + after + search === "" && filter === "all" ? "No job has run yet." : "No job matches."),
+      h("p", null, "A lock is listed here once it has granted a period, as with ", h("code", null, "holdfast once"), "."));
   }
 
   return {
     title: "Jobs",
     view: () => [
       h("h1", null, "Jobs"),
-      h("p", { class: "quiet" }, "Each of these runs once per period. A job is overdue when the period after its last success has ended without one."),
-      prefix === "" ? null : h("p", { key: "prefix" }, "Only jobs with the prefix ", name(prefix), ". ", h("a", { href: link("jobs") }, "Clear")),
+      h("div", { class: "tools" },
+        h("label", { class: "search" }, h("span", null, "Search job names"),
+          h("input", { type: "search", id: "search", value: typed, oninput: type, autocomplete: "off",
+            spellcheck: "false", autocapitalize: "none", placeholder: "Any part of a name" })),
+        h("nav", { "aria-label": "Show", class: "choice states" }, Object.entries(FILTERS).map(([key, title]) =>
+          h("a", { href: address({ state: key }), "aria-current": key === filter ? "true" : null }, title)))),
+      prefix === "" ? null : h("p", { key: "prefix" }, "Only jobs with the prefix ", name(prefix), ". ", h("a", { href: address({ prefix: "" }) }, "Clear")),
       state(shown),
       shown.problem?.status === 403 ? readable(app, "jobs") : null,
-      shown.data === null ? null : list(shown.data),
-      terminal(`holdfast jobs${prefix === "" ? "" : ` ${shell(prefix)}`}`, curl(path("v1/jobs", { prefix }))),
+      shown.data === null ? null : [summary(shown.data), shown.data.jobs.length === 0 ? nothing() : [legend(), rows(shown.data)]],
+      shown.data?.after === undefined ? null : h("p", null, h("a", { href: address({ after: shown.data.after }) }, "Next page")),
+      terminal(`holdfast jobs${prefix === "" ? "" : ` ${shell(prefix)}`} --state ${shell(filter)}${search === "" ? "" : ` --search ${shell(search)}`}`,
+        curl(path("v1/jobs", { prefix, state: filter, search }))),
     ],
-    close: shown.stop,
+    close: () => { clearTimeout(typing); shown.stop(); },
   };
 }

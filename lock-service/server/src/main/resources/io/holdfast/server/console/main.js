@@ -15,6 +15,7 @@ const PAGES = {
   sessions: async () => (await import("./sessions.js")).openList,
   session: async () => (await import("./sessions.js")).openOne,
   jobs: async () => (await import("./jobs.js")).open,
+  job: async () => (await import("./job.js")).open,
   waits: async () => (await import("./waits.js")).open,
   cluster: async () => (await import("./cluster.js")).open,
 };
@@ -66,7 +67,7 @@ async function open(moved = true) {
   if (turn !== opened) {
     return;
   }
-  section = { lock: "locks", session: "sessions" }[wanted] ?? (PAGES[wanted] === undefined ? "locks" : wanted);
+  section = { lock: "locks", job: "jobs", session: "sessions" }[wanted] ?? (PAGES[wanted] === undefined ? "locks" : wanted);
   page?.close();
   if (moved) {
     draw(news);
