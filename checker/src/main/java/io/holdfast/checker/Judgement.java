@@ -1,8 +1,11 @@
 package io.holdfast.checker;
 
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.Review;
+import io.holdfast.checker.leases.LeaseUnits;
 import io.holdfast.checker.verdict.Verdict;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,5 +28,10 @@ public record Judgement(
       throw new HistoryException("the history is ambiguous: " + ambiguity.orElse(""));
     }
     return verdict;
+  }
+
+  /** The notes of the review, and how far the verdict relies on expiry, under which units. */
+  public List<Note> notes() {
+    return LeaseUnits.notes(review, verdict);
   }
 }

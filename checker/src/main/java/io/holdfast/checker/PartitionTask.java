@@ -1,5 +1,6 @@
 package io.holdfast.checker;
 
+import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
@@ -146,6 +147,9 @@ final class PartitionTask<S> {
     Procedure refuter = Objects.requireNonNull(decider);
     try {
       evidence = deadline.run(() -> refuter.counterexample(soon)).orElse(evidence);
+      if (evidence instanceof Evidence.Counterexample why) {
+        evidence = new Narrator(partition.model(), partition.history()).named(why);
+      }
     } catch (OutOfMemoryError e) {
       evidence = new Evidence.Unexplained();
     }

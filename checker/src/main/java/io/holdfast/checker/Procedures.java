@@ -3,7 +3,10 @@ package io.holdfast.checker;
 import io.holdfast.checker.explain.Finding;
 import io.holdfast.checker.explain.Replay;
 import io.holdfast.checker.model.FencedLock;
+import io.holdfast.checker.model.LeasedMutex;
+import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Overwriting;
+import io.holdfast.checker.model.OwnerMutex;
 import io.holdfast.checker.search.PartitionSearch;
 import io.holdfast.checker.sweep.LockSweep;
 import io.holdfast.checker.time.Deadline;
@@ -13,6 +16,7 @@ import io.holdfast.checker.verdict.Method;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the procedures for a partition. */
@@ -37,6 +41,9 @@ final class Procedures {
   }
 
   private static <S> List<Procedure> searches(Partition<S> partition) {
+    if (partition.model() instanceof LeasedMutex lock) {
+      return withoutTokens(lock, partition);
+    }
     Procedure search = new BySearch<>(partition, true);
     return partition.model() instanceof Overwriting
         ? List.of(
@@ -45,6 +52,69 @@ final class Procedures {
             new Alone<>(partition, true),
             new Alone<>(partition, false))
         : List.of(search, new BySweep<>(partition));
+  }
+
+  /** An order in which no lease expires is found by the faster procedures of a mutex. */
+  private static List<Procedure> withoutTokens(LeasedMutex lock, Partition<?> partition) {
+    Procedure search = new ByReleases(lock, partition);
+    if (!Set.of("acquire", "tryAcquire", "release").containsAll(partition.history().functions())) {
+      return List.of(search);
+    }
+    Partition<OwnerMutex.Hold> mutex = by(OwnerMutex.plain(), partition);
+    return OnePass.decide(mutex, true)
+        .map(pass -> List.of(pass.conclusion() == Conclusion.VALID ? pass : search))
+        .orElseGet(() -> List.of(search, new WithoutExpiry(mutex)));
+  }
+
+  private static <S> Partition<S> by(Model<S> model, Partition<?> partition) {
+    return new Partition<>(model, partition.history(), partition.ids(), partition.budget());
+  }
+
+  /** Gives up if there is no order without an expiry. */
+  private static final class WithoutExpiry extends BySweep<OwnerMutex.Hold> {
+    WithoutExpiry(Partition<OwnerMutex.Hold> mutex) {
+      super(mutex);
+    }
+
+    @Override
+    public Optional<Conclusion> run(long stepsMax) {
+      return super.run(stepsMax).map(it -> it == Conclusion.VALID ? it : Conclusion.UNKNOWN);
+    }
+
+    @Override
+    public long cost() {
+      return steps();
+    }
+  }
+
+  /** Searches with {@link LeasedMutex#knowingReleases}. */
+  private static final class ByReleases extends BySearch<LeasedMutex.State> {
+    private final Partition<?> plain;
+
+    ByReleases(LeasedMutex lock, Partition<?> plain) {
+      super(by(lock.knowingReleases(plain.history(), plain.ids()), plain), true);
+      this.plain = plain;
+    }
+
+    /** Its own core leaves out the releases on which it relies, so it is the second choice. */
+    @Override
+    public Evidence counterexample(Deadline soon) {
+      var search =
+          Explanations.refuted(plain.model(), plain.history(), plain.ids(), plain.budget());
+      if (search.isPresent()) {
+        return search.get().counterexample(soon);
+      }
+      Evidence.Counterexample why = (Evidence.Counterexample) super.counterexample(soon);
+      return new Evidence.Counterexample(
+          why.violation(),
+          why.summary(),
+          why.steps(),
+          why.decisive(),
+          why.minimal(),
+          false,
+          why.prefix(),
+          why.refusals());
+    }
   }
 
   private static class BySearch<S> implements Procedure {
@@ -136,7 +206,7 @@ final class Procedures {
   }
 
   /** Gives up at once unless the model is a lock that the sweep supports. */
-  private static final class BySweep<S> implements Procedure {
+  private static class BySweep<S> implements Procedure {
     /** Steps per operation before the search begins. */
     private static final long HEAD_START = 200;
 

@@ -4,22 +4,24 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.HistoryException;
 import io.holdfast.checker.input.Review;
 import io.holdfast.checker.input.Review.Alternative;
+import io.holdfast.checker.leases.LeaseUnits;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
+import io.holdfast.checker.model.OwnerMutex;
 import io.holdfast.checker.time.Deadline;
 import io.holdfast.checker.verdict.Conclusion;
 import io.holdfast.checker.verdict.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Checks each reading that a history leaves open, and combines their verdicts. */
 final class Readings {
   private final Model<?> model;
   private final Deadline deadline;
-  private final Function<History, Verdict> check;
+  private final BiFunction<Model<?>, History, Verdict> check;
 
   /** A review that leaves nothing open, with the answers that led to it. */
   private record Checked(List<Alternative> answers, Review review, Verdict verdict) {
@@ -34,7 +36,7 @@ final class Readings {
     }
   }
 
-  Readings(Model<?> model, Deadline deadline, Function<History, Verdict> check) {
+  Readings(Model<?> model, Deadline deadline, BiFunction<Model<?>, History, Verdict> check) {
     this.model = model;
     this.deadline = deadline;
     this.check = check;
@@ -77,8 +79,13 @@ final class Readings {
     if (!Models.isBuiltIn(model)) {
       return first.is(Conclusion.INVALID);
     }
+    Model<?> former = review.isTokenless() ? OwnerMutex.plain() : model;
     try {
-      return review.formerReading().map(check).map(Verdict::conclusion).orElse(null)
+      return review
+              .formerReading()
+              .map(history -> check.apply(former, history))
+              .map(Verdict::conclusion)
+              .orElse(null)
           == Conclusion.INVALID;
     } catch (HistoryException rejected) {
       return false;
@@ -88,20 +95,18 @@ final class Readings {
   /** The readings that make sense to the model, at least one, until two of them disagree. */
   private List<Checked> check(Review review, List<Alternative> answers) {
     if (review.alternatives().isEmpty() || deadline.hasPassed()) {
-      return List.of(new Checked(answers, review, check.apply(review.history())));
+      return checkUnits(review, answers);
     }
     List<Checked> all = new ArrayList<>();
     List<RuntimeException> objections = new ArrayList<>();
     for (Alternative alternative : review.alternatives()) {
-      List<Alternative> longer = new ArrayList<>(answers);
-      longer.add(alternative);
       try {
         // After the deadline every reading is undecided, so none is worth its review.
         Review next =
             deadline.hasPassed()
                 ? review
                 : Review.of(model, review.history(), alternative.options());
-        all.addAll(check(next, longer));
+        all.addAll(check(next, with(answers, alternative)));
       } catch (RuntimeException ruledOut) {
         // A user's model has no other way to reject values of a shape that it was not written for.
         boolean ofShape = ruledOut instanceof ClassCastException || !all.isEmpty();
@@ -118,5 +123,25 @@ final class Readings {
       throw objections.get(0);
     }
     return all;
+  }
+
+  /** The reading, and a second one if it is valid under units that the history contradicts. */
+  private List<Checked> checkUnits(Review review, List<Alternative> answers) {
+    Model<?> form = review.formOf(model);
+    Verdict verdict = check.apply(form, review.history());
+    List<Alternative> units = LeaseUnits.alternatives(review, verdict);
+    if (units.isEmpty()) {
+      return List.of(new Checked(answers, review, verdict));
+    }
+    Review other = Review.of(model, review.history(), units.get(1).options());
+    return List.of(
+        new Checked(with(answers, units.get(0)), review, verdict),
+        new Checked(with(answers, units.get(1)), other, check.apply(form, other.history())));
+  }
+
+  private static List<Alternative> with(List<Alternative> answers, Alternative next) {
+    List<Alternative> longer = new ArrayList<>(answers);
+    longer.add(next);
+    return longer;
   }
 }

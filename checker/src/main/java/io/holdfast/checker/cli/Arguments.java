@@ -3,6 +3,7 @@ package io.holdfast.checker.cli;
 import io.holdfast.checker.CheckOptions;
 import io.holdfast.checker.input.Format;
 import io.holdfast.checker.input.ReadOptions;
+import io.holdfast.checker.input.Units;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.model.Models;
@@ -15,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +62,8 @@ final class Arguments {
           "Model to check against; detected if omitted. Parameters follow a colon:"
               + " register:0 and cas-register:0 for the initial value, semaphore:3 for"
               + " the number of permits, leased-lock:0.01 for the fraction of the TTL by"
-              + " which a lease may end early. The models are listed below.")
+              + " which a lease may end early, leased-lock:tokenless if grants return numbers"
+              + " that are no fencing tokens. The models are listed below.")
   @Nullable String model;
 
   @Option(
@@ -94,6 +97,20 @@ final class Arguments {
           "What the results of an operation mean, as in put=previous; detected if omitted. One of"
               + " status, echo, value, previous, existed, ignored. Repeatable.")
   List<String> results = new ArrayList<>();
+
+  @Option(
+      names = "--ttl-unit",
+      paramLabel = "UNIT",
+      description = "Unit of a ttl that is a bare number: ns, us, ms, s or min. Default ms.")
+  @Nullable String ttlUnit;
+
+  @Option(
+      names = "--time-unit",
+      paramLabel = "UNIT",
+      description =
+          "Unit of the history's times, unless the file names it: ns, us, ms or s. Default ns,"
+              + " or s in records with fractions.")
+  @Nullable String timeUnit;
 
   @Option(
       names = "--client-order",
@@ -258,6 +275,12 @@ final class Arguments {
       }
       options = options.withResult(parts[0], parts[1]);
     }
+    if (ttlUnit != null) {
+      options = options.withTtlUnit(unit("--ttl-unit", ttlUnit));
+    }
+    if (timeUnit != null) {
+      options = options.withTimeUnit(unit("--time-unit", timeUnit));
+    }
     return (strictResults ? options.withoutInference() : options).withClientOrder(clientOrder);
   }
 
@@ -292,6 +315,16 @@ final class Arguments {
                         + name
                         + "\"; expected one of "
                         + String.join(", ", new FormatNames())));
+  }
+
+  private static TimeUnit unit(String option, String text) {
+    for (TimeUnit unit : TimeUnit.values()) {
+      if (text.equals(Units.symbol(unit)) || text.equalsIgnoreCase(unit.name())) {
+        return unit;
+      }
+    }
+    throw new IllegalArgumentException(
+        option + " " + text + "; expected ns, us, ms, s, min, h or d");
   }
 
   private static int threads(String text) {

@@ -185,7 +185,7 @@ public final class CheckCommand {
     Judgement judgement = outcome.judgement();
     Verdict verdict = judgement.verdict();
     History history = judgement.review().history();
-    List<Note> notes = new ArrayList<>(judgement.review().notes());
+    List<Note> notes = new ArrayList<>(judgement.notes());
     notes.addAll(outcome.notes());
     advice(file, model, history, verdict).ifPresent(notes::add);
     // A refusal alone can prove a history invalid.

@@ -48,11 +48,14 @@ record ModelGuess(List<String> names, List<Note> notes) {
               + ", or load your own model with --model-path");
     }
     String name = guess.get(0);
-    if (name.equals("leased-lock") && guess.size() > 1 && hasTtlInResults(history)) {
+    if (name.equals("leased-lock")
+        && guess.size() > 1
+        && (Review.of(Models.named(name), history).isTokenless() || hasTtlInResults(history))) {
       guess = List.of(name);
     }
     for (Note note : reading.notes()) {
-      if (note.kind() == Note.Kind.POSSIBLE_TOKENS && name.endsWith("mutex")) {
+      if (note.kind() == Note.Kind.POSSIBLE_TOKENS
+          && (name.endsWith("mutex") || name.endsWith(":tokenless"))) {
         throw new InputException(
             file,
             0,
@@ -76,7 +79,7 @@ record ModelGuess(List<String> names, List<Note> notes) {
     String text =
         "process %s acquires a lock that it holds (line %s); if the lock is %s, use --model %s"
             .formatted(
-                history.process(again),
+                history.processName(history.process(again)),
                 history.returnedLine(again),
                 fences ? "not reentrant" : "reentrant",
                 fences ? name : reentrant);

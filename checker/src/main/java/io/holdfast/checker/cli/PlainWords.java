@@ -61,6 +61,8 @@ final class PlainWords {
       case "--model" -> arguments.model = value;
       case "--format" -> arguments.format = value;
       case "--time-limit" -> arguments.timeLimit = value;
+      case "--ttl-unit" -> arguments.ttlUnit = value;
+      case "--time-unit" -> arguments.timeUnit = value;
       case "--threads" -> arguments.threads = value;
       case "--report" -> arguments.report = Path.of(value);
       case "--junit" -> arguments.junit = Path.of(value);

@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
 
 /** Puts verdicts into words for people. */
 final class TextOutput {
-  private static final Pattern INVISIBLE =
-      Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}&&[^\\n]]");
+  private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
   private static final int SHOWN_MAX = 10;
   private static final int FILE_COLUMN = 9;
 

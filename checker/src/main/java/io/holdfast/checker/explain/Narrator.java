@@ -3,13 +3,20 @@ package io.holdfast.checker.explain;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
+import io.holdfast.checker.model.BuiltIn;
 import io.holdfast.checker.model.Model;
+import io.holdfast.checker.verdict.Evidence.Counterexample;
+import io.holdfast.checker.verdict.Evidence.GoodPrefix;
 import io.holdfast.checker.verdict.Evidence.Moment;
+import io.holdfast.checker.verdict.Evidence.Refusal;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Describes a history's operations in sentences. Safe for use by many threads. */
 public final class Narrator {
@@ -19,6 +26,12 @@ public final class Narrator {
   private static final long BRIEF_NANOS = 100_000;
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long MICROS_PER_SECOND = 1_000_000;
+
+  /** How the lock models, which know only numbers, refer to one process or list several. */
+  private static final Pattern PROCESSES =
+      Pattern.compile("process \\d+|processes \\d+(?: \\(token \\d+\\)|, \\d+)*+");
+
+  private static final Pattern PROCESS_NUMBER = Pattern.compile("(?<!token) (\\d+)");
 
   private final Model<?> model;
   private final History history;
@@ -105,7 +118,7 @@ public final class Narrator {
 
   private String impossible(String told, int accused, String reason) {
     boolean isSentence = !brief(accused).equals(who(accused) + asked(accused));
-    return told + (isSentence ? ", which is impossible: " : " is impossible: ") + reason;
+    return told + (isSentence ? ", which is impossible: " : " is impossible: ") + named(reason);
   }
 
   /** The request without the answer. */
@@ -159,7 +172,7 @@ public final class Narrator {
       before = id;
     }
     String last = impossible(after(before, accused), accused, reason);
-    steps.add(new Moment(accused, reason, last + "."));
+    steps.add(new Moment(accused, named(reason), last + "."));
     return List.copyOf(steps);
   }
 
@@ -183,8 +196,36 @@ public final class Narrator {
     return history.returnedAt(earlier) < history.invokedAt(later);
   }
 
+  /** The counterexample with the recorded names of the processes in its state and refusals. */
+  public Counterexample named(Counterexample why) {
+    return why.after(
+        new GoodPrefix(why.prefix().order(), named(why.prefix().state())),
+        why.refusals().stream()
+            .map(it -> new Refusal(it.operation(), named(it.reason())))
+            .toList());
+  }
+
+  /** The words of other models than the locks quote values, which must stay as they are. */
+  private String named(String words) {
+    if (!history.hasProcessNames()
+        || !(model instanceof BuiltIn<?> own)
+        || own.vocabulary().find("acquire") == null) {
+      return words;
+    }
+    return PROCESSES
+        .matcher(words)
+        .replaceAll(
+            list ->
+                Matcher.quoteReplacement(
+                    PROCESS_NUMBER.matcher(list.group()).replaceAll(this::name)));
+  }
+
+  private String name(MatchResult number) {
+    return Matcher.quoteReplacement(" " + history.processName(Long.parseLong(number.group(1))));
+  }
+
   private String who(int id) {
     long process = history.process(id);
-    return process < 0 ? "The service's " : "Process " + process + "'s ";
+    return process < 0 ? "The service's " : "Process " + history.processName(process) + "'s ";
   }
 }

@@ -1,8 +1,10 @@
 package io.holdfast.checker.history;
 
 import io.holdfast.checker.history.HistoryBuilder.Column;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +123,23 @@ public final class Draft {
   public void setProcess(int id, long process) {
     builder.own(Column.PROCESSES);
     builder.processes[id] = process;
+  }
+
+  /** Replaces every time, by a function that keeps their order. */
+  public void convertTimes(LongUnaryOperator conversion) {
+    builder.invokedNanos = Arrays.stream(builder.invokedNanos).map(conversion).toArray();
+    builder.returnedNanos =
+        Arrays.stream(builder.returnedNanos)
+            .map(it -> it == Long.MAX_VALUE ? it : conversion.applyAsLong(it))
+            .toArray();
+    builder.marks.replaceAll(
+        it ->
+            new Mark(
+                conversion.applyAsLong(it.timeNanos()),
+                it.position(),
+                it.process(),
+                it.function(),
+                it.detail()));
   }
 
   /** Adds to what a report shows about the operation. */

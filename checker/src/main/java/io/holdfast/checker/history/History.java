@@ -192,6 +192,17 @@ public final class History {
     return columns.processes[id];
   }
 
+  /** The recorded name of the process, or else its number. */
+  public String processName(long process) {
+    String name = columns.processNames.get(process);
+    return name == null ? Long.toString(process) : name;
+  }
+
+  /** Whether a process was recorded with a name instead of a number. */
+  public boolean hasProcessNames() {
+    return !columns.processNames.isEmpty();
+  }
+
   /** Index of the operation's function in {@link #functions}. */
   public int functionId(int id) {
     return columns.functionIds[id];

@@ -58,6 +58,7 @@ public final class HistoryBuilder {
   int[] recordedFunctionIds = {};
   final List<Mark> marks = new ArrayList<>();
   Map<Integer, String> errors = new HashMap<>();
+  Map<Long, String> processNames = new HashMap<>();
   Details details = new Details();
   boolean timed;
 
@@ -109,6 +110,7 @@ public final class HistoryBuilder {
     recordedFunctionIds = from.recordedFunctionIds;
     keys = from.keys;
     errors = from.derived ? from.errors : new HashMap<>(from.errors);
+    processNames = from.derived ? from.processNames : new HashMap<>(from.processNames);
     marks.addAll(from.marks);
   }
 
@@ -305,6 +307,11 @@ public final class HistoryBuilder {
       case FAIL -> FAIL;
       case NOT_DONE -> NOT_DONE;
     };
+  }
+
+  /** Sets the name by which explanations and reports call the process. */
+  public void nameProcess(long process, String name) {
+    processNames.put(process, name);
   }
 
   /** Records the error that the client saw. */

@@ -126,7 +126,11 @@ final class Conventions {
         && Values.outcomeNamed(draft.output(last)) != Outcome.UNKNOWN) {
       throw new HistoryException(
           "client %s calls %s before its %s of line %s has returned; expected one client for each thread"
-              .formatted(client, function, draft.function(last), draft.invokedLine(last)),
+              .formatted(
+                  recorded.processName(client),
+                  function,
+                  draft.function(last),
+                  draft.invokedLine(last)),
           draft.invokedLine(id));
     }
   }

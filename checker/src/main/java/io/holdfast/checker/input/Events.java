@@ -5,12 +5,15 @@ import static io.holdfast.checker.history.LockValue.NONE;
 import io.holdfast.checker.history.Draft;
 import io.holdfast.checker.history.HistoryBuilder;
 import io.holdfast.checker.history.HistoryException;
+import io.holdfast.checker.history.Literal;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.history.ValueSlot;
 import io.holdfast.checker.model.Functions;
+import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +53,7 @@ final class Events {
   void add(Row row) {
     fields.load(row);
     builder.atLine(row.line);
-    long time = integer(Field.TIME, "time in nanoseconds as an integer");
+    long time = nanos(fields, recording.options, jepsen);
     Object process = fields.get(Field.PROCESS);
     if (process instanceof String name) {
       mark(name, time, row.line);
@@ -86,6 +89,30 @@ final class Events {
       recording.keepBeside(
           id, recording.readBeside(builder.draft().function(id), fields, row.line));
     }
+  }
+
+  /** The time of an event; {@code NONE} if it has none, for which -1 may stand. */
+  static long nanos(Fields fields, ReadOptions options, boolean minusOneIsNone) {
+    Object time = fields.get(Field.TIME);
+    if (time == null || (minusOneIsNone && time.equals(-1L))) {
+      return NONE;
+    }
+    long unitNanos = options.timeUnit().orElse(TimeUnit.NANOSECONDS).toNanos(1);
+    try {
+      if (time instanceof Long whole) {
+        return Math.multiplyExact(whole, unitNanos);
+      }
+      if (options.timeUnit().isPresent()
+          && fields.recorded(Field.TIME) instanceof Literal literal
+          && literal.value() instanceof BigDecimal exact
+          && Math.abs(exact.scale()) <= RecordTimes.SCALE_MAX) {
+        return exact.multiply(BigDecimal.valueOf(unitNanos)).toBigInteger().longValueExact();
+      }
+    } catch (ArithmeticException e) {
+      throw fields.unexpected(Field.TIME, "less than 290 years; check --time-unit");
+    }
+    throw fields.unexpected(
+        Field.TIME, "time in nanoseconds as an integer, or any number with --time-unit");
   }
 
   private int invoke(long process, long time) {

@@ -172,10 +172,16 @@ final class JoinedFiles {
     }
   }
 
-  private static Next next(Fields fields, Part part, int place) {
+  private Next next(Fields fields, Part part, int place) {
     Row row = part.rows.get(place);
     load(fields, row);
-    if (!(fields.get(Field.TIME) instanceof Long time) || time == -1) {
+    long time;
+    try {
+      time = Events.nanos(fields, options, true);
+    } catch (HistoryException e) {
+      throw new HistoryException(String.valueOf(e.getMessage()), row.line);
+    }
+    if (time == LockValue.NONE) {
       throw new HistoryException(
           "an event without a time; expected \"time\" from one clock, by which joined files are merged",
           row.line);

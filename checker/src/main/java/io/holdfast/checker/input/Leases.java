@@ -36,12 +36,40 @@ final class Leases {
     this.notes = notes;
   }
 
+  /** Whether there are grants, and none has a number where a fencing token would be. */
+  static boolean lackTokens(Draft draft, Recording recording) {
+    boolean granted = false;
+    for (int id = 0; id < draft.size(); id++) {
+      if (LockValues.isGrant(draft.function(id)) && draft.outcome(id) == Outcome.OK) {
+        if (hasToken(draft.output(id)) || recording.tokenBeside(id) != NONE) {
+          return false;
+        }
+        granted |= !Boolean.FALSE.equals(PlainValues.truth(draft.output(id)));
+      }
+    }
+    return granted;
+  }
+
+  private static boolean hasToken(@Nullable Object result) {
+    if (result instanceof Map<?, ?> map) {
+      return map.entrySet().stream()
+          .anyMatch(
+              it ->
+                  LockValues.isToken(String.valueOf(it.getKey()).strip())
+                      && hasToken(it.getValue()));
+    }
+    return LockValue.tokenOf(result) != NONE
+        || result instanceof Number
+        || result instanceof List
+        || Values.integer(result) != NONE;
+  }
+
   void settle() {
     for (int id = 0; id < draft.size(); id++) {
       Declaration declared = vocabulary.find(draft.function(id));
       if (declared != null && declared.requestFields().contains("ttl")) {
         takeFromRequest(id);
-        if (draft.outcome(id) == Outcome.OK) {
+        if (draft.outcome(id) == Outcome.OK && vocabulary.requiresTokens()) {
           track(id);
         }
       }
@@ -76,6 +104,9 @@ final class Leases {
         String example = Values.returned(draft.recordedFunction(id), result);
         notes.addOverridable(Kind.UNREAD_OUTPUTS, draft.returnedLine(id), example);
       }
+      draft.setOutput(id, LockValue.lease(NONE, asked));
+    } else if (!vocabulary.requiresTokens()) {
+      notes.add(Kind.REQUESTED_TTLS, draft.invokedLine(id));
       draft.setOutput(id, LockValue.lease(NONE, asked));
     }
   }

@@ -59,6 +59,10 @@ final class LockValues {
     return function.equals("acquire") || function.equals("tryAcquire");
   }
 
+  static boolean isToken(String field) {
+    return field.equalsIgnoreCase("token") || field.equalsIgnoreCase("fence");
+  }
+
   static boolean isMode(Object value) {
     return value.equals("shared") || value.equals("exclusive");
   }
@@ -243,14 +247,18 @@ final class LockValues {
   private boolean isUsable(String function, String name, Object value) {
     boolean mode = name.equals("mode");
     boolean fits = mode ? value instanceof String : value instanceof Long;
-    if (!fits && (recording.format != null || mayNeed(name))) {
+    // A lease without fencing tokens often has a random text under that name.
+    boolean isText = value instanceof String && isToken(name) && mayNeed("ttl") && !mayNeed(name);
+    if (!fits && !isText && (recording.format != null || mayNeed(name))) {
       throw new HistoryException(
           "\"%s\" in the value of %s is %s; expected %s"
               .formatted(
                   name,
                   function,
                   Values.shown(value),
-                  mode ? "\"shared\" or \"exclusive\"" : "a 64-bit integer without quotes"));
+                  mode
+                      ? "\"shared\" or \"exclusive\""
+                      : name.equals("ttl") ? Ttls.EXPECTED : "a 64-bit integer without quotes"));
     }
     return fits;
   }

@@ -143,7 +143,11 @@ public record Note(Kind kind, long count, String text) {
     /** Operations whose results are checked completed without such a result. */
     MISSING_RESULTS(
         "$count operation[|s] had no result that could be checked$line: $examples; record a result"
-            + " for each success, and other outcomes in a field of their own");
+            + " for each success, and other outcomes in a field of their own"),
+    /** A valid verdict relies on leases that expired; it counts the grants that followed them. */
+    EXPIRIES("$examples"),
+    /** The units under which a history of leases was not found valid. */
+    UNITS("$examples");
 
     private final String sentence;
     private final String option;

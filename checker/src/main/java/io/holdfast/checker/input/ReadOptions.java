@@ -5,6 +5,7 @@ import io.holdfast.checker.vocabulary.Meaning;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
@@ -20,6 +21,9 @@ import java.util.function.LongConsumer;
  * @param progress receives the number of bytes read so far, from time to time
  * @param infersMeanings whether the values may decide what results mean; see {@link
  *     #withoutInference}
+ * @param ttlUnit the unit of a TTL that is a bare number; by default milliseconds
+ * @param timeUnit the unit of times for which the file names none; by default nanoseconds, or
+ *     seconds in records with fractions
  */
 public record ReadOptions(
     Optional<Format> format,
@@ -28,7 +32,9 @@ public record ReadOptions(
     Map<String, String> results,
     boolean clientOrder,
     LongConsumer progress,
-    boolean infersMeanings) {
+    boolean infersMeanings,
+    Optional<TimeUnit> ttlUnit,
+    Optional<TimeUnit> timeUnit) {
   private static final LongConsumer SILENT = ReadOptions::ignore;
 
   /**
@@ -39,6 +45,27 @@ public record ReadOptions(
   public ReadOptions {
     results = Map.copyOf(results);
     results.values().forEach(Meaning::named);
+  }
+
+  /** Options that state no units. */
+  public ReadOptions(
+      Optional<Format> format,
+      Optional<Boolean> independent,
+      Optional<Boolean> strict,
+      Map<String, String> results,
+      boolean clientOrder,
+      LongConsumer progress,
+      boolean infersMeanings) {
+    this(
+        format,
+        independent,
+        strict,
+        results,
+        clientOrder,
+        progress,
+        infersMeanings,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Options that infer the meanings which are not stated. */
@@ -66,7 +93,15 @@ public record ReadOptions(
   /** The same options, with values read as {@code [key value]} pairs, or as those of one object. */
   public ReadOptions withIndependent(boolean pairs) {
     return new ReadOptions(
-        format, Optional.of(pairs), strict, results, clientOrder, progress, infersMeanings);
+        format,
+        Optional.of(pairs),
+        strict,
+        results,
+        clientOrder,
+        progress,
+        infersMeanings,
+        ttlUnit,
+        timeUnit);
   }
 
   /**
@@ -79,18 +114,28 @@ public record ReadOptions(
   public ReadOptions withResult(String operation, String meaning) {
     Map<String, String> all = new HashMap<>(results);
     all.put(Functions.usual(operation), meaning);
-    return new ReadOptions(format, independent, strict, all, clientOrder, progress, infersMeanings);
+    return new ReadOptions(
+        format, independent, strict, all, clientOrder, progress, infersMeanings, ttlUnit, timeUnit);
   }
 
   /** The same options, with or without {@link #clientOrder}. */
   public ReadOptions withClientOrder(boolean ordered) {
-    return new ReadOptions(format, independent, strict, results, ordered, progress, infersMeanings);
+    return new ReadOptions(
+        format, independent, strict, results, ordered, progress, infersMeanings, ttlUnit, timeUnit);
   }
 
   /** The same options, with this listener for {@link #progress}. */
   public ReadOptions withProgress(LongConsumer listener) {
     return new ReadOptions(
-        format, independent, strict, results, clientOrder, listener, infersMeanings);
+        format,
+        independent,
+        strict,
+        results,
+        clientOrder,
+        listener,
+        infersMeanings,
+        ttlUnit,
+        timeUnit);
   }
 
   /**
@@ -98,7 +143,36 @@ public record ReadOptions(
    * unless its type or {@link #withResult} gives its meaning.
    */
   public ReadOptions withoutInference() {
-    return new ReadOptions(format, independent, strict, results, clientOrder, progress, false);
+    return new ReadOptions(
+        format, independent, strict, results, clientOrder, progress, false, ttlUnit, timeUnit);
+  }
+
+  /** The same options, stating the {@link #ttlUnit}. */
+  public ReadOptions withTtlUnit(TimeUnit unit) {
+    return new ReadOptions(
+        format,
+        independent,
+        strict,
+        results,
+        clientOrder,
+        progress,
+        infersMeanings,
+        Optional.of(unit),
+        timeUnit);
+  }
+
+  /** The same options, stating the {@link #timeUnit}. */
+  public ReadOptions withTimeUnit(TimeUnit unit) {
+    return new ReadOptions(
+        format,
+        independent,
+        strict,
+        results,
+        clientOrder,
+        progress,
+        infersMeanings,
+        ttlUnit,
+        Optional.of(unit));
   }
 
   private static void ignore(long unusedBytes) {}

@@ -12,13 +12,15 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.TemporalAccessor;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the call and return times of records, and converts them to nanoseconds in the end. */
 final class RecordTimes {
   private static final long SECOND_NANOS = 1_000_000_000;
-  private static final int SCALE_MAX = 100;
+  static final int SCALE_MAX = 100;
   private static final String EXPECTED = "a number, or a time such as 2024-03-01T10:00:00.123Z";
 
   private @Nullable String notation;
@@ -97,26 +99,34 @@ final class RecordTimes {
     unitNanos = unit;
   }
 
-  /** Notes the unit if the file does not name it. */
-  void note(Notes notes) {
-    if (unitNanos == 0) {
-      notes.add(
+  /** Settles the unit once all times are read: the file's, the option's, or the default. */
+  void settle(Recording recording) {
+    recording.namesTimeUnit = unitNanos > 0;
+    if (recording.namesTimeUnit) {
+      recording.timeUnit =
+          Arrays.stream(TimeUnit.values())
+              .filter(it -> it.toNanos(1) == unitNanos)
+              .findFirst()
+              .orElseThrow();
+    } else if (recording.options.timeUnit().isEmpty()) {
+      recording.timeUnit = fractions ? TimeUnit.SECONDS : TimeUnit.NANOSECONDS;
+      recording.notes.add(
           Note.Kind.TIMES,
           0,
           "call and return times are taken as "
               + (fractions ? "seconds" : "nanoseconds")
-              + ", which matters only for leases; names such as call_ms give another unit");
+              + ", which matters only for leases; names such as call_ms give another unit, as does --time-unit");
     }
+    unitNanos = recording.timeUnit.toNanos(1);
   }
 
   /** A time that {@link #read} returned, once all are read. */
   long nanos(BigDecimal time, int line) {
-    long unit = unitNanos > 0 ? unitNanos : fractions ? SECOND_NANOS : 1;
     BigDecimal since = earliest == null ? time : time.subtract(earliest);
-    BigDecimal nanos = since.multiply(BigDecimal.valueOf(unit));
+    BigDecimal nanos = since.multiply(BigDecimal.valueOf(unitNanos));
     if (nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) >= 0) {
       throw new HistoryException(
-          "a time more than 290 years after the first; expected the unit in the names, as call_ms",
+          "a time more than 290 years after the first; expected the unit in the names, as call_ms, or in --time-unit",
           line);
     }
     return nanos.longValue();

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -56,6 +57,12 @@ final class Recording implements Function<UnaryOperator<String>, History> {
   boolean records;
   boolean hasResults;
 
+  /** The unit from which the times were converted to nanoseconds. */
+  TimeUnit timeUnit = TimeUnit.NANOSECONDS;
+
+  /** Whether the file names that unit, so that no option applies. */
+  boolean namesTimeUnit;
+
   private byte[] flags = {};
   private long[] tokensBeside = {};
   private final Map<String, Boolean> lockFields = new HashMap<>();
@@ -71,6 +78,7 @@ final class Recording implements Function<UnaryOperator<String>, History> {
     history = new HistoryBuilder().build();
     this.options = options;
     this.format = format;
+    timeUnit = options.timeUnit().orElse(timeUnit);
   }
 
   boolean is(int id, int flag) {

@@ -265,7 +265,7 @@ final class Records {
       throw new HistoryException(
           "no operation has a return time; expected a field \"return\"" + notes.unknownFields());
     }
-    times.note(notes);
+    times.settle(recording);
     entries.sort(Comparator.<Entry, BigDecimal>comparing(it -> it.call).thenComparing(BY_RETURN));
     numberClients();
     PriorityQueue<Entry> open = new PriorityQueue<>(BY_RETURN.thenComparingInt(entry -> entry.id));
@@ -351,6 +351,7 @@ final class Records {
         while (clientNumbers.containsKey(next)) {
           next++;
         }
+        builder.nameProcess(next, name);
         clientNumbers.put(name, next++);
       }
     }

@@ -68,6 +68,7 @@ final class ReleasedForm {
           id, Values.converted(PlainValues.of(draft.output(id)), ReleasedForm::rounded));
     }
     new IndependentKeys(pass, draft).apply(audience, 0);
+    Ttls.convert(draft, pass.options);
     new LockValues(pass, draft, null).read();
     conventions.finish(recording.rules);
     readWords();

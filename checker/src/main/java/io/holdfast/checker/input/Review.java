@@ -8,6 +8,7 @@ import io.holdfast.checker.history.LockValue;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.IndependentKeys.Audience;
 import io.holdfast.checker.model.BuiltIn;
+import io.holdfast.checker.model.FencedLock;
 import io.holdfast.checker.model.Functions;
 import io.holdfast.checker.model.KeyValue;
 import io.holdfast.checker.model.Model;
@@ -33,6 +34,10 @@ public final class Review {
   private final Model<?> model;
   private final Pass pass;
   private final History history;
+
+  /** The form of the model that judges this history. */
+  private Model<?> form;
+
   private volatile @Nullable Notes allNotes;
 
   /**
@@ -56,6 +61,7 @@ public final class Review {
   private Review(Model<?> model, Pass pass) {
     this.model = model;
     this.pass = pass;
+    form = model;
     History made =
         model instanceof BuiltIn<?> builtIn
             ? forBuiltIn(builtIn)
@@ -143,6 +149,31 @@ public final class Review {
     return history;
   }
 
+  /** The form of the reviewed model that judges: {@code leased-lock} has one without tokens. */
+  public Model<?> formOf(Model<?> reviewed) {
+    return isTokenless() && reviewed instanceof FencedLock lock ? lock.withoutTokens() : reviewed;
+  }
+
+  /** Whether the model is {@code leased-lock}. */
+  public boolean hasLeases() {
+    return form instanceof BuiltIn<?> builtIn && builtIn.vocabulary().needs("ttl");
+  }
+
+  /** Whether the model is {@code leased-lock}, and identifies holds by their processes. */
+  public boolean isTokenless() {
+    return hasLeases() && !(form instanceof FencedLock);
+  }
+
+  /** The units in which the times and the TTLs were read. */
+  public Units units() {
+    return pass.units();
+  }
+
+  /** The options that select this reading. */
+  public ReadOptions options() {
+    return pass.options;
+  }
+
   /** What was assumed, and what the model does not check; show them with the verdict. */
   public List<Note> notes() {
     return allNotes().all();
@@ -157,8 +188,8 @@ public final class Review {
     Notes all = allNotes;
     if (all == null) {
       all = pass.notes.copy();
-      Unchecked.note(model, history, all);
-      if (model instanceof BuiltIn<?> builtIn) {
+      Unchecked.note(form, history, all);
+      if (form instanceof BuiltIn<?> builtIn) {
         new UnusedFields(builtIn.vocabulary(), history, pass.recording, all).note();
       }
       allNotes = all;
@@ -192,7 +223,7 @@ public final class Review {
   private void demandKnownOperations() {
     for (int id = 0; id < history.size(); id++) {
       String problem =
-          history.outcome(id) == Outcome.NOT_DONE ? null : model.problem(history.operation(id));
+          history.outcome(id) == Outcome.NOT_DONE ? null : form.problem(history.operation(id));
       if (problem != null) {
         boolean atReturn = problem.startsWith(history.operation(id).function() + " completes");
         throw new HistoryException(
@@ -218,13 +249,22 @@ public final class Review {
     return draft.build();
   }
 
-  private History forBuiltIn(BuiltIn<?> builtIn) {
+  private History forBuiltIn(BuiltIn<?> named) {
     Recording recording = pass.recording;
-    Vocabulary vocabulary = builtIn.vocabulary();
     long permits = model instanceof Semaphore semaphore ? semaphore.initial().limit() : 0;
     History arranged = arranged(pass, function -> Functions.of(model, function), permits);
     Draft draft = arranged.normalized();
+    BuiltIn<?> builtIn =
+        hasLeases() && named instanceof FencedLock lock && Leases.lackTokens(draft, recording)
+            ? lock.withoutTokens()
+            : named;
+    form = builtIn;
+    Vocabulary vocabulary = builtIn.vocabulary();
     boolean onlyLocks = vocabulary.find("acquire") != null && arranged.hasOnlyLockValues();
+    pass.convertTimes(draft);
+    if (onlyLocks ? pass.options.ttlUnit().isPresent() : vocabulary.find("acquire") != null) {
+      pass.ttlsStated = Ttls.convert(draft, pass.options);
+    }
     if (!onlyLocks) {
       if (recording.format == null) {
         Identities.demandComparable(draft, model);

@@ -9,6 +9,8 @@
  * unchecked. Where keys or results have several readings, {@code IndependentKeys} and {@code
  * Shapes} drop those that the file contradicts, and the checker checks all others. A user's model
  * gets the recording as it is, or else the frozen {@code ReleasedForm}.
+ *
+ * <p>Add no further guess here. Answer a new case with an option and a message that names it.
  */
 @NullMarked
 package io.holdfast.checker.input;

@@ -196,6 +196,14 @@ public final class FencedLock extends BuiltIn<FencedLock.State>
     return new FencedLock("leased-lock", new LockRules(true, false, true, tolerance), false);
   }
 
+  /** The form of a {@linkplain #leased leased} lock in which the process identifies a hold. */
+  public BuiltIn<?> withoutTokens() {
+    if (!rules.leases()) {
+      throw new IllegalStateException("model " + name() + " has no form without tokens");
+    }
+    return new LeasedMutex(rules.leaseTolerance());
+  }
+
   @Override
   public @Nullable LockRules forcedOrder() {
     return reentrant ? null : rules;

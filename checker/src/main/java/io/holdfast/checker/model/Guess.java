@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the models that the names of a history's operations admit, and the likeliest of them. */
 final class Guess {
+  private static final String TOKENLESS = "leased-lock:tokenless";
+
   private final History history;
 
   /** The names as they were recorded. */
@@ -55,6 +57,7 @@ final class Guess {
   private List<String> rivals(String likeliest) {
     return switch (likeliest) {
       case "owner-mutex" -> List.of("mutex");
+      case TOKENLESS -> List.of("owner-mutex", "mutex");
       case "leased-lock" -> hasTtlOnlyInRequests() ? List.of("fenced-lock") : List.of();
       case "set", "counter", "kv", "queue", "register" -> {
         List<String> rivals = new ArrayList<>();
@@ -117,7 +120,7 @@ final class Guess {
   /** A TTL of 0 or -1 usually asks for a hold that does not expire. */
   private static boolean asksForLease(@Nullable Object input) {
     Object ttl = input instanceof LockValue lock ? lock.field("ttl") : field(input, "ttl");
-    return ttl instanceof Long millis && millis > 0;
+    return ttl instanceof String || (ttl instanceof Number length && length.doubleValue() > 0);
   }
 
   private @Nullable String name() {
@@ -221,7 +224,11 @@ final class Guess {
       }
     }
     if (!tokens) {
-      return "owner-mutex";
+      // A history that records its expiries needs no clock.
+      boolean expireUnseen = leases && (has("keepAlive") || !has("expire"));
+      return expireUnseen && history.isTimed() && !history.isDisordered()
+          ? TOKENLESS
+          : "owner-mutex";
     }
     return leases && history.isTimed() ? "leased-lock" : "fenced-lock";
   }

@@ -46,7 +46,8 @@ public final class LockForm {
   public boolean isGood(int id) {
     byte function = functions[history.functionId(id)];
     if (!rules.tokens()) {
-      return function == 'a' || function == 't' || function == 'r';
+      // Neither tokens nor releases order the grants of a lease without tokens.
+      return !rules.leases() && (function == 'a' || function == 't' || function == 'r');
     }
     return switch (function) {
       case 'a', 't' ->

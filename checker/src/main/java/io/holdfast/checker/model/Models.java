@@ -34,7 +34,8 @@ public final class Models {
   /**
    * The model of this name, perhaps with a parameter after a colon: {@code register:0}, {@code
    * cas-register:0} and {@code multi-register:0} for the value at first, {@code semaphore:3} for
-   * its limit, {@code leased-lock:0.01} for the part of the TTL by which a lease may end early.
+   * its limit, {@code leased-lock:0.01} for the part of the TTL by which a lease may end early,
+   * {@code leased-lock:tokenless} if the numbers that grants return are no fencing tokens.
    *
    * @throws IllegalArgumentException when there is no such model, or the parameter does not fit
    */
@@ -48,7 +49,10 @@ public final class Models {
           case "cas-register" -> Register.withCas(value(parameter));
           case "multi-register" -> new MultiRegister(value(parameter));
           case "semaphore" -> new Semaphore(parameter == null ? 0 : whole(parameter));
-          case "leased-lock" -> FencedLock.leased(parameter == null ? 0 : part(parameter));
+          case "leased-lock" ->
+              "tokenless".equals(parameter)
+                  ? new LeasedMutex(0)
+                  : FencedLock.leased(parameter == null ? 0 : part(parameter));
           default -> withoutParameter(name);
         };
     if (parameter != null
@@ -103,7 +107,7 @@ public final class Models {
   private static double part(String parameter) {
     if (!parameter.matches("\\d*\\.?\\d+")) {
       throw new IllegalArgumentException(
-          "lease tolerance \"" + parameter + "\"; expected a number from 0 to 1");
+          "lease tolerance \"" + parameter + "\"; expected a number from 0 to 1, or tokenless");
     }
     return Double.parseDouble(parameter);
   }

@@ -7,6 +7,7 @@ import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.Review;
+import io.holdfast.checker.leases.LeaseUnits;
 import io.holdfast.checker.model.Model;
 import io.holdfast.checker.verdict.Evidence;
 import io.holdfast.checker.verdict.PartitionVerdict;
@@ -59,11 +60,11 @@ public final class HtmlReport {
     this.history = review.history();
     notes =
         context.notes().isEmpty()
-            ? review.notes().stream().map(Note::text).toList()
+            ? LeaseUnits.notes(review, verdict).stream().map(Note::text).toList()
             : context.notes();
     unchecked = review.hasUncheckedResults();
     this.verdict = verdict;
-    this.model = model;
+    this.model = review.formOf(model);
     this.context = context;
   }
 
@@ -103,6 +104,7 @@ public final class HtmlReport {
       }
       json.writeEndArray();
       writeKeys(json, operations);
+      writeProcessNames(json, operations);
       writeOperations(json, operations);
       writeDetails(json, partitions, operations);
       writeMarks(json);
@@ -149,6 +151,17 @@ public final class HtmlReport {
     json.writeObjectFieldStart("keys");
     for (int key = used.nextSetBit(0); key >= 0; key = used.nextSetBit(key + 1)) {
       json.writeStringField(Integer.toString(key), shorten(history.keys().get(key)));
+    }
+    json.writeEndObject();
+  }
+
+  private void writeProcessNames(JsonGenerator json, BitSet shown) throws IOException {
+    json.writeObjectFieldStart("processNames");
+    if (history.hasProcessNames()) {
+      for (long process :
+          shown.stream().mapToLong(history::process).distinct().limit(IDS_MAX).toArray()) {
+        json.writeStringField(Long.toString(process), shorten(history.processName(process)));
+      }
     }
     json.writeEndObject();
   }

@@ -6,7 +6,7 @@ function describeLines(o, timed) {
   const from = formatSpan(o.invoked - origin, timed);
   const to = o.returned === null ? "never completed" : "answered " + formatSpan(o.returned - origin, timed);
   const lines = [
-    "#" + o.id + "  " + (o.process < 0 ? "service" : "process " + o.process) + ": " + o.text,
+    "#" + o.id + "  " + (o.process < 0 ? "service" : "process " + o.client) + ": " + o.text,
     "asked " + from + ", " + to + (o.returned === null ? "" : " (took " + formatSpan(o.returned - o.invoked, timed) + ")"),
     WORDS[o.outcome] + (o.key ? ", key " + o.key : "") + (o.line ? ", line " + o.line : ""),
   ];
@@ -33,7 +33,8 @@ function element(name, properties, ...children) {
 const data = JSON.parse(document.getElementById("data").textContent);
 const operations = data.operations.map(
   ([id, process, fn, key, outcome, invoked, returned, text, line, invokedAt, returnedAt]) => ({
-    id, process, function: data.functions[fn], key: data.keys[key], outcome, invoked, returned, text, line,
+    id, process, client: data.processNames[process] ?? process,
+    function: data.functions[fn], key: data.keys[key], outcome, invoked, returned, text, line,
     invokedAt, returnedAt,
   })
 );
@@ -103,7 +104,7 @@ function story(partition) {
     const o = byId.get(id);
     if (!o) return element("li", { textContent: text });
     const role = id === accused(partition) ? " accused" : id === partition.decisive ? " decisive" : "";
-    const bar = element("button", { className: "bar" + role, type: "button", textContent: caption, title: "Show in the timeline" });
+    const bar = element("button", { className: "bar" + role, type: "button", textContent: id === accused(partition) ? "Impossible: " + o.text : caption, title: "Show in the timeline" });
     const from = place(o.invoked);
     bar.style.marginLeft = from + "%";
     bar.style.width = Math.max(2, place(last(o)) - from) + "%";
@@ -150,7 +151,7 @@ function operationTable(ids, heading, reasons) {
     if (!o) return;
     const row = element("tr", { className: "row", tabIndex: 0 },
       element("td", { className: "short", textContent: o.id }),
-      element("td", { className: "short", textContent: o.process < 0 ? "service" : o.process }),
+      element("td", { className: "short", textContent: o.process < 0 ? "service" : o.client }),
       withRecorded("td", o.text, o),
       element("td", { className: "short time", textContent: formatSpan(o.invoked - origin, data.timed) }),
       element("td", { className: "short time", textContent: o.returned === null ? "never" : formatSpan(o.returned - origin, data.timed) }));

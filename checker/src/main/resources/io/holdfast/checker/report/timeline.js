@@ -262,12 +262,13 @@ class Timeline {
 
   stackLanes(visible) {
     const rows = new Map();
+    const clients = new Map(visible.map((o) => [o.process, o.client]));
     for (const o of visible) rows.set(o.process, Math.max(rows.get(o.process) || 0, o.row + 1));
     let top = this.top;
     this.lanes = new Map();
     for (const process of [...rows.keys()].sort((a, b) => a - b)) {
       const height = this.laneHeight * rows.get(process);
-      this.lanes.set(process, { top, height });
+      this.lanes.set(process, { top, height, client: clients.get(process) });
       top += height;
     }
     this.height = Math.max(top, this.top + this.laneHeight) + 14;
@@ -371,7 +372,7 @@ class Timeline {
 
   drawLanes(context, width) {
     let shaded = false;
-    for (const [process, { top, height }] of this.lanes) {
+    for (const [process, { top, height, client }] of this.lanes) {
       if (shaded) {
         context.fillStyle = colour("lane");
         context.fillRect(0, top, width, height);
@@ -379,7 +380,7 @@ class Timeline {
       shaded = !shaded;
       context.fillStyle = colour("quiet");
       context.textAlign = "left";
-      context.fillText(process < 0 ? "service" : "process " + process, 8, top + 19);
+      context.fillText(process < 0 ? "service" : typeof client === "string" ? client : "process " + process, 8, top + 19, this.left - 12);
     }
   }
 
@@ -577,7 +578,7 @@ class Timeline {
     this.matches = new Set(
       wanted
         ? this.operations
-            .filter((o) => ("#" + o.id + " " + o.text + " process " + o.process).toLowerCase().includes(wanted))
+            .filter((o) => ("#" + o.id + " " + o.text + " process " + o.client).toLowerCase().includes(wanted))
             .map((o) => o.id)
         : []
     );

@@ -184,8 +184,11 @@ final class Judge {
               .check(model, history);
       String page = "judged/" + name + ".html";
       String launcher = Boolean.getBoolean("holdfast.installed") ? "holdfast" : "./holdfast";
+      // The history above comes from a builder, which has these units. Its file does not name them.
+      String reading =
+          rule + (rule.startsWith("leased-lock") ? " --ttl-unit ms --time-unit ns" : "");
       String command =
-          launcher + (own == null ? " check --model " + rule + " " + file : " chaos check .");
+          launcher + (own == null ? " check --model " + reading + " " + file : " chaos check .");
       HtmlReport.write(
           folder.path().resolve(page),
           history,
@@ -205,7 +208,8 @@ final class Judge {
         sentences.add(
             Judged.NOT_CHECKED
                 + "%s of %s, because the check stops at a violation. To check all, run in the run's directory: %s check --all-keys --model %s %s"
-                    .formatted(Captions.count(skipped, "more lock"), name, launcher, rule, file));
+                    .formatted(
+                        Captions.count(skipped, "more lock"), name, launcher, reading, file));
       }
       Judged judged =
           new Judged(
