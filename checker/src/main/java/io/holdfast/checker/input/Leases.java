@@ -56,7 +56,9 @@ final class Leases {
           .anyMatch(
               it ->
                   LockValues.isToken(String.valueOf(it.getKey()).strip())
-                      && hasToken(it.getValue()));
+                      && (it.getValue() instanceof String text
+                          ? hasToken(text)
+                          : it.getValue() != null));
     }
     return LockValue.tokenOf(result) != NONE
         || result instanceof Number
