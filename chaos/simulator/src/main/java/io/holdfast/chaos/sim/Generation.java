@@ -103,7 +103,7 @@ final class Generation {
     RestoreCheck check = new RestoreCheck(world, cluster, saved, earlier);
     restored = check;
     probes.restoredFrom(saved);
-    checks.periods().ifPresent(periods -> periods.restoredFrom(saved));
+    checks.periods().ifPresent(periods -> periods.restoredFrom(source));
     start();
     check.loaded(founder.machine());
   }

@@ -77,7 +77,9 @@ class SeedsTest {
             "protocol: upgrade from level 5",
             "protocol: upgrade from level 6",
             "protocol: upgrade from level 7",
-            "period: granted after level 7"));
+            "protocol: upgrade from level 8",
+            "period: granted after level 7",
+            "period: granted after level 8"));
   }
 
   @Test
@@ -179,10 +181,12 @@ class SeedsTest {
             "period: standby done",
             "period: standby out of attempts",
             "period: standby superseded",
+            "period: start confirmed",
             "period: success confirmed",
             "period: success reported as unknown",
             "period: success reported as unrecorded",
             "period: told running",
+            "period: unconfirmed grant ended without a release",
             "period: unseen grant given back",
             "probe: a job holds a lock in a client's session",
             "probe: session with an unheard grant not renewed",

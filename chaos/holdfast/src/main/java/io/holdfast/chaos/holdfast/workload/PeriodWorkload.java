@@ -214,6 +214,9 @@ record PeriodWorkload() implements Workload {
           lock = lock.maxAttempts(limit);
           asked.put("maxAttempts", limit);
         }
+        if (random.nextBoolean()) {
+          lock = lock.standBy();
+        }
         OpenOperation call = invoke(PeriodModel.START, Call.ACQUIRE, tick, asked);
         return lock.acquireAsync(random.nextBoolean() ? STANDBY : Duration.ZERO)
             .handle(
@@ -229,13 +232,16 @@ record PeriodWorkload() implements Workload {
             .thenCompose(granted -> ifPresent(granted, lease -> work(tick, lease)));
       }
 
-      /** By its instant, or by the calendar and a start within it. */
+      /** By its instant, or by a calendar and a start within it. */
       private JobPeriod named(Tick tick) {
         long lateMillis = random.nextLong(tick.length().toMillis() * 9 / 10);
+        JobPeriod calendar =
+            tick.length().equals(Duration.ofDays(1)) && random.nextBoolean()
+                ? JobPeriod.cron("@daily", ZoneOffset.UTC)
+                : JobPeriod.every(tick.length(), ZoneOffset.UTC);
         return random.nextBoolean()
             ? JobPeriod.beginningAt(tick.beginning())
-            : JobPeriod.every(tick.length(), ZoneOffset.UTC)
-                .at(tick.beginning().plusMillis(lateMillis));
+            : calendar.at(tick.beginning().plusMillis(lateMillis));
       }
 
       private CompletableFuture<Void> work(Tick tick, Lease lease) {

@@ -25,6 +25,9 @@ public final class JobStart {
   /** When it asked, by its host's clock. */
   final long askedAtHostNanos;
 
+  /** Whether its wait also covers an absent service. */
+  boolean standsBy;
+
   /** Whether a leader may refuse it, for its feature level or by its clock. */
   boolean refusable;
 

@@ -5,6 +5,7 @@ import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
 import io.holdfast.chaos.sim.checks.PeriodModel.Refusal;
 import io.holdfast.chaos.sim.checks.PeriodModel.Try;
+import io.holdfast.chaos.sim.cluster.Backup;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger.Asked;
@@ -18,8 +19,9 @@ import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
 import io.holdfast.client.OutcomeUnknownException;
 import io.holdfast.client.PeriodResult;
+import io.holdfast.client.SessionLostException;
+import io.holdfast.client.UnavailableException;
 import io.holdfast.locks.Limit;
-import io.holdfast.locks.LockStateMachine;
 import io.holdfast.raft.sim.SimWorld;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -72,7 +74,7 @@ public final class PeriodCheck {
   }
 
   /** The cluster begins with this state of another. */
-  public void restoredFrom(LockStateMachine backup) {
+  public void restoredFrom(Backup backup) {
     log.restoredFrom(backup);
   }
 
@@ -85,9 +87,11 @@ public final class PeriodCheck {
    *
    * @param waitMillis negative without a limit
    */
-  public JobStart asks(ClientHost host, String lock, long periodMillis, long waitMillis) {
+  public JobStart asks(
+      ClientHost host, String lock, long periodMillis, long waitMillis, boolean standsBy) {
     JobStart start =
         new JobStart("start-" + byOwner.size(), host, lock, periodMillis, waitMillis, world.now());
+    start.standsBy = standsBy;
     start.refusable =
         periodMillis > cluster.wallClocks().earliestMillis() + jobs.aheadMillisMax()
             || !Feature.PERIODS.isIn(cluster.ledger().level())
@@ -116,6 +120,9 @@ public final class PeriodCheck {
     }
     start.answered = true;
     start.hold = cluster.ledger().hold(start.lock, lease.token()).orElse(null);
+    if (start.hold != null && start.hold.isUnconfirmed()) {
+      world.violate(CHECK, start + " begins its work before the log has confirmed its start");
+    }
   }
 
   private static long millis(@Nullable Instant instant) {
@@ -169,11 +176,24 @@ public final class PeriodCheck {
     } else if (failure instanceof InvalidRequestException
         || !(failure instanceof HoldfastException || failure instanceof CancellationException)) {
       world.violate(CHECK, start + " fails without a cause: " + failure);
+    } else if (start.standsBy && isTransient(failure) && hasTimeLeft(start)) {
+      world.violate(CHECK, start + " stops standing by before its time is up: " + failure);
     } else if (start.waitMillis < 0) {
       progress.ended(start.host, "unbounded standby", start.askedNanos, failure);
     } else if (!(failure instanceof LeaseLostException)) {
       progress.waited(start.host, start.askedNanos, start.waitMillis);
     }
+  }
+
+  private static boolean isTransient(Throwable failure) {
+    return failure instanceof UnavailableException
+        || failure instanceof OutcomeUnknownException
+        || failure instanceof SessionLostException;
+  }
+
+  private static boolean hasTimeLeft(JobStart start) {
+    return start.waitMillis < 0
+        || start.host.nanoTime() - start.askedAtHostNanos < start.waitMillis * 1_000_000;
   }
 
   /** The work is over, and the application reports this. */

@@ -5,6 +5,7 @@ import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
 import io.holdfast.chaos.sim.checks.PeriodModel.Refusal;
 import io.holdfast.chaos.sim.checks.PeriodModel.Try;
+import io.holdfast.chaos.sim.cluster.Backup;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.Ledger.Asked;
@@ -55,14 +56,16 @@ final class PeriodLog implements Ledger.Listener {
     Jobs.LOCKS.forEach(lock -> models.put(lock, new PeriodModel()));
   }
 
-  void restoredFrom(LockStateMachine backup) {
+  void restoredFrom(Backup backup) {
+    LockStateMachine saved = backup.load();
     models.forEach(
         (lock, model) ->
-            recordOf(backup, lock)
+            recordOf(saved, lock)
                 .ifPresent(
                     record -> {
                       world.coverage().mark("period: record restored from a backup");
-                      model.restore(record);
+                      model.restore(
+                          record, backup.isUnconfirmed(lock, record.lastAttempt().token()));
                     }));
   }
 
@@ -96,6 +99,7 @@ final class PeriodLog implements Ledger.Listener {
   @Override
   public void reached(Entry entry, LockStateMachine state) {
     ended.stream().filter(Stake::isHold).forEach(hold -> endRun(hold, entry));
+    began.stream().filter(this::owesConfirmation).forEach(it -> it.confirmedIndex = Long.MAX_VALUE);
     ended.removeIf(it -> it.isHold() || isGranted(it) || isRefused(it.asked, "standby"));
     began.forEach(this::begin);
     ended.removeIf(it -> isRefused(it.asked, "standby"));
@@ -106,6 +110,8 @@ final class PeriodLog implements Ledger.Listener {
     level = state.level();
     if (entry.command() instanceof Command.ResetJob reset) {
       reset(reset, entry.result());
+    } else if (entry.command() instanceof Command.Start start) {
+      confirm(start, entry);
     } else if (entry.result() instanceof CommandResult.Skipped) {
       Asked.by(entry.command()).ifPresent(this::skip);
     }
@@ -117,11 +123,42 @@ final class PeriodLog implements Ledger.Listener {
     return began.stream().anyMatch(it -> it.asked.equals(wait.asked));
   }
 
+  /** Whether it is a grant from the queue, to a client that confirms such starts. */
+  private boolean owesConfirmation(Stake stake) {
+    PeriodClaim.Terms terms = claimOf(stake.asked).terms();
+    return stake.isHold()
+        && terms != null
+        && terms.confirmsStart()
+        && ended.stream().anyMatch(wait -> wait.asked.equals(stake.asked));
+  }
+
+  private void confirm(Command.Start start, Entry entry) {
+    Stake hold =
+        cluster
+            .ledger()
+            .hold(start.lock().value(), start.token().value())
+            .filter(it -> it.end == null && it.session.id() == start.session())
+            .orElse(null);
+    if ((hold != null) != (entry.result() instanceof CommandResult.Started)) {
+      world.violate(CHECK, "%s gets %s, and its hold is %s".formatted(start, entry.result(), hold));
+    } else if (hold != null && hold.isUnconfirmed()) {
+      hold.confirmedIndex = entry.index();
+      world.coverage().mark("period: start confirmed");
+    }
+  }
+
+  /** An unconfirmed grant costs no attempt, however it ends. */
+  private static RunOutcome outcomeOf(Stake hold, Entry end) {
+    if (hold.isUnconfirmed()) {
+      return RunOutcome.GIVEN_BACK;
+    }
+    return end.command() instanceof Command.Release release
+        ? Objects.requireNonNullElse(release.outcome(), RunOutcome.FAILED)
+        : RunOutcome.LOST;
+  }
+
   private void endRun(Stake hold, Entry entry) {
-    RunOutcome outcome =
-        entry.command() instanceof Command.Release release
-            ? Objects.requireNonNullElse(release.outcome(), RunOutcome.FAILED)
-            : RunOutcome.LOST;
+    RunOutcome outcome = outcomeOf(hold, entry);
     modelOf(hold.asked).end(hold.token, outcome);
     world.coverage().mark("period: run " + outcome.wireName());
     world.note("log", () -> entry.index() + " ends " + hold + " as " + outcome);
@@ -139,6 +176,8 @@ final class PeriodLog implements Ledger.Listener {
       world.violate(CHECK, "%s is recorded as %s instead of %s".formatted(start, outcome, meant));
     } else if (outcome == RunOutcome.SUCCEEDED && start.toldUnrecorded) {
       world.violate(CHECK, start + " was told that its success is not recorded, but it is");
+    } else if (hold.isUnconfirmed() && !(entry.command() instanceof Command.Release)) {
+      world.coverage().mark("period: unconfirmed grant ended without a release");
     } else if (outcome == RunOutcome.GIVEN_BACK && !worked) {
       world.coverage().mark("period: unseen grant given back");
     }

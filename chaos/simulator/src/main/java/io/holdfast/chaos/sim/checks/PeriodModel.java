@@ -43,8 +43,11 @@ final class PeriodModel {
 
   private final List<Try> tries = new ArrayList<>();
 
-  /** Begins with the record of a backup. A run that was in progress then is lost. */
-  void restore(JobRecord record) {
+  /**
+   * Begins with the record of a backup. A run that was in progress then is lost, or given back if
+   * it was unconfirmed.
+   */
+  void restore(JobRecord record, boolean unconfirmed) {
     Try success = Try.of(record.lastSuccess());
     Run last = record.lastAttempt();
     if (success != null && last.outcome() != RunOutcome.SUCCEEDED) {
@@ -53,7 +56,8 @@ final class PeriodModel {
     for (int number = 1; number < last.attempt(); number++) {
       tries.add(new Try(last.periodMillis(), number, 0, RunOutcome.FAILED));
     }
-    RunOutcome outcome = last.outcome() == RunOutcome.RUNNING ? RunOutcome.LOST : last.outcome();
+    RunOutcome cut = unconfirmed ? RunOutcome.GIVEN_BACK : RunOutcome.LOST;
+    RunOutcome outcome = last.outcome() == RunOutcome.RUNNING ? cut : last.outcome();
     tries.add(new Try(last.periodMillis(), last.attempt(), last.token(), outcome));
   }
 

@@ -4,6 +4,7 @@ import io.holdfast.api.Feature;
 import io.holdfast.api.Reply;
 import io.holdfast.chaos.sim.cluster.Backup;
 import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.BackupSink;
@@ -28,6 +29,7 @@ public final class BackupDownload implements BackupSink {
 
   private final SimWorld world;
   private final ServicePeer peer;
+  private final Ledger ledger;
   private final Random choices;
   private final Consumer<Backup> then;
   private final long neededIndex;
@@ -37,10 +39,11 @@ public final class BackupDownload implements BackupSink {
   private boolean over;
 
   private BackupDownload(
-      SimWorld world, ServicePeer peer, long neededIndex, Random choices, Consumer<Backup> then) {
+      SimWorld world, ServicePeer peer, Ledger ledger, Random choices, Consumer<Backup> then) {
     this.world = world;
     this.peer = peer;
-    this.neededIndex = neededIndex;
+    this.ledger = ledger;
+    this.neededIndex = ledger.appliedIndex();
     this.choices = choices;
     this.then = then;
   }
@@ -48,8 +51,7 @@ public final class BackupDownload implements BackupSink {
   /** Tries one peer after another until a download is complete. */
   public static void start(SimWorld world, Cluster cluster, Random choices, Consumer<Backup> then) {
     ServicePeer peer = cluster.peers().get(choices.nextInt(cluster.peers().size()));
-    BackupDownload download =
-        new BackupDownload(world, peer, cluster.ledger().appliedIndex(), choices, then);
+    BackupDownload download = new BackupDownload(world, peer, cluster.ledger(), choices, then);
     boolean asked = peer.isUp() && peer.service().backup("simulated", download);
     world.afterMillis(
         asked ? TIMEOUT_MILLIS : PIECE_MILLIS_MAX,
@@ -112,7 +114,7 @@ public final class BackupDownload implements BackupSink {
       if (Feature.RECORDED_TIMERS.isIn(read.machine().level())
           || read.machine().timedHolds().isEmpty()) {
         over = true;
-        then.accept(new Backup(world, read.header(), read.machine()));
+        then.accept(new Backup(world, ledger, read.header(), read.machine()));
       }
     } catch (BackupException refused) {
       world.violate("backup", peer.id() + " sent a damaged backup: " + refused.getMessage());

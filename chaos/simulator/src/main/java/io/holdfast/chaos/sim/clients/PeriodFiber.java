@@ -118,13 +118,15 @@ final class PeriodFiber extends Fiber {
       long waitMillis =
           SeededRandom.oneOf(random, 0L, 1 + random.nextLong(everyMillis / 4), everyMillis, -1L);
       wait = waitMillis < 0 ? ChronoUnit.FOREVER.getDuration() : Duration.ofMillis(waitMillis);
-      start = check.asks(host, name, jobs.periodOf(atMillis), waitMillis);
+      boolean standsBy = random.nextBoolean();
+      start = check.asks(host, name, jobs.periodOf(atMillis), waitMillis, standsBy);
       DistributedLock plain = host.client().lock(name).owner(start.owner);
       if (random.nextInt(10) == 0) {
         plain = plain.maxHold(Duration.ofMillis(everyMillis / 4));
       }
       int limit = limited ? random.nextInt(3) : 0;
-      lock = limit == 0 ? plain.oncePer(period) : plain.oncePer(period).maxAttempts(limit);
+      PeriodLock job = standsBy ? plain.oncePer(period).standBy() : plain.oncePer(period);
+      lock = limit == 0 ? job : job.maxAttempts(limit);
       outcome =
           SeededRandom.oneOf(
               random,

@@ -22,18 +22,21 @@ public final class Backup {
   private static final long START_EPOCH_SECONDS = 1L << 31;
 
   private final SimWorld world;
+  private final Ledger ledger;
   private final BackupHeader header;
   private final byte[] state;
 
-  public Backup(SimWorld world, ServicePeer leader) {
+  public Backup(SimWorld world, Ledger ledger, ServicePeer leader) {
     this(
         world,
+        ledger,
         new BackupHeader("simulated", leader.node().lastApplied(), leader.core().configuration()),
         leader.machine());
   }
 
-  public Backup(SimWorld world, BackupHeader header, LockStateMachine machine) {
+  public Backup(SimWorld world, Ledger ledger, BackupHeader header, LockStateMachine machine) {
     this.world = world;
+    this.ledger = ledger;
     this.header = header;
     this.state = bytes(machine.beginSnapshot());
   }
@@ -57,6 +60,14 @@ public final class Backup {
 
   public boolean isOfRestoredCluster() {
     return header.last().index() >= BackupRestore.RAISE;
+  }
+
+  /** Whether this hold had yet to confirm its start, by the log and not by the saved state. */
+  public boolean isUnconfirmed(String lock, long token) {
+    return ledger
+        .hold(lock, token)
+        .filter(it -> it.confirmedIndex > header.last().index())
+        .isPresent();
   }
 
   /** A new copy of the state. */

@@ -123,6 +123,11 @@ public final class Ledger implements ServicePeer.Listener {
     /** Whether its client may keep the hold for further leases. */
     public boolean cached;
 
+    /**
+     * The entry that confirmed its start; 0 if none is needed, and the maximum while it is owed.
+     */
+    public long confirmedIndex;
+
     public long beganNanos;
     public @Nullable Entry end;
     public long endedNanos;
@@ -158,6 +163,11 @@ public final class Ledger implements ServicePeer.Listener {
       return end != null
           && (end.command() instanceof Command.ForceRelease
               || end.command() instanceof Command.CloseSession);
+    }
+
+    /** Whether it is a period from the queue whose start the log has not confirmed. */
+    public boolean isUnconfirmed() {
+      return confirmedIndex == Long.MAX_VALUE;
     }
 
     public boolean isKept() {

@@ -217,7 +217,7 @@ final class OperatorMistakes {
     if (leader.isEmpty() || !canBeMissed(victim)) {
       return;
     }
-    Backup backup = new Backup(world, leader.get());
+    Backup backup = new Backup(world, cluster.ledger(), leader.get());
     cluster.crash(victim);
     victim.loseStore();
     correctPeers(victim);
