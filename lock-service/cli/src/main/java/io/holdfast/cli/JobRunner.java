@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
 /**
  * What {@code holdfast lock} and {@code holdfast once} share: their options, and a session's life.
  */
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
 final class JobRunner {
   private static final int PROGRAM_CHARACTERS_MAX = 100;
   private static final Duration HOLD_MAX = Duration.ofMillis(Limits.HOLD_MILLIS_MAX);

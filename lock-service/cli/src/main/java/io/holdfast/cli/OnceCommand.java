@@ -56,6 +56,7 @@ import picocli.CommandLine.Spec;
       "  holdfast once jobs/report --cron '0 3 * * 1-5' --zone UTC -- ./report.sh",
       "  holdfast once jobs/sync --every 1h --retry-delay 5m -- ./sync.sh"
     })
+@SuppressWarnings("NullAway.Init") // picocli sets the arguments
 final class OnceCommand implements Callable<Integer> {
   /** The launcher sets this property if standard error is a terminal. */
   private static final String TERMINAL = "holdfast.terminal";
