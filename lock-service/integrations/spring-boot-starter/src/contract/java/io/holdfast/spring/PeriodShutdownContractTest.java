@@ -39,6 +39,7 @@ class PeriodShutdownContractTest extends PeriodFixture {
   static class OfCompletedFuture extends Job {
     @Scheduled(cron = NIGHTLY)
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "1h")
+    @SuppressWarnings("FutureReturnValueIgnored") // Spring refuses a declared CompletableFuture.
     public Object report() {
       runs.run();
       return CompletableFuture.completedFuture("done");
@@ -48,6 +49,7 @@ class PeriodShutdownContractTest extends PeriodFixture {
   static class OfPendingFuture extends Job {
     @Scheduled(cron = NIGHTLY)
     @HoldfastLock(value = "job", oncePerPeriod = true, waitFor = "1h")
+    @SuppressWarnings("FutureReturnValueIgnored") // Spring refuses a declared CompletableFuture.
     public Object report() {
       CompletableFuture<Boolean> future = new CompletableFuture<>();
       new Thread(

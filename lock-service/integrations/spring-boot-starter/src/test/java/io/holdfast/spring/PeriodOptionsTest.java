@@ -124,7 +124,7 @@ class PeriodOptionsTest extends PeriodFixture {
       }
       instance.context().close();
 
-      URI jobs = URI.create("http://" + peer.clientAddress() + "/v1/jobs");
+      URI jobs = URI.create("http://" + peer.clientAddress() + "/v1/jobs?state=all");
       try (InputStream body = jobs.toURL().openStream()) {
         assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8))
             .contains("0 0 3 * * MON-FRI (Europe/Berlin); 0 0 4 * * MON-FRI (UTC)")
