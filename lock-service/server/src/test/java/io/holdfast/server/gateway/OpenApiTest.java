@@ -44,6 +44,9 @@ class OpenApiTest {
           Map.entry("traceparent", "\"00-1\""),
           Map.entry("keepMillis", "5000"),
           Map.entry("outcome", "\"given-back\""),
+          Map.entry("exitCode", "1"),
+          Map.entry("prefix", "\"a/\""),
+          Map.entry("after", "\"a/b\""),
           Map.entry("token", "3"),
           Map.entry("value", "\"v\""),
           Map.entry("stale", "true"),
@@ -54,7 +57,20 @@ class OpenApiTest {
 
   /** They exclude the fields of the sample acquire. */
   private static final Set<String> NOT_IN_SAMPLE =
-      Set.of("ttlMillis", "period", "next", "every", "at", "zone", "offset", "maxAttempts");
+      Set.of(
+          "ttlMillis",
+          "period",
+          "next",
+          "every",
+          "at",
+          "zone",
+          "offset",
+          "maxAttempts",
+          "cron",
+          "retryDelayMillis",
+          "lateAfterMillis",
+          "schedule",
+          "confirmsStart");
 
   private GatewayHarness harness;
   private JsonNode document;
