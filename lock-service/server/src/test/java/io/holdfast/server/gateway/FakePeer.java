@@ -11,6 +11,9 @@ import io.holdfast.api.Grant;
 import io.holdfast.api.Holder;
 import io.holdfast.api.JobRecord;
 import io.holdfast.api.JobRow;
+import io.holdfast.api.JobScan;
+import io.holdfast.api.JobState;
+import io.holdfast.api.JobStatus;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.LockRow;
 import io.holdfast.api.LostHold;
@@ -19,6 +22,8 @@ import io.holdfast.api.MemberRow;
 import io.holdfast.api.PeerBuild;
 import io.holdfast.api.PeerRole;
 import io.holdfast.api.PeerRow;
+import io.holdfast.api.PeriodEntry;
+import io.holdfast.api.PeriodOutcome;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
@@ -39,6 +44,7 @@ import io.holdfast.service.PeerState;
 import io.holdfast.service.StateDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -59,7 +65,17 @@ final class FakePeer implements PeerPort, AutoCloseable {
   private static final Run RUN =
       new Run(PERIOD, "UTC", 1, 7, "host-7", "main", PERIOD, PERIOD + 900, RunOutcome.SUCCEEDED);
   private static final JobRecord JOB = new JobRecord(RUN, RUN, PERIOD + 7_200_000);
-  private static final Attempt ATTEMPT = new Attempt(PERIOD, 2);
+  private static final Attempt ATTEMPT = new Attempt(PERIOD, 2, true);
+  private static final JobStatus STATUS =
+      new JobStatus(
+          JobState.LATE,
+          "@daily",
+          PERIOD,
+          PERIOD,
+          PERIOD,
+          List.of(
+              new JobStatus.Period(
+                  new PeriodEntry(PERIOD, PERIOD + 1, PeriodOutcome.FAILED, 1, 1, 1), 1)));
   static final Skip SKIP = new Skip(Skip.Reason.DONE, PERIOD, RUN);
 
   static final LeaderHint LEADER = new LeaderHint("peer-1", "127.0.0.1:7070");
@@ -345,7 +361,10 @@ final class FakePeer implements PeerPort, AutoCloseable {
               ((Request.Resize) request).lock(), ((Request.Resize) request).limit(), 3, 1, true);
       case LIST_JOBS ->
           new Reply.JobPage(
-              List.of(new JobRow("jobs/a", JOB, true, HOLDER, List.of(WAITER), 1)), false, 42);
+              List.of(new JobRow("jobs/a", JOB, true, HOLDER, List.of(WAITER), 1, STATUS)),
+              false,
+              42,
+              new JobScan(PERIOD, "a", Map.of(JobState.LATE, 1), "b"));
       case START -> new Reply.Started(request.lock());
       case REPAIR_JOB -> new Reply.JobRepaired(request.lock(), 1_780_000_000_000L, true);
       case RETIRE_JOBS -> new Reply.JobsRetired(2, 1, "jobs/a", true);

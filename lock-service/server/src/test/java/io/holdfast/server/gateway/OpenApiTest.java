@@ -47,6 +47,7 @@ class OpenApiTest {
           Map.entry("exitCode", "1"),
           Map.entry("prefix", "\"a/\""),
           Map.entry("after", "\"a/b\""),
+          Map.entry("period", "\"2026-06-02T01:00:00Z\""),
           Map.entry("token", "3"),
           Map.entry("value", "\"v\""),
           Map.entry("stale", "true"),
