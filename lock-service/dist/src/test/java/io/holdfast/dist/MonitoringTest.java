@@ -13,17 +13,22 @@ import io.holdfast.cli.http.HttpApi;
 import io.holdfast.cli.http.Problem;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
+import io.holdfast.fixtures.Identity;
 import io.holdfast.fixtures.Waits;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -35,77 +40,83 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus watches a real cluster, to which the faults happen that the alerts are for. */
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class MonitoringTest {
   private static final Path FILES = Path.of("chart", "files").toAbsolutePath();
   private static final String JOB = "holdfast-test";
   private static final int WATCHED = 3;
-
-  /** Before the names of the rules that do not wait for minutes. */
-  private static final String QUICK = "Quick";
-
+  private static final Path RULES = FILES.resolve("alerts.yaml");
+  private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1");
   private static final Duration POLL = Duration.ofMillis(50);
 
   @TempDir private Path folder;
 
-  private interface Fault {
-    void happen() throws Exception;
-  }
-
   @Test
   @Tag("nightly")
-  void everyAlertFiresForItsFaultAndEveryPanelHasData() throws Exception {
+  void everyAlertFiresForItsFaultAndClearsAndEveryPanelHasData() throws Exception {
     assumeTrue(canRun(), "root and Prometheus (apt install prometheus)");
-    Path rules = FILES.resolve("alerts.yaml");
-    SmallDisk.run("promtool", "check", "rules", rules.toString());
+    SmallDisk.run("promtool", "check", "rules", RULES.toString());
+    List<Path> rules = List.of(RULES, QuickAlerts.write(RULES, folder));
+
+    Set<String> seen = new TreeSet<>(alertsOfCertificates(rules));
+    seen.addAll(alertsOfACluster(rules));
+
+    assertThat(seen).hasSameElementsAs(QuickAlerts.namesIn(RULES));
+  }
+
+  private Set<String> alertsOfACluster(List<Path> rules) throws Exception {
     ClusterPlan plan =
         ClusterPlan.onFreePorts("watched", folder, 3)
-            .with(List.of("limit.requests-in-flight = 40"));
-    AtomicBoolean over = new AtomicBoolean();
+            .with(
+                List.of(
+                    "limit.requests-in-flight = 40",
+                    "limit.locks = " + JobAlerts.LOCKS_MAX,
+                    "raft.election-timeout-min-millis = 1000",
+                    "raft.election-timeout-max-millis = 1500",
+                    "data.heal = true"));
     try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), plan.peer(WATCHED).directory());
-        LocalCluster cluster = new LocalCluster(plan, List.of("-XX:TieredStopAtLevel=1"))) {
-      cluster.startAll();
+        LocalCluster cluster = new LocalCluster(plan, JVM_OPTIONS)) {
+      Set<String> seen = new TreeSet<>(alertsOfABootstrap(cluster, rules));
+      seen.addAll(alertsOfFaults(cluster, disk, rules));
+      return seen;
+    }
+  }
+
+  /** No feature level is in force while an initial member is missing. */
+  private Set<String> alertsOfABootstrap(LocalCluster cluster, List<Path> rules) throws Exception {
+    try (Prometheus prometheus =
+        new Prometheus(folder, JOB, "http", cluster.plan().clientAddresses(), rules)) {
+      QuickAlerts alerts = new QuickAlerts(prometheus);
+      cluster.start(1);
+      cluster.start(2);
+      alerts.fires("FeatureLevelHeldBack");
+      cluster.start(WATCHED);
       cluster.awaitReady(Waits.TIMEOUT);
+      alerts.clears("FeatureLevelHeldBack");
+      return alerts.seen();
+    }
+  }
+
+  private Set<String> alertsOfFaults(LocalCluster cluster, SmallDisk disk, List<Path> rules)
+      throws Exception {
+    ClusterPlan plan = cluster.plan();
+    AtomicBoolean over = new AtomicBoolean();
+    try (Prometheus prometheus =
+        new Prometheus(folder, JOB, "http", plan.clientAddresses(), rules)) {
+      QuickAlerts alerts = new QuickAlerts(prometheus);
+      alerts.awaitSilence("NoLeader");
+      assertThat(ofMinutes(prometheus)).as("nothing is wrong").isEmpty();
+      try (HoldfastClient client = connect(plan)) {
+        new JobAlerts(cluster, client, prometheus, alerts).fireAndClear();
+      }
+      faultsOfClients(plan, alerts);
       List<Thread> clients =
           Stream.generate(() -> new Thread(() -> load(plan, over), "client")).limit(2).toList();
       clients.forEach(Thread::start);
-      try (Prometheus prometheus =
-          new Prometheus(folder, JOB, plan.clientAddresses(), List.of(rules, quick(rules)))) {
+      try {
         panelsHaveData(prometheus);
-        assertThat(ofMinutes(prometheus)).as("nothing is wrong").isEmpty();
-
-        fires(
-            prometheus,
-            "LeaderChanges",
-            () -> call(plan, "/v1/cluster/transfer", HttpApi.object()));
-        fires(
-            prometheus,
-            "SessionsExpire",
-            () -> call(plan, "/v1/sessions", HttpApi.object().put("ttlMillis", 1_000)));
-        fires(prometheus, "LockHeldLong", () -> contend(plan));
-        call(
-            plan,
-            "/v1/locks/missed/acquire",
-            HttpApi.object()
-                .put("ttlMillis", 1_000)
-                .put("period", "2020-01-01T00:00:00Z")
-                .put("next", "2020-01-02T00:00:00Z"));
-        fires(prometheus, "JobOverdue", () -> {});
-        fires(prometheus, "RequestsRefused", () -> crowd(plan));
-        fires(prometheus, "DiskSlow", () -> disk.stall(150));
-        disk.fill();
-        fires(prometheus, "DiskFull", () -> {});
-        disk.empty();
-        limitFiles(cluster, "--fsize=1");
-        fires(prometheus, "PeerDegraded", () -> {});
-        cluster.peer(WATCHED).orElseThrow().kill();
-        cluster.start(WATCHED).awaitReady(Waits.TIMEOUT);
-        cluster.peer(1).orElseThrow().kill();
-        fires(prometheus, "PeerDown", () -> {});
-        cluster.peer(2).orElseThrow().kill();
-        fires(prometheus, "NoLeader", () -> {});
-        fires(prometheus, "PeerNotReady", () -> {});
+        faultsOfADisk(cluster, disk, alerts);
       } finally {
         over.set(true);
         for (Thread client : clients) {
@@ -113,7 +124,93 @@ class MonitoringTest {
           client.join();
         }
       }
+      damageWithoutAQuorum(cluster, alerts);
+      return alerts.seen();
     }
+  }
+
+  private static void faultsOfClients(ClusterPlan plan, QuickAlerts alerts) {
+    alerts.firesOnlyDuring(
+        "LeaderChanges", () -> call(plan, "/v1/cluster/transfer", HttpApi.object()));
+    alerts.firesOnlyDuring(
+        "SessionsExpire",
+        () -> call(plan, "/v1/sessions", HttpApi.object().put("ttlMillis", 1_000)));
+    alerts.firesOnlyDuring("LockHeldLong", () -> contend(plan));
+    alerts.firesOnlyDuring("RequestsRefused", () -> crowd(plan));
+  }
+
+  private static void faultsOfADisk(LocalCluster cluster, SmallDisk disk, QuickAlerts alerts)
+      throws Exception {
+    alerts.firesOnlyDuring("DiskSlow", () -> disk.stall(150));
+    disk.fill();
+    alerts.fires("DiskFull");
+    disk.empty();
+    alerts.clears("DiskFull");
+    limitFiles(cluster, "--fsize=1");
+    alerts.fires("PeerDegraded");
+    cluster.peer(WATCHED).orElseThrow().kill();
+    cluster.start(WATCHED).awaitReady(Waits.TIMEOUT);
+    alerts.clears("PeerDegraded");
+  }
+
+  private static void damageWithoutAQuorum(LocalCluster cluster, QuickAlerts alerts)
+      throws Exception {
+    cluster.peer(1).orElseThrow().kill();
+    cluster.peer(WATCHED).orElseThrow().kill();
+    alerts.fires("NoLeader");
+    alerts.fires("PeerNotReady");
+    zeroFirstRecords(cluster.plan().peer(WATCHED).dataDirectory());
+    cluster.start(WATCHED);
+    alerts.fires("DataDamaged");
+    cluster.start(1);
+    alerts.fires("DataRepaired");
+    alerts.clears("NoLeader", "PeerNotReady", "DataDamaged", "DataRepaired");
+  }
+
+  private static void zeroFirstRecords(Path data) throws IOException {
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(data, "seg-*.db")) {
+      for (Path segment : segments) {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+          file.seek(1 << 20);
+          file.write(new byte[64]);
+        }
+      }
+    }
+  }
+
+  private Set<String> alertsOfCertificates(List<Path> rules) throws Exception {
+    Path secure = Files.createDirectory(folder.resolve("secure"));
+    Identity expiring = Identity.create(secure, "peer", 13);
+    Path keyStore = secure.resolve("peer.p12");
+    Path trustStore = secure.resolve("trust.p12");
+    expiring.writeTrustStore(trustStore);
+    ClusterPlan plan =
+        ClusterPlan.onFreePorts("secure", secure, 1)
+            .with(
+                List.of(
+                    "tls.enabled = true",
+                    "tls.certificate-file = " + expiring.certificateFile(),
+                    "tls.key-file = " + expiring.keyFile(),
+                    "peer-tls.enabled = true",
+                    "peer-tls.key-store-file = " + keyStore,
+                    "peer-tls.trust-store-file = " + trustStore,
+                    "peer-tls.store-password = " + Identity.PASSWORD));
+    try (LocalCluster cluster = new LocalCluster(plan, JVM_OPTIONS);
+        Prometheus prometheus =
+            new Prometheus(secure, JOB, "https", plan.clientAddresses(), rules)) {
+      QuickAlerts alerts = new QuickAlerts(prometheus);
+      cluster.startAll();
+      alerts.fires("CertificateExpiring", "port='client'");
+      alerts.fires("CertificateExpiring", "port='peer'");
+      Files.delete(keyStore);
+      Identity.create(secure, "peer", 15).writeTrustStore(trustStore);
+      alerts.clears("CertificateExpiring");
+      return alerts.seen();
+    }
+  }
+
+  private static HoldfastClient connect(ClusterPlan plan) {
+    return HoldfastClient.connect(String.join(",", plan.clientAddresses()));
   }
 
   private static boolean canRun() {
@@ -121,36 +218,10 @@ class MonitoringTest {
         && System.getProperty("user.name").equals("root");
   }
 
-  /** The same rules, but minutes are seconds. */
-  private Path quick(Path rules) throws Exception {
-    return Files.writeString(
-        folder.resolve("quick.yaml"),
-        Files.readString(rules)
-            .replace("name: holdfast", "name: quick")
-            .replace("alert: Holdfast", "alert: " + QUICK)
-            .replace("> 15 * 60", "> 1")
-            .replaceAll("for: \\w+", "for: 1s")
-            .replaceAll("\\[(\\d+)m]", "[$1s]"));
-  }
-
   private static SortedSet<String> ofMinutes(Prometheus prometheus) throws InterruptedException {
     SortedSet<String> firing = new TreeSet<>(prometheus.firing());
-    firing.removeIf(name -> name.startsWith(QUICK));
+    firing.removeIf(name -> name.startsWith(QuickAlerts.PREFIX));
     return firing;
-  }
-
-  /** The alert is silent before its fault, and fires while the fault goes on. */
-  private static void fires(Prometheus prometheus, String alert, Fault fault) throws Exception {
-    await(alert + " fires")
-        .pollInterval(POLL)
-        .untilAsserted(
-            () -> {
-              SortedSet<String> firing = prometheus.firing();
-              if (!firing.contains(QUICK + alert)) {
-                fault.happen();
-              }
-              assertThat(firing).contains(QUICK + alert);
-            });
   }
 
   private static void panelsHaveData(Prometheus prometheus) throws Exception {
@@ -176,7 +247,7 @@ class MonitoringTest {
 
   /** One of the clients that want the same lock, so that some wait. */
   private static void load(ClusterPlan plan, AtomicBoolean over) {
-    try (HoldfastClient client = HoldfastClient.connect(String.join(",", plan.clientAddresses()))) {
+    try (HoldfastClient client = connect(plan)) {
       while (!over.get()) {
         try {
           client.lock("busy").tryAcquire(Duration.ofSeconds(5)).ifPresent(Lease::release);
@@ -189,8 +260,7 @@ class MonitoringTest {
     }
   }
 
-  private static JsonNode call(ClusterPlan plan, String path, ObjectNode body)
-      throws InterruptedException {
+  static JsonNode call(ClusterPlan plan, String path, ObjectNode body) throws InterruptedException {
     HttpApi http =
         new HttpApi(
             plan.clientAddresses().stream().map(peer -> URI.create("http://" + peer)).toList(),

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A real Prometheus that looks at a cluster five times a second. */
+/** A real Prometheus that looks at a cluster twice a second. */
 final class Prometheus implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -25,28 +25,35 @@ final class Prometheus implements AutoCloseable {
   private final URI address;
 
   /**
+   * @param scheme http or https
    * @param rules files with alerts
    */
-  Prometheus(Path folder, String job, List<String> peers, List<Path> rules) throws IOException {
+  Prometheus(Path folder, String job, String scheme, List<String> peers, List<Path> rules)
+      throws IOException {
     int port = Ports.reserve();
     Path configuration = folder.resolve("prometheus.yaml");
     Files.writeString(
         configuration,
         """
-        global: {scrape_interval: 200ms, scrape_timeout: 200ms, evaluation_interval: 200ms}
+        global: {scrape_interval: 500ms, scrape_timeout: 500ms, evaluation_interval: 500ms}
         rule_files: %s
-        scrape_configs: [{job_name: %s, static_configs: [{targets: %s}]}]
+        scrape_configs:
+          - job_name: %s
+            scheme: %s
+            tls_config: {insecure_skip_verify: true}
+            static_configs: [{targets: %s}]
         """
             .formatted(
                 JSON.valueToTree(rules.stream().map(Path::toString).toList()),
                 job,
+                scheme,
                 JSON.valueToTree(peers)));
     address = URI.create("http://127.0.0.1:" + port);
     process =
         new ProcessBuilder(
                 "prometheus",
                 "--config.file=" + configuration,
-                "--storage.tsdb.path=" + folder.resolve("series"),
+                "--storage.tsdb.path=" + folder.resolve("series-" + port),
                 "--web.listen-address=127.0.0.1:" + port)
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("prometheus.log").toFile())
