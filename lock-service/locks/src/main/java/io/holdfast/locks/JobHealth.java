@@ -29,8 +29,13 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
         !timing.isDueKnown()
             ? 0
             : isUndone && !hasFailed ? last.periodMillis() : timing.nextMillis();
+    // A record of feature level 8 has no timing, and gets none if its job never runs again.
+    long missedFrom =
+        job.packed() == null
+            ? job.record().overdueMillis()
+            : isUndone ? timing.nextMillis() : timing.followingEndMillis();
     boolean hasMissed =
-        hasPassed(isUndone ? timing.nextMillis() : timing.followingEndMillis(), now)
+        hasPassed(missedFrom, now)
             || (job.lastBadEndMillis() != 0 && now < job.lastBadEndMillis() + REPORTED_MILLIS);
     JobState state;
     if (hasFailed && !hasStandby(lock)) {

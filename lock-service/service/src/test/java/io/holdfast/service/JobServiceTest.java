@@ -142,4 +142,14 @@ class JobServiceTest {
     assertThat(old.client.call(Reply.Failed.class, new Request.RetireJobs("j", "", null)).message())
         .contains("upgrade all peers");
   }
+
+  @Test
+  void aRecordOfLevelEightHasMissedAPeriodOnceItIsOverdue() {
+    JobCluster old = new JobCluster(Feature.PERIODS);
+    old.end(old.begin("job", old.cron(NIGHTLY)), 0);
+    old.now += 2 * DAY - 1;
+    assertThat(old.status().state()).isEqualTo(JobState.OK);
+    old.now++;
+    assertThat(old.status().state()).isEqualTo(JobState.MISSED);
+  }
 }
