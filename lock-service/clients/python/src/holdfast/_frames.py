@@ -96,6 +96,8 @@ def is_signal_handler(frame: FrameType) -> bool:
     if code is asyncio.Handle._run.__code__:
         callback = getattr(values.get("self"), "_callback", None)
         return not asyncio.isfuture(getattr(callback, "__self__", None))
+    if (frame.f_globals.get("__name__"), code.co_name) == ("gevent.hub", "handle"):
+        return True  # that of gevent.signal_handler
     further = values.get(rest or "")
     arguments = [*map(values.get, names), *(further if isinstance(further, tuple) else ())]
     if frame.f_back and any(it is frame.f_back for it in arguments):

@@ -3,6 +3,10 @@ from gevent import monkey
 monkey.patch_all()
 
 import os  # noqa: E402
+import signal  # noqa: E402
+import sys  # noqa: E402
+from contextlib import suppress  # noqa: E402
+from datetime import datetime, timezone  # noqa: E402
 
 import gevent  # noqa: E402
 from gevent.event import AsyncResult  # noqa: E402
@@ -47,6 +51,14 @@ client.lock(NAME + "/spawned")(lambda: gevent.spawn(may_end.get))()
 assert client.read(NAME + "/spawned").holders
 may_end.set()
 client.lock(NAME + "/spawned", wait=60).acquire().release()
+
+period = holdfast.JobPeriod.beginning_at(datetime(2024, 1, 1, tzinfo=timezone.utc))
+job = client.lock(NAME + "/job").once_per(period)
+job.run(lambda _: gevent.spawn(AsyncResult().get)).value.kill()
+gevent.signal_handler(signal.SIGUSR1, sys.exit, 0)
+with suppress(SystemExit):
+    job.run(lambda _: (signal.raise_signal(signal.SIGUSR1), gevent.sleep(60)))
+assert job.run(lambda lease: lease.attempt).value == 3
 
 with holdfast.Client(ENDPOINTS, ttl=6, timeout=60) as second:
     lease = second.lock(NAME + "/computing").acquire()
