@@ -1,4 +1,4 @@
-"""The processes of the experiment, and three peers whose leader can be killed."""
+"""The processes of the experiment, and three peers that can be killed."""
 
 import http.client
 import json
@@ -99,8 +99,15 @@ class Cluster:
             ports = [server.getsockname()[1] for server in servers]
         self.addresses = {str(n): f"127.0.0.1:{ports[n + 2]}" for n in (1, 2, 3)}
         self.members = ",".join(f"{n}=127.0.0.1:{ports[n - 1]}:{ports[n + 2]}" for n in (1, 2, 3))
-        self.peers = {peer: self.start(peer) for peer in self.addresses}
+        self.start_all()
         self.killing = threading.Lock()
+
+    def start_all(self) -> None:
+        self.peers = {peer: self.start(peer) for peer in self.addresses}
+
+    def kill_all(self) -> None:
+        for process in self.peers.values():
+            kill(process)
 
     def start(self, peer: str) -> "subprocess.Popen[str]":
         settings = [

@@ -6,9 +6,10 @@ from datetime import datetime, timezone
 from hosts import Died, job, serve
 
 import holdfast
+from holdfast import JobPeriod
 
 
-def main(timeout: float) -> None:
+def main(wait: float, timeout: float) -> None:
     with holdfast.Client.from_environment(timeout=timeout, ttl=timeout) as client:
 
         def start(now: int, mode: str) -> str:
@@ -16,9 +17,10 @@ def main(timeout: float) -> None:
                 assert lease.period is not None
                 job(int(lease.period.timestamp()), lease.attempt, mode)
 
-            hour = holdfast.JobPeriod.every("1h", at=datetime.fromtimestamp(now, timezone.utc))
+            at = datetime.fromtimestamp(now, timezone.utc)
+            hour = JobPeriod.cron("0 * * * *", at=at) if now % 2 else JobPeriod.every("1h", at=at)
             try:
-                result = client.lock("python", wait=timeout).once_per(hour).run(work)
+                result = client.lock("python", wait=wait).once_per(hour, stand_by=True).run(work)
             except Died:
                 return "failed"
             return "succeeded" if result.granted else result.status
@@ -27,4 +29,4 @@ def main(timeout: float) -> None:
 
 
 if __name__ == "__main__":
-    main(float(sys.argv[1]))
+    main(float(sys.argv[1]), float(sys.argv[2]))

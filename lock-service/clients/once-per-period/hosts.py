@@ -1,5 +1,6 @@
 """The protocol of a host in Python, which experiment.py describes."""
 
+import signal
 import sys
 import threading
 import time
@@ -20,6 +21,7 @@ def job(period: int, attempt: int, mode: str) -> None:
     time.sleep(3600 if (attempt, mode) == (1, "hang") else 0.1)
     if (attempt, mode) == (1, "die"):
         raise Died
+    say(f"end {period} {attempt}")
 
 
 def serve(start: Callable[[int, str], str], keep: Callable[[], bool]) -> None:
@@ -34,6 +36,10 @@ def serve(start: Callable[[int, str], str], keep: Callable[[], bool]) -> None:
         except Exception as error:
             say(f"error {' '.join(words[1:])} {error!r}")
 
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     say("ready")
     for line in sys.stdin:
-        threading.Thread(target=answer, args=(line.split(),), daemon=True).start()
+        if line.split()[-1] == "hang":  # Only in the main thread does the handler end a job.
+            answer(line.split())
+        else:
+            threading.Thread(target=answer, args=(line.split(),), daemon=True).start()

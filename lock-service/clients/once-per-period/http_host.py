@@ -13,7 +13,7 @@ from cluster import ask
 from hosts import Died, job, serve
 
 ENDPOINTS = os.environ["HOLDFAST_ENDPOINTS"].split(",")
-TIMEOUT_MILLIS = int(sys.argv[1]) * 1000
+WAIT_MILLIS = int(sys.argv[1]) * 1000
 
 
 def post(path: str, *results: str, **fields: object) -> Any:
@@ -25,7 +25,7 @@ def post(path: str, *results: str, **fields: object) -> Any:
 
 @contextmanager
 def new_session() -> Iterator[int]:
-    opened = post("sessions", "sessionOpened", ttlMillis=TIMEOUT_MILLIS, nonce=str(uuid.uuid4()))
+    opened = post("sessions", "sessionOpened", ttlMillis=WAIT_MILLIS, nonce=str(uuid.uuid4()))
     try:
         yield opened["session"]
     finally:
@@ -45,12 +45,15 @@ def start(now: int, mode: str) -> str:
             "skipped",
             session=session,
             requestId=1,
-            waitMillis=TIMEOUT_MILLIS,
-            every="1h",
+            waitMillis=WAIT_MILLIS,
+            confirmsStart=True,
             at=datetime.fromtimestamp(now, timezone.utc).isoformat(),
+            **({"cron": "0 * * * *"} if now % 2 else {"every": "1h"}),
         )
         if answer["result"] == "skipped":
             return str(answer["reason"])
+        if answer.get("unconfirmed"):
+            post("locks/http/start", "started", session=session, token=answer["token"])
         period = datetime.strptime(answer["period"], "%Y-%m-%dT%H:%M:%S%z")
         outcome = "succeeded"
         try:

@@ -8,8 +8,11 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"os/signal"
 	"strconv"
 	"strings"
+	"sync"
+	"syscall"
 	"time"
 
 	holdfast "github.com/holdfast/holdfast/lock-service/clients/go"
@@ -18,34 +21,54 @@ import (
 var errDied = errors.New("the job died")
 
 func main() {
-	timeout := time.Duration(number(os.Args[1])) * time.Second
+	wait := time.Duration(number(os.Args[1])) * time.Second
+	timeout := time.Duration(number(os.Args[2])) * time.Second
 	client, err := holdfast.FromEnvironment(holdfast.Config{Timeout: timeout, TTL: timeout})
 	if err != nil {
 		log.Fatal(err)
 	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	var jobs sync.WaitGroup
 	fmt.Println("ready")
-	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		if words := strings.Fields(lines.Text()); words[0] == "keep" {
-			go keep(client)
-		} else {
-			go start(client, timeout, words[1], time.Unix(number(words[2]), 0), words[3])
+	go func() {
+		defer stop()
+		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+			jobs.Add(1)
+			go func(words []string) {
+				defer jobs.Done()
+				if words[0] == "keep" {
+					keep(client)
+				} else {
+					start(ctx, client, wait, words[1], time.Unix(number(words[2]), 0), words[3])
+				}
+			}(strings.Fields(lines.Text()))
 		}
+	}()
+	<-ctx.Done()
+	jobs.Wait()
+	if err := client.Close(); err != nil {
+		log.Print(err)
 	}
 }
 
-func start(client *holdfast.Client, wait time.Duration, period string, now time.Time, mode string) {
-	job := client.OncePer("go", holdfast.Every("1h", "").At(now))
-	result, err := job.Run(context.Background(), func(_ context.Context, lease *holdfast.Lease) error {
+func start(ctx context.Context, client *holdfast.Client, wait time.Duration, period string, now time.Time, mode string) {
+	hour := holdfast.Every("1h", "")
+	if now.Unix()%2 == 1 {
+		hour = holdfast.Cron("0 * * * *", "")
+	}
+	result, err := client.OncePer("go", hour.At(now)).Run(ctx, func(ctx context.Context, lease *holdfast.Lease) error {
 		fmt.Println("run", lease.Period().Unix(), lease.Attempt())
 		time.Sleep(100 * time.Millisecond)
 		if lease.Attempt() == 1 && mode == "hang" {
-			time.Sleep(time.Hour)
+			<-ctx.Done()
+			return ctx.Err()
 		}
 		if lease.Attempt() == 1 && mode == "die" {
 			return errDied
 		}
+		fmt.Println("end", lease.Period().Unix(), lease.Attempt())
 		return nil
-	}, holdfast.Wait(wait))
+	}, holdfast.StandBy(), holdfast.Wait(wait))
 	switch {
 	case errors.Is(err, errDied):
 		fmt.Println("failed", period)

@@ -7,6 +7,9 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /** The protocol of a host, which {@code experiment.py} describes. */
 interface Host {
@@ -21,22 +24,40 @@ interface Host {
   /** Tries the lock with a keep-for, and returns whether it was free. */
   boolean keep() throws InterruptedException;
 
-  static void job(Lease lease, String mode) throws InterruptedException {
+  static void job(Lease lease, String mode) {
     long period = lease.period().orElseThrow().getEpochSecond();
     System.out.println("run " + period + " " + lease.attempt());
     boolean isFirst = lease.attempt() == 1;
-    Thread.sleep(isFirst && mode.equals("hang") ? Duration.ofHours(1).toMillis() : 100);
+    try {
+      Thread.sleep(isFirst && mode.equals("hang") ? Duration.ofHours(1).toMillis() : 100);
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      return;
+    }
     if (isFirst && mode.equals("die")) {
       throw new Died();
     }
+    System.out.println("end " + period + " " + lease.attempt());
   }
 
-  default void serve() {
+  /** A shutdown interrupts the jobs, waits for them, and then closes the application. */
+  default void serve(Runnable close) {
+    ExecutorService jobs = Executors.newCachedThreadPool();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(jobs, close)));
     System.out.println("ready");
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()
-        .map(line -> new Thread(() -> System.out.println(answer(line.split(" ", -1)))))
-        .forEach(Thread::start);
+        .forEach(line -> jobs.execute(() -> System.out.println(answer(line.split(" ", -1)))));
+  }
+
+  private static void stop(ExecutorService jobs, Runnable close) {
+    jobs.shutdownNow();
+    try {
+      jobs.awaitTermination(1, TimeUnit.HOURS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    close.run();
   }
 
   private String answer(String[] words) {

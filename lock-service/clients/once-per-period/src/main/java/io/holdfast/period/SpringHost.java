@@ -39,8 +39,12 @@ public class SpringHost implements AsyncConfigurer {
   public static class Jobs {
     @Async
     @Scheduled(cron = "0 0 * * * *", zone = "UTC")
-    @HoldfastLock(value = "spring", oncePerPeriod = true, waitFor = "${job.standby}")
-    public void hourly() throws InterruptedException {
+    @HoldfastLock(
+        value = "spring",
+        oncePerPeriod = true,
+        standBy = true,
+        waitFor = "${job.standby}")
+    public void hourly() {
       Host.job(CurrentLease.get(), MODE.get());
       OUTCOME.set("succeeded");
     }
@@ -55,6 +59,7 @@ public class SpringHost implements AsyncConfigurer {
     @Override
     public String start(Instant period, Instant now, String mode) {
       MODE.set(mode);
+      OUTCOME.remove();
       SCHEDULER.fire(period).run();
       return OUTCOME.get();
     }
@@ -68,16 +73,18 @@ public class SpringHost implements AsyncConfigurer {
   }
 
   public static void main(String[] arguments) {
-    String timeout = arguments[0] + "s";
+    String timeout = arguments[1] + "s";
     try (ConfigurableApplicationContext context =
         SpringApplication.run(
             SpringHost.class,
             "--spring.main.banner-mode=off",
-            "--job.standby=" + timeout,
+            "--spring.main.register-shutdown-hook=false",
+            "--job.standby=" + arguments[0] + "s",
+            "--holdfast.check-at-start=false",
             "--holdfast.session-ttl=" + timeout,
             "--holdfast.request-timeout=" + timeout)) {
       SKIPS.setFilter(SpringHost::noteSkip);
-      new Starts(context.getBean(Jobs.class)).serve();
+      new Starts(context.getBean(Jobs.class)).serve(context::close);
     }
   }
 
