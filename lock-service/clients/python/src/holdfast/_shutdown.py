@@ -33,14 +33,16 @@ class Cancellations:
 
     def __init__(self) -> None:
         self._count = getattr(asyncio.current_task(), "cancelling", lambda: 0)
-        self._explained = self._count()
+        self._earlier = self._count()
+        self._thrown: list[BaseException | None] = []
+        """For each cancellation that is not withdrawn, the exception that the work got."""
 
     def is_pending(self) -> bool:
-        """The work's own timeouts have withdrawn theirs."""
-        return bool(self._count() > self._explained)
+        """Those of the work's own timeouts and task groups do not count."""
+        return bool(self._count() > self._earlier + sum(map(_is_own, self._thrown)))
 
     def watch(self, work: Awaitable[T]) -> Awaitable[T]:
-        """Before Python 3.13, a TaskGroup whose task fails during its exit withdraws nothing."""
+        """Before Python 3.13, task groups and libraries may not withdraw their cancellations."""
         is_affected = sys.version_info[:2] in ((3, 11), (3, 12))
         return cast(Awaitable[T], self._stepping(work)) if is_affected else work
 
@@ -57,25 +59,26 @@ class Cancellations:
             except StopIteration as stop:
                 result: T = stop.value
                 return result
-            group = _exiting_task_group(steps)
-            was_cancelling = _is_cancelling(group)
+            finally:
+                del self._thrown[self._count() - self._earlier :]
+            thrown = None
             try:
                 step = partial(steps.send, (yield awaited))
             except BaseException as error:
-                step = partial(steps.throw, error)
-            self._explained += _is_cancelling(group) and not was_cancelling
+                step, thrown = partial(steps.throw, error), error
+            self._thrown += [thrown] * (self._count() - self._earlier - len(self._thrown))
 
 
-def _exiting_task_group(coroutine: Any) -> object:
-    while isinstance(coroutine.cr_await, types.CoroutineType):
-        coroutine = coroutine.cr_await
-    frame = coroutine.cr_frame
-    is_group = frame.f_globals.get("__name__") == "asyncio.taskgroups"
-    return frame.f_locals.get("self") if is_group else None
-
-
-def _is_cancelling(group: object) -> bool:
-    return getattr(group, "_parent_cancel_requested", False)
+def _is_own(cancellation: BaseException | None) -> bool:
+    """Whether a timeout or a task group absorbed it, judged by the last frame that it reached."""
+    if cancellation is None or cancellation.__traceback__ is None:
+        return False
+    frame = cancellation.__traceback__.tb_frame
+    if frame.f_globals.get("__name__", "").startswith(("asyncio.taskgroups", "aiohttp.")):
+        return True
+    names = set(frame.f_code.co_names)  # That of async-timeout ends in its caller's frame.
+    has_timeout = not names.isdisjoint(("timeout", "timeout_at"))
+    return has_timeout and names.isdisjoint(("CancelledError", "BaseException"))
 
 
 class MainThread:
