@@ -56,7 +56,8 @@ import picocli.CommandLine.Spec;
           + " A host that waits is a standby: it runs the command if the holder fails or dies. The command"
           + " receives the beginning of its period in HOLDFAST_PERIOD, with the offset of --zone, and"
           + " the number of its attempt in HOLDFAST_ATTEMPT. Processes that it leaves behind may finish"
-          + " under the lock for --grace. Those that remain are terminated and named, and the command's"
+          + " under the lock for --grace, or for 10s if that is forever."
+          + " Those that remain are terminated and named, and the command's"
           + " exit code still decides the outcome. See docs/periods.md.",
       "",
       "The command may take further locks with 'holdfast acquire --session $HOLDFAST_SESSION'. They are"
@@ -75,6 +76,7 @@ import picocli.CommandLine.Spec;
     })
 final class LockCommand implements Callable<Integer> {
   private static final Duration KEEP_MAX = Duration.ofMillis(Limits.KEEP_MILLIS_MAX);
+  private static final Duration CHILDREN_WAIT_DEFAULT = Duration.ofSeconds(10);
 
   @Spec private CommandSpec spec;
   @Mixin private JobRunner runner;
@@ -110,10 +112,9 @@ final class LockCommand implements Callable<Integer> {
     if (period.isPresent()) {
       ClientLogLines.show(true);
     }
+    Duration childrenWait = period.isPresent() ? childrenWait(runner.grace()) : Duration.ZERO;
     // Scripts rely on this command to terminate their helpers, so that is no failure here.
-    JobAttempt.Rules rules =
-        new JobAttempt.Rules(
-            period.isPresent() ? runner.grace() : Duration.ZERO, false, keepFor, keepAfterFailure);
+    JobAttempt.Rules rules = new JobAttempt.Rules(childrenWait, false, keepFor, keepAfterFailure);
     return runner.inSession(
         "holdfast lock",
         rules,
@@ -127,6 +128,11 @@ final class LockCommand implements Callable<Integer> {
               ? exitCode(attempt.apply(lease.get()).run().exitCode(), period.isPresent(), output)
               : exitCodes.ofSkip();
         });
+  }
+
+  /** An unlimited grace only rules out SIGKILL. A helper must still get its SIGTERM. */
+  static Duration childrenWait(Duration grace) {
+    return grace.equals(Durations.FOREVER) ? CHILDREN_WAIT_DEFAULT : grace;
   }
 
   private void checkOptions(boolean hasPeriod, JobOutput output) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
+import io.holdfast.cli.text.Durations;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Lease;
 import java.io.InputStream;
@@ -238,6 +239,12 @@ class OnceTest {
         .contains("sleep (pid " + runs().get(0) + ")");
     assertThat(ClusterTest.runs(runs().get(0))).isFalse();
     assertThat(lastOutcome()).isEqualTo(outcome);
+  }
+
+  @Test
+  void anUnlimitedGraceDoesNotLetAHelperKeepTheLock() {
+    assertThat(LockCommand.childrenWait(Durations.FOREVER)).hasSeconds(10);
+    assertThat(LockCommand.childrenWait(Duration.ofHours(1))).hasHours(1);
   }
 
   @Test
