@@ -1,6 +1,7 @@
 package io.holdfast.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Set;
 
 /**
  * The service did not do what was asked. The message is a sentence for people; it names the field
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
  */
 public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;
+  private static final Set<String> JOB_FILTER = Set.of("state", "search", "counts");
 
   /** What the caller may assume. */
   public enum Kind {
@@ -44,6 +46,9 @@ public final class Problem extends RuntimeException {
           case 504 -> Kind.OUTCOME_UNKNOWN;
           default -> Kind.REFUSED;
         };
+    if (code.equals("unknown-field") && JOB_FILTER.contains(body.path("field").asText())) {
+      detail = "a peer runs an older version without the states of jobs; upgrade all peers";
+    }
     String cause = status == 405 ? "the peer runs an older version without this command: " : "";
     return new Problem(kind, code, cause + detail);
   }

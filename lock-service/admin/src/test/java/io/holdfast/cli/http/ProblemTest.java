@@ -1,0 +1,15 @@
+package io.holdfast.cli.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.junit.jupiter.api.Test;
+
+class ProblemTest {
+  @Test
+  void anUnknownFilterOfJobsMeansAnOlderPeer() {
+    ObjectNode body = HttpApi.object().put("error", "unknown-field").put("detail", "is unknown");
+    assertThat(Problem.of(400, body.put("field", "state"))).hasMessageContaining("older version");
+    assertThat(Problem.of(400, body.put("field", "other"))).hasMessage("unknown-field: is unknown");
+  }
+}
