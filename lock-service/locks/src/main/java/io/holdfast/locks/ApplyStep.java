@@ -153,9 +153,7 @@ final class ApplyStep {
     RunOutcome outcome =
         release.outcome() == null ? job.unreported(RunOutcome.FAILED) : release.outcome();
     long delay =
-        outcome == RunOutcome.FAILED && release.keepMillis() == 0
-            ? RetryDelay.millis(hold.lock, job)
-            : 0;
+        outcome == RunOutcome.FAILED && release.keepMillis() == 0 ? job.retryDelayMillis() : 0;
     record(hold.lock, job.ended(outcome, release.exitCode(), delay, wallMillis));
     return Math.max(release.keepMillis(), delay);
   }

@@ -97,6 +97,7 @@ final class LockCommands {
     long keepMillis = step.endRun(hold, release);
     if (keepMillis > 0) {
       step.keep(hold, keepMillis);
+      RetryDelay.endIfLaterPeriodWaits(step, hold.lock);
       return new CommandResult.Released(release.lock(), release.token());
     }
     step.free(hold, FreeCause.RELEASED);

@@ -11,17 +11,16 @@ import org.jspecify.annotations.Nullable;
 final class RetryDelay {
   private RetryDelay() {}
 
-  /** How long to keep the lock if its running attempt fails now. */
-  static long millis(LockRecord lock, Job job) {
-    if (job.retryDelayMillis() == 0) {
-      return 0;
-    }
-    for (QueueEntry entry = lock.firstWaiter; entry != null; entry = entry.next) {
-      if (isLater(entry.wait.period, job)) {
-        return 0;
+  /** Call it when a delay may have begun. */
+  static void endIfLaterPeriodWaits(ApplyStep step, LockRecord lock) {
+    for (QueueEntry entry = isActive(lock) ? lock.firstWaiter : null;
+        entry != null;
+        entry = entry.next) {
+      if (holdsUp(lock, entry.wait.period)) {
+        end(step, lock);
+        return;
       }
     }
-    return job.retryDelayMillis();
   }
 
   static boolean isActive(LockRecord lock) {
@@ -48,7 +47,7 @@ final class RetryDelay {
     while (entry != null) {
       Wait wait = entry.wait;
       entry = entry.next;
-      if (wait.period != null) {
+      if (wait.period != null && !isLater(wait.period, Objects.requireNonNull(lock.job))) {
         step.withdraw(wait, WaitEnd.TIMEOUT);
       }
     }

@@ -125,6 +125,17 @@ class JobRecordsTest {
   }
 
   @Test
+  void aLaterPeriodInTheQueueLetsNoStandbySkipTheDelay() {
+    enable(Feature.CONFIRMED_STARTS);
+    Host first = new Host(JOB, claim(1, 0, 500));
+    Host standby = new Host(JOB, claim(1, 0, 500));
+    Host tomorrow = new Host(JOB, claim(2));
+    first.end(RunOutcome.FAILED, 1);
+    assertThat(standby.skip()).isEqualTo(Skip.Reason.RUNNING);
+    assertThat(tomorrow.answer()).isInstanceOf(CommandResult.Granted.class);
+  }
+
+  @Test
   void noNumberOfSuccessesErasesTheLastBadPeriod() {
     enable(Feature.JOB_HISTORY);
     new Host(JOB, claim(1)).end(RunOutcome.SUCCEEDED, 0);

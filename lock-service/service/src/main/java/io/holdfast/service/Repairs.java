@@ -70,7 +70,9 @@ final class Repairs {
     long period = entry.periodMillis();
     long end = entry.endMillis();
     long followingEnd = 0;
-    long overdue = end == 0 ? 0 : end + (end - period);
+    // Without a calendar, periods count as equally long, so that the job can still be overdue.
+    long length = job.timing().nextMillis() - last.periodMillis();
+    long overdue = length > 0 ? period + 2 * length : 0;
     if (calendar != null && end != 0) {
       period =
           period > last.periodMillis() ? Math.max(period, calendar.beginning(end - 1)) : period;

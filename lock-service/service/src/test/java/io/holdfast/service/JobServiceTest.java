@@ -83,6 +83,15 @@ class JobServiceTest {
     assertThat(on.status().state()).isEqualTo(JobState.OK);
     on.now++;
     assertThat(on.status().state()).isEqualTo(JobState.LATE);
+
+    on.client.call(Reply.JobRepaired.class, new Request.RepairJob("job", 0, null));
+    assertThat(
+            on.list("", 1, new JobFilter(JobFilter.ALL, "", false))
+                .jobs()
+                .get(0)
+                .job()
+                .overdueMillis())
+        .isEqualTo(MONDAY + 9 * DAY);
   }
 
   @Test
