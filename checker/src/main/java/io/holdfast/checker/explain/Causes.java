@@ -4,13 +4,11 @@ import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.model.Model;
-import io.holdfast.checker.model.Models;
 import io.holdfast.checker.model.Overwriting;
 import io.holdfast.checker.model.Overwriting.Footprint;
 import io.holdfast.checker.model.Overwriting.Write;
 import io.holdfast.checker.model.Step;
 import io.holdfast.checker.time.Deadline;
-import io.holdfast.checker.verdict.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -92,21 +90,9 @@ public final class Causes<S> {
     if (model instanceof Overwriting<S> cells) {
       List<?> disputed = cells.disputedCells(state, accused);
       int decisive = lastWrite(cells, disputed);
-      int source = source(cells, disputed);
-      boolean unwritten =
-          refused.violation() == Violation.STALE_READ && source < 0 && needsWrite(cells, disputed);
-      return new Cause(
-          unwritten ? Violation.READ_OF_NOTHING : refused.violation(), reason, decisive, source);
+      return new Cause(refused.violation(), reason, decisive, source(cells, disputed));
     }
     return new Cause(refused.violation(), reason, lastToChange(reason, recent), -1);
-  }
-
-  /** Whether the accused operation saw a value in these cells that they did not have at first. */
-  private boolean needsWrite(Overwriting<S> cells, List<?> disputed) {
-    return Models.isBuiltIn(model)
-        && !cells.footprint(accused).excludes()
-        && model.step(model.initial(), accused) instanceof Step.Refused
-        && new HashSet<>(cells.disputedCells(model.initial(), accused)).containsAll(disputed);
   }
 
   /** The last operation before which the accused one would have fitted, or had another reason. */
