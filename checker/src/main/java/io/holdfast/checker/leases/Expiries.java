@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Follows the holds through the orders that a verdict found, and counts how their leases ended. */
 final class Expiries {
   /** The holds that were released or renewed successfully, by the latest such request. */
-  final Lateness confirmed = new Lateness();
+  final Lateness confirmed;
 
   /** The holds that expired, by the first operation that found them ended. */
-  final Lateness ended = new Lateness();
+  final Lateness ended = new Lateness(false);
 
   private final History history;
   private final byte[] functions;
@@ -38,7 +38,9 @@ final class Expiries {
     private double confirmedAge = -1;
   }
 
-  Expiries(History history, Verdict verdict) {
+  Expiries(History history, Verdict verdict, boolean tokenless) {
+    // Without tokens, nothing else would reveal a double grant.
+    confirmed = new Lateness(tokenless);
     this.history = history;
     functions = LockForm.functionCodes(history);
     for (PartitionVerdict partition : verdict.partitions()) {

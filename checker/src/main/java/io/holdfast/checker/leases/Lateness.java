@@ -18,11 +18,17 @@ final class Lateness {
   record Sample(double age, long ttlMillis) {}
 
   private final List<Sample> late = new ArrayList<>();
+  private final boolean strict;
   private int all;
+
+  /** If strict, every TTL has the limit of a short one. */
+  Lateness(boolean strict) {
+    this.strict = strict;
+  }
 
   void add(double age, long ttlMillis) {
     all++;
-    if (age > (ttlMillis <= SHORT_TTL_MILLIS_MAX ? LATE_SHORT_TTLS : LATE_TTLS)) {
+    if (age > (strict || ttlMillis <= SHORT_TTL_MILLIS_MAX ? LATE_SHORT_TTLS : LATE_TTLS)) {
       late.add(new Sample(age, ttlMillis));
     }
   }

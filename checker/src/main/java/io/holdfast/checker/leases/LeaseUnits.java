@@ -36,7 +36,7 @@ public final class LeaseUnits {
   private LeaseUnits(Review review, Verdict verdict) {
     this.review = review;
     units = review.units();
-    expiries = new Expiries(review.history(), verdict);
+    expiries = new Expiries(review.history(), verdict, review.isTokenless());
   }
 
   /** The notes of the review, and one about expiry if the verdict relies on that. */
