@@ -105,6 +105,13 @@ final class JobsCommand implements Callable<Integer> {
     } else {
       list(null, table, (unused, row) -> addRows(row));
     }
+    if (check && !foundAny && !connection.admin().hasJobs(prefix)) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "holdfast: warning: nothing was checked, because no job has run"
+                  + (prefix.isEmpty() ? "" : " with the prefix '" + prefix + "'"));
+    }
     return check && foundAny ? ExitCodes.REFUSED : ExitCodes.OK;
   }
 

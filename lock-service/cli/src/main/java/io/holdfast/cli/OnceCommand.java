@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.api.Names;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.JobRun;
@@ -90,6 +91,10 @@ final class OnceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    String problem = Names.lockProblem(runner.lock());
+    if (problem != null) {
+      throw runner.usage("name the job before its command; '" + runner.lock() + "' " + problem);
+    }
     boolean atTerminal = Boolean.getBoolean(TERMINAL);
     PrintWriter err = spec.commandLine().getErr();
     JobOutput output =

@@ -100,10 +100,19 @@ class LockPeriodsTest {
     assertThat(runs()).isEmpty();
 
     assertThat(ask("retire-jobs", "--reason=not-needed")).contains("retired: 1");
+    assertThat(ask("jobs", "--check")).contains("nothing was checked");
     assertThat(ask("jobs", "--json")).isEmpty();
     Path log = cluster.plan().peer(1).logFile();
     await("the audit trail").until(() -> Files.readString(log).contains("not-needed"));
     assertThat(Files.readString(log)).containsPattern("repairJob.*sent-by-hand");
+  }
+
+  @Test
+  void onceTakesACommandInPlaceOfTheNameForAUsageError() throws Exception {
+    String endpoints = "--endpoints=" + cluster.plan().clientAddresses().get(0);
+    List<String> line = List.of("once", endpoints, "--every=1h", "--", "./report.sh", "now");
+    assertThat(output(new RunningCommand(line), ExitCodes.USAGE))
+        .contains("name the job before its command");
   }
 
   private String ask(String command, String options) throws Exception {

@@ -261,6 +261,14 @@ public final class AdminClient {
     }
   }
 
+  /** Whether any job has this prefix. */
+  public boolean hasJobs(String prefix) throws InterruptedException {
+    return !get("/v1/jobs?max=1&prefix=" + HttpApi.encode(prefix), Reply.JobPage.class)
+        .reply()
+        .jobs()
+        .isEmpty();
+  }
+
   /** Passes on the jobs that a filter finds, with their periods. */
   public void eachJob(String prefix, JobFilter filter, Consumer<Response<JobRow>> each)
       throws InterruptedException {

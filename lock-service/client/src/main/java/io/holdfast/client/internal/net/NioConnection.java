@@ -197,7 +197,8 @@ final class NioConnection implements Connector.Connection {
       buffer.clear();
       int count = open.read(buffer);
       if (count < 0) {
-        runtime.execute(() -> fail("the peer closed the connection"));
+        String hint = tls == null && !inbound.upgraded ? " (if it uses TLS, set its CA)" : "";
+        runtime.execute(() -> fail("the peer closed the connection" + hint));
         return;
       }
       buffer.flip();
