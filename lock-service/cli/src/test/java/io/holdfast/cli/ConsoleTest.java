@@ -457,6 +457,8 @@ class ConsoleTest {
                   STUCK,
                   "jobs",
                   "Jobs",
+                  "job/nightly%2Finvoices",
+                  "nightly/invoices",
                   "waits",
                   "Wait graph",
                   "sessions",

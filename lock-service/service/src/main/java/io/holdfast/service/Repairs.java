@@ -71,7 +71,11 @@ final class Repairs {
     long end = entry.endMillis();
     long followingEnd = 0;
     // Without a calendar, periods count as equally long, so that the job can still be overdue.
-    long length = job.timing().nextMillis() - last.periodMillis();
+    long next = job.timing().nextMillis();
+    long length =
+        next == 0
+            ? (job.record().overdueMillis() - last.periodMillis()) / 2
+            : next - last.periodMillis();
     long overdue = length > 0 ? period + 2 * length : 0;
     if (calendar != null && end != 0) {
       period =

@@ -85,13 +85,15 @@ class JobServiceTest {
     assertThat(on.status().state()).isEqualTo(JobState.LATE);
 
     on.client.call(Reply.JobRepaired.class, new Request.RepairJob("job", 0, null));
+    on.now += 3 * DAY;
+    on.client.call(Reply.JobRepaired.class, new Request.RepairJob("job", MONDAY + 6 * DAY, null));
     assertThat(
             on.list("", 1, new JobFilter(JobFilter.ALL, "", false))
                 .jobs()
                 .get(0)
                 .job()
                 .overdueMillis())
-        .isEqualTo(MONDAY + 9 * DAY);
+        .isEqualTo(MONDAY + 12 * DAY);
   }
 
   @Test
