@@ -4,8 +4,9 @@ import contextlib
 import ssl
 import subprocess
 import tempfile
-import unittest
 from pathlib import Path
+
+from isolated import IsolatedTest
 
 from holdfast._credentials import Credentials
 
@@ -32,7 +33,7 @@ def outcome(files, server):
     return client.read().decode()
 
 
-class PemFilesTest(unittest.TestCase):
+class PemFilesTest(IsolatedTest):
     def test_they_mean_what_they_mean_to_openssl(self):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)

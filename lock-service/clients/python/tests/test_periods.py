@@ -201,7 +201,9 @@ class PeriodTest(WithService):
         self.assertRaises(TypeError, self.job.run, lambda _: asyncio.sleep(0))
         with self.connect() as closing:
             pending: Future[None] = Future()
-            closing.lock(self.name).once_per(PERIOD).run(lambda _: pending)
+            result = closing.lock(self.name).once_per(PERIOD).run(lambda _: pending)
+        pending.set_result(None)
+        self.assertIsInstance(result.value.exception(TIMEOUT), holdfast.LeaseLostError)
         self.assertEqual(self.job.run(lambda lease: lease.attempt).value, 4)
 
     def test_an_adapter_that_runs_a_coroutine_belongs_above_the_job(self) -> None:

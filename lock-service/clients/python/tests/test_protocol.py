@@ -11,6 +11,7 @@ import warnings
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
+from isolated import IsolatedTest
 from scripted_peer import SESSION, TIMEOUT, ScriptedPeer
 
 import holdfast
@@ -21,11 +22,12 @@ DELAY = 0.2
 logging.getLogger("holdfast").setLevel(logging.ERROR)
 
 
-class ScriptedTest(unittest.TestCase):
+class ScriptedTest(IsolatedTest):
     long_pauses = ("PATIENCE", "SHORT_PAUSE")
     """Else a busy machine makes the client open connections that the script does not expect."""
 
     def setUp(self):
+        super().setUp()
         patch = mock.patch.multiple(_pace, **dict.fromkeys(self.long_pauses, TTL))
         patch.start()
         self.addCleanup(patch.stop)

@@ -10,6 +10,8 @@ import uuid
 import warnings
 from concurrent.futures import ThreadPoolExecutor
 
+from isolated import IsolatedTest
+
 import holdfast
 
 ENDPOINTS = os.environ.get("HOLDFAST_ENDPOINTS")
@@ -17,8 +19,9 @@ TIMEOUT = 30
 
 
 @unittest.skipUnless(ENDPOINTS, "HOLDFAST_ENDPOINTS (start a cluster with ./holdfast dev)")
-class WithService(unittest.TestCase):
+class WithService(IsolatedTest):
     def setUp(self):
+        super().setUp()
         self.name = f"test/{uuid.uuid4()}/é"
         self.client = self.connect()
 
