@@ -21,12 +21,13 @@ final class JobAdministration {
     if (job.running() != null) {
       return inUse(lock);
     }
-    if (RetryDelay.isActive(lock)) {
-      RetryDelay.end(step, lock);
-    }
+    boolean endsDelay = RetryDelay.isActive(lock);
     step.state().change(lock);
     step.state().setJob(lock, null);
     lock.changedAt = step.index();
+    if (endsDelay) {
+      RetryDelay.lift(step, lock);
+    }
     return new CommandResult.JobReset(name, job.record());
   }
 
@@ -73,7 +74,7 @@ final class JobAdministration {
             ? job.with(new PackedHistory(history))
             : job.repaired(claim, history, step.wallMillis()));
     if (endsDelay) {
-      RetryDelay.end(step, lock);
+      RetryDelay.lift(step, lock);
     }
     return new CommandResult.JobRepaired(lock.name, from);
   }

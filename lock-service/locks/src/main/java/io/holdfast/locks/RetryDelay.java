@@ -41,7 +41,7 @@ final class RetryDelay {
     return claim != null && claim.periodMillis() > job.record().lastAttempt().periodMillis();
   }
 
-  /** Ends an active delay early. Its standbys must not start early, so their waits end too. */
+  /** Ends an active delay for a later period. Its standbys must not start early, so they leave. */
   static void end(ApplyStep step, LockRecord lock) {
     QueueEntry entry = lock.firstWaiter;
     while (entry != null) {
@@ -51,6 +51,11 @@ final class RetryDelay {
         step.withdraw(wait, WaitEnd.TIMEOUT);
       }
     }
+    lift(step, lock);
+  }
+
+  /** Ends a delay whose failure is no longer on record. Whoever still waits gets the lock. */
+  static void lift(ApplyStep step, LockRecord lock) {
     step.free(Objects.requireNonNull(lock.firstHold), LockEvent.FreeCause.RELEASED);
     step.handOver(lock);
   }

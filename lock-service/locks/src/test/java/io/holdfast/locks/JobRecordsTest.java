@@ -136,6 +136,20 @@ class JobRecordsTest {
   }
 
   @Test
+  void aResetDuringARetryDelayGrantsThePeriodToTheStandbys() {
+    enable(Feature.CONFIRMED_STARTS);
+    Host failing = new Host(JOB, claim(1, 2, 500));
+    Host first = new Host(JOB, claim(1, 2, 500));
+    Host second = new Host(JOB, claim(1, 2, 500));
+    failing.end(RunOutcome.FAILED, 1);
+    on.apply(new Command.ResetJob("n", JOB));
+    assertThat(first.grant().attempt()).isEqualTo(new Attempt(claim(1).periodMillis(), 1, true));
+    assertThat(second.answer()).isInstanceOf(CommandResult.Queued.class);
+    first.end(RunOutcome.SUCCEEDED, 0);
+    assertThat(second.skip()).isEqualTo(Skip.Reason.DONE);
+  }
+
+  @Test
   void noNumberOfSuccessesErasesTheLastBadPeriod() {
     enable(Feature.JOB_HISTORY);
     new Host(JOB, claim(1)).end(RunOutcome.SUCCEEDED, 0);
