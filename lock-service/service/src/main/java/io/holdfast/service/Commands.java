@@ -39,14 +39,11 @@ final class Commands {
     return request.requestId() == null ? request.identified(randomId(random), 0) : request;
   }
 
-  /**
-   * The request without its waiter and its trace, fields that a leader of the first release would
-   * refuse. The same request if it has neither.
-   */
-  static Request forFormerLeader(Request request) {
-    return request.waiter() == null && request.traceparent() == null
-        ? request
-        : request.with(null, null);
+  /** The request without the optional fields that a leader of this level would refuse. */
+  static Request forLevel(Request request, int level) {
+    Request plain = Feature.CACHING.isIn(level) ? request : request.withoutCaching();
+    return (Feature.SEPARATE_HOLDS.isIn(level) ? plain : plain.with(null, null))
+        .withPeriodFor(level);
   }
 
   private static RequestId randomId(RandomGenerator random) {

@@ -53,8 +53,8 @@ final class Forwarder {
   private final Map<Addressee, SeenWindow> askers = new LinkedHashMap<>(16, 0.75f, true);
   private long nextCorrelation = 1;
 
-  /** A leader of the first release, which did not understand every field of today. */
-  private @Nullable PeerId formerLeader;
+  /** A leader that has refused a field as unknown. */
+  private @Nullable PeerId olderLeader;
 
   /**
    * @param taker takes a request of another peer if this one leads
@@ -76,8 +76,8 @@ final class Forwarder {
       sink.notTaken(call, ErrorCode.OVERLOADED);
       return;
     }
-    if (leader.equals(formerLeader)) {
-      call.setRequest(Commands.forFormerLeader(call.request()));
+    if (leader.equals(olderLeader)) {
+      simplify(call);
     }
     long correlation = nextCorrelation++;
     call.setForwarded(correlation, leader);
@@ -300,15 +300,12 @@ final class Forwarder {
               boolean hasUnknownField =
                   decoded instanceof Reply.Failed failed
                       && failed.error() == ErrorCode.UNKNOWN_FIELD;
-              if (simplifyForOlderLeader(call, decoded)) {
+              if (mayRefuseAField(decoded) && simplify(call)) {
+                olderLeader = hasUnknownField ? from : olderLeader;
+                call.setMayHaveEffect(false);
                 sink.notTaken(call, ErrorCode.NO_LEADER);
               } else if (hasUnknownField && PeriodGate.concerns(call.request())) {
                 sink.finish(call, PeriodGate.notInForce(call.request()), answer.appliedIndex());
-              } else if (hasUnknownField
-                  && Commands.forFormerLeader(call.request()) != call.request()) {
-                formerLeader = from;
-                call.setMayHaveEffect(false);
-                sink.notTaken(call, ErrorCode.NO_LEADER);
               } else if (decoded instanceof Reply.Failed failed && "op".equals(failed.field())) {
                 sink.finish(call, call.request().op().notInForce(), answer.appliedIndex());
               } else {
@@ -330,18 +327,20 @@ final class Forwarder {
     }
   }
 
+  /** Whether an older leader would answer so to a field that it does not know. */
+  private static boolean mayRefuseAField(Reply reply) {
+    return reply instanceof Reply.Failed failed
+        && (failed.error() == ErrorCode.UNKNOWN_FIELD
+            || failed.error() == ErrorCode.INVALID_REQUEST);
+  }
+
   /**
-   * Removes the fields of level 9 if the leader may have refused them as unknown, and says whether
-   * there were any. This peer's own level cannot tell beforehand, because it lags after a restart.
+   * Removes the fields above this peer's level, and says whether there were any. Only a refusal is
+   * a reason for it, because that level lags after a restart.
    */
-  private boolean simplifyForOlderLeader(Call call, Reply reply) {
-    if (!(reply instanceof Reply.Failed failed)
-        || (failed.error() != ErrorCode.UNKNOWN_FIELD
-            && failed.error() != ErrorCode.INVALID_REQUEST)) {
-      return false;
-    }
+  private boolean simplify(Call call) {
     Request sent = call.request();
-    call.setRequest(sent.withPeriodFor(context.machine().level()));
+    call.setRequest(Commands.forLevel(sent, context.machine().level()));
     return !call.request().equals(sent);
   }
 }
