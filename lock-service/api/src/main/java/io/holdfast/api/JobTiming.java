@@ -50,6 +50,11 @@ public record JobTiming(
     return lateAfterMillis == 0 ? LATE_AFTER_MILLIS_DEFAULT : lateAfterMillis;
   }
 
+  /** Whether a run that is due when this period begins has used up its grace; never for 0. */
+  public boolean isLate(long periodMillis, long nowMillis) {
+    return isDueKnown() && periodMillis != 0 && periodMillis + graceMillis() <= nowMillis;
+  }
+
   /** Null if the caller's scheduler names the periods, or if this JDK does not know the zone. */
   public @Nullable Schedule calendar(String zone) {
     try {

@@ -1,6 +1,7 @@
 package io.holdfast.api;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -38,6 +39,19 @@ public final class Lengths {
       }
     }
     return Optional.empty();
+  }
+
+  /** A length that is not negative, as it is typed in an option, such as {@code 4d18h}. */
+  public static String format(long millis) {
+    StringBuilder text = new StringBuilder();
+    long rest = millis;
+    for (String unit : List.of("w", "d", "h", "m", "s", "ms")) {
+      if (rest >= unitMillis(unit)) {
+        text.append(rest / unitMillis(unit)).append(unit);
+        rest %= unitMillis(unit);
+      }
+    }
+    return millis == 0 ? "0" : text.toString();
   }
 
   private static String withNumber(String text) {

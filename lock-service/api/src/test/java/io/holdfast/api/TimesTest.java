@@ -25,6 +25,12 @@ class TimesTest {
         .hasContent(source.replace("package io.holdfast.api;", "package io.holdfast.pages;"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1ms", "15m", "4d18h", "1w1d1h1m1s1ms"})
+  void aLengthIsWrittenAsItIsTyped(String text) {
+    assertThat(Lengths.format(Lengths.parse(text).orElseThrow().toMillis())).isEqualTo(text);
+  }
+
   @Test
   void everyZoneIsReadInAnyCase() {
     List<String> names = new ArrayList<>(ZoneId.getAvailableZoneIds());

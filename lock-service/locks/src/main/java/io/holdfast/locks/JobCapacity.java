@@ -13,20 +13,22 @@ final class JobCapacity {
 
   private JobCapacity() {}
 
-  /** The records' share of the tighter of the two limits. */
-  static double fill(State state) {
+  /** How much the records take of what the reserve leaves them, by the tighter limit. */
+  static long percentUsed(State state, int reservePercent) {
     return Math.max(
-        (double) state.jobs.bytes() / state.limits.get(Limit.STATE_BYTES),
-        (double) state.jobs.size() / state.limits.get(Limit.LOCKS));
+        percent(state.jobs.bytes(), state.limits.get(Limit.STATE_BYTES), reservePercent),
+        percent(state.jobs.size(), state.limits.get(Limit.LOCKS), reservePercent));
+  }
+
+  private static long percent(long used, long limit, int reservePercent) {
+    long hundredths = (100 - reservePercent) * limit;
+    return hundredths == 0 ? 100 : 100 * 100 * used / hundredths;
   }
 
   static @Nullable CommandResult refusalOfNew(State state, PeriodClaim claim) {
     int reserve = claim.termsOrNone().reservePercent();
     int jobs = state.jobs.size();
-    boolean isFull =
-        100 * state.jobs.bytes() >= (100 - reserve) * state.limits.get(Limit.STATE_BYTES)
-            || 100L * jobs >= (100 - reserve) * state.limits.get(Limit.LOCKS);
-    return reserve > 0 && isFull
+    return reserve > 0 && percentUsed(state, reserve) >= 100
         ? new CommandResult.LimitExceeded(CommandResult.LimitExceeded.JOBS, jobs + 1L, jobs)
         : null;
   }

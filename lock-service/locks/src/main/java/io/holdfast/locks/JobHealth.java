@@ -29,18 +29,19 @@ public record JobHealth(LockName lock, JobState state, boolean hasMissed, long d
         !timing.isDueKnown()
             ? 0
             : isUndone && !hasFailed ? last.periodMillis() : timing.nextMillis();
-    // A record of feature level 8 has no timing, and gets none if its job never runs again.
-    long missedFrom =
-        job.packed() == null
-            ? job.record().overdueMillis()
-            : isUndone ? timing.nextMillis() : timing.followingEndMillis();
+    // A record of feature level 8 has no timing, and gets none if its job never runs again. If it
+    // is overdue, a run is late, but only a calendar (which has a zone) says that a period ended.
+    boolean isOldAndOverdue = job.packed() == null && job.record().isOverdue(now);
+    boolean hasCalendar = !last.zone().isEmpty();
+    boolean isLate = timing.isLate(due, now) || (isOldAndOverdue && !hasCalendar && !hasFailed);
     boolean hasMissed =
-        hasPassed(missedFrom, now)
+        hasPassed(isUndone ? timing.nextMillis() : timing.followingEndMillis(), now)
+            || (isOldAndOverdue && hasCalendar)
             || (job.lastBadEndMillis() != 0 && now < job.lastBadEndMillis() + REPORTED_MILLIS);
     JobState state;
     if (hasFailed && !hasStandby(lock)) {
       state = JobState.FAILING;
-    } else if (!isRunning && hasPassed(due, now - timing.graceMillis())) {
+    } else if (!isRunning && isLate) {
       state = JobState.LATE;
     } else if (isRunning && hasPassed(timing.nextMillis(), now - allowedDelay(timing, last))) {
       state = JobState.OVERRUNNING;

@@ -20,7 +20,12 @@ public record JobView(
   }
 
   static JobView of(LockRecord lock) {
+    return of(lock, true);
+  }
+
+  static JobView of(LockRecord lock, boolean withPeriods) {
     Job job = Objects.requireNonNull(lock.job);
-    return new JobView(lock.view(JobRow.WAITERS_MAX), job.record(), job.timing(), job.periods());
+    List<PeriodEntry> periods = withPeriods ? job.periods() : List.of();
+    return new JobView(lock.view(JobRow.WAITERS_MAX), job.record(), job.timing(), periods);
   }
 }

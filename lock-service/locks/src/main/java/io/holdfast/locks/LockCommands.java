@@ -245,7 +245,9 @@ final class LockCommands {
     }
     Job job = hold.lock.job;
     if (job != null && job.unconfirmed()) {
-      step.record(hold.lock, job.confirmed());
+      // It changes no waiter's answer, so the queue is left alone.
+      step.state().change(hold.lock);
+      step.state().setJob(hold.lock, job.confirmed());
     }
     return new CommandResult.Started(start.lock());
   }

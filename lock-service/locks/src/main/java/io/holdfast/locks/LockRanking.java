@@ -38,8 +38,8 @@ final class LockRanking {
     return page(state.jobs::from, prefix, after, max).stream().map(JobView::of).toList();
   }
 
-  Stream<JobHealth> jobHealth(String prefix, String after, long wallMillis) {
-    return named(state.jobs::from, prefix, after).map(lock -> JobHealth.of(lock, wallMillis));
+  Stream<JobHandle> jobHandles(String prefix, String after) {
+    return named(state.jobs::from, prefix, after).map(JobHandle::new);
   }
 
   static List<LockRecord> page(

@@ -178,9 +178,9 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
     return new LockRanking(state).jobs(prefix, after, max);
   }
 
-  /** Judges the jobs one by one, in the order of names; valid until the next command. */
-  public Iterator<JobHealth> jobHealth(String prefix, String after, long wallMillis) {
-    return new LockRanking(state).jobHealth(prefix, after, wallMillis).iterator();
+  /** The jobs one by one, in the order of names; valid until the next command. */
+  public Iterator<JobHandle> jobHandles(String prefix, String after) {
+    return new LockRanking(state).jobHandles(prefix, after).iterator();
   }
 
   /** The lock, if it has a record of periods. */
@@ -190,12 +190,9 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
         .map(JobView::of);
   }
 
-  /**
-   * The share that these records take of {@link Limit#STATE_BYTES} or, if larger, of {@link
-   * Limit#LOCKS}.
-   */
-  public double jobFill() {
-    return JobCapacity.fill(state);
+  /** How full these records make the space beside a reserve. From 100, new jobs are refused. */
+  public long jobCapacityPercent(int reservePercent) {
+    return JobCapacity.percentUsed(state, reservePercent);
   }
 
   /** The number of locks with a record of periods. */

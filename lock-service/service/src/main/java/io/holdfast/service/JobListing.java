@@ -8,6 +8,7 @@ import io.holdfast.api.JobStatus;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.Run;
+import io.holdfast.locks.JobHandle;
 import io.holdfast.locks.JobHealth;
 import io.holdfast.locks.JobView;
 import io.holdfast.locks.LockStateMachine;
@@ -45,17 +46,18 @@ final class JobListing {
   Reply page(long appliedIndex) {
     JobFilter filter = Objects.requireNonNullElse(ask.filter(), UNFILTERED);
     Map<JobState, Integer> counts = new EnumMap<>(JobState.class);
-    Iterator<JobHealth> jobs = machine.jobHealth(ask.prefix(), ask.after(), nowMillis);
+    Iterator<JobHandle> jobs = machine.jobHandles(ask.prefix(), ask.after());
     String last = "";
     boolean isFull = false;
     for (int left = JobFilter.LOOKED_AT_MAX;
         left > 0 && jobs.hasNext() && (!isFull || filter.counts());
         left--) {
-      JobHealth job = jobs.next();
-      last = job.lock().value();
+      JobHandle job = jobs.next();
+      last = job.name();
       if (filter.matches(last)) {
-        counts.merge(job.state(), 1, Integer::sum);
-        isFull = isFull || (filter.matches(job.state()) && !add(job));
+        JobHealth health = job.health(nowMillis);
+        counts.merge(health.state(), 1, Integer::sum);
+        isFull = isFull || (filter.matches(health.state()) && !add(job, health));
       }
     }
     String unseenAfter = jobs.hasNext() ? last : "";
@@ -69,11 +71,12 @@ final class JobListing {
   }
 
   /** False if the page has no space for the job. */
-  private boolean add(JobHealth health) {
+  private boolean add(JobHandle job, JobHealth health) {
     if (rows.size() == ask.max()) {
       return false;
     }
-    JobView view = machine.job(health.lock()).orElseThrow();
+    boolean withPeriods = ask.filter() != null;
+    JobView view = job.view(withPeriods);
     LockView lock = view.lock();
     JobRow row =
         new JobRow(
@@ -83,7 +86,7 @@ final class JobListing {
             lock.holders().isEmpty() ? null : replies.holder(lock.name(), lock.holders().get(0)),
             lock.waiters().stream().map(replies::waiter).toList(),
             lock.waiterCount(),
-            JobTimeline.of(view, nowMillis).status(health, ask.filter() != null));
+            JobTimeline.of(view, nowMillis).status(health, withPeriods));
     characters += characters(row);
     return characters <= Queries.PAGE_CHARACTERS_MAX && rows.add(row);
   }

@@ -1,6 +1,7 @@
 package io.holdfast.service;
 
 import io.holdfast.api.JobState;
+import io.holdfast.locks.JobHandle;
 import io.holdfast.locks.JobHealth;
 import io.holdfast.locks.LockStateMachine;
 import java.util.ArrayList;
@@ -22,9 +23,9 @@ final class JobSweep {
 
   /** Judges the next slice, and returns whether it was the last. */
   boolean advance(LockStateMachine machine, long wallMillis) {
-    Iterator<JobHealth> jobs = machine.jobHealth("", after, wallMillis);
+    Iterator<JobHandle> jobs = machine.jobHandles("", after);
     for (int left = SLICE_JOBS_MAX; left > 0 && jobs.hasNext(); left--) {
-      JobHealth job = jobs.next();
+      JobHealth job = jobs.next().health(wallMillis);
       after = job.lock().value();
       if (job.state().isTrouble()) {
         tallies.forEach(tally -> tally.offer(job));

@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import io.holdfast.api.JobStatus;
 import io.holdfast.api.JobTiming;
+import io.holdfast.api.Lengths;
 import io.holdfast.api.PeriodEntry;
 import io.holdfast.api.PeriodOutcome;
 import io.holdfast.api.Schedule;
@@ -13,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Continues a job's recorded periods up to the present, by its calendar and a wall clock. */
 record JobTimeline(JobView job, @Nullable Schedule calendar, long nowMillis) {
-  private static final long[] UNIT_MILLIS = {604_800_000, 86_400_000, 3_600_000, 60_000, 1_000, 1};
-  private static final String[] UNITS = {"w", "d", "h", "m", "s", "ms"};
-
   static JobTimeline of(JobView job, long nowMillis) {
     return new JobTimeline(
         job, job.timing().calendar(job.record().lastAttempt().zone()), nowMillis);
@@ -75,20 +73,7 @@ record JobTimeline(JobView job, @Nullable Schedule calendar, long nowMillis) {
       return timing.cron();
     }
     return "every "
-        + length(timing.everyMillis())
-        + (timing.offsetMillis() == 0 ? "" : ", offset " + length(timing.offsetMillis()));
-  }
-
-  /** As it is typed in an option, such as {@code 4d18h}. */
-  private static String length(long millis) {
-    StringBuilder text = new StringBuilder();
-    long rest = millis;
-    for (int at = 0; rest > 0; at++) {
-      if (rest >= UNIT_MILLIS[at]) {
-        text.append(rest / UNIT_MILLIS[at]).append(UNITS[at]);
-        rest %= UNIT_MILLIS[at];
-      }
-    }
-    return text.toString();
+        + Lengths.format(timing.everyMillis())
+        + (timing.offsetMillis() == 0 ? "" : ", offset " + Lengths.format(timing.offsetMillis()));
   }
 }

@@ -151,8 +151,8 @@ final class PeerContext {
       contentionScanNanos = nowNanos;
       metrics.set(PeerGauge.JOBS, machine.jobCount());
       metrics.set(PeerGauge.JOBS_OVERDUE, machine.overdueJobs(wallMillis()));
-      double capacity = (100 - settings.periods().reservePercent()) / 100.0;
-      metrics.set(PeerGauge.JOBS_CAPACITY_PERCENT, (long) (machine.jobFill() / capacity * 100));
+      int reserve = settings.periods().reservePercent();
+      metrics.set(PeerGauge.JOBS_CAPACITY_PERCENT, machine.jobCapacityPercent(reserve));
       if (jobSweep == null) {
         jobSweep = new JobSweep();
       }

@@ -45,8 +45,7 @@ final class Repairs {
     for (PeriodEntry entry : timeline.entries()) {
       boolean isLate =
           entry.outcome() == PeriodOutcome.PENDING
-              && timing.isDueKnown()
-              && entry.periodMillis() + timing.graceMillis() <= timeline.nowMillis();
+              && timing.isLate(entry.periodMillis(), timeline.nowMillis());
       found = isLate || entry.outcome().isBad() ? entry : found;
     }
     return found;

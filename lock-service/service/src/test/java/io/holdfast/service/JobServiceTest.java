@@ -25,6 +25,7 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.Skip;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -155,12 +156,38 @@ class JobServiceTest {
   }
 
   @Test
-  void aRecordOfLevelEightHasMissedAPeriodOnceItIsOverdue() {
+  void anOverdueRecordOfLevelEightHasMissedAPeriodOnlyByACalendar() {
+    PeriodRequest daily = new PeriodRequest(MONDAY, new PeriodCalendar(DAY, 3 * HOUR, ZONE), 0, 0);
+    PeriodRequest named = new PeriodRequest(MONDAY, null, MONDAY + DAY, 0);
+    Map.of(daily, JobState.MISSED, named, JobState.LATE)
+        .forEach(
+            (period, state) -> {
+              JobCluster old = new JobCluster(Feature.PERIODS);
+              old.end(old.begin("job", period), 0);
+              old.now += 2 * DAY - 1;
+              assertThat(old.status().state()).isEqualTo(JobState.OK);
+              old.now++;
+              assertThat(old.status().state()).isEqualTo(state);
+            });
+  }
+
+  @Test
+  void aFridayRunOfLevelEightMayLastUntilMonday() {
     JobCluster old = new JobCluster(Feature.PERIODS);
-    old.end(old.begin("job", old.cron(NIGHTLY)), 0);
-    old.now += 2 * DAY - 1;
-    assertThat(old.status().state()).isEqualTo(JobState.OK);
-    old.now++;
-    assertThat(old.status().state()).isEqualTo(JobState.MISSED);
+    long friday = MONDAY + 4 * DAY;
+    old.now = friday;
+    old.end(old.begin("job", new PeriodRequest(friday - DAY, null, friday, 0)), 0);
+    old.begin("job", new PeriodRequest(friday, null, friday + 3 * DAY, 0));
+    old.now += 2 * DAY;
+    assertThat(old.status().state()).isEqualTo(JobState.RUNNING);
+  }
+
+  @Test
+  void aRequestForAnOlderLeaderLosesOnlyTheFieldsAboveItsLevel() {
+    Request plain = on.acquire("job", on.cron(NIGHTLY));
+    Request full = plain.with("thread", null);
+    assertThat(Commands.forLevel(full, 9)).isEqualTo(full);
+    assertThat(Commands.forLevel(full, 1)).isEqualTo(full.withPeriodFor(8)).isNotEqualTo(full);
+    assertThat(Commands.forLevel(full, 0)).isEqualTo(plain.withPeriodFor(8));
   }
 }
