@@ -11,6 +11,7 @@ import io.holdfast.api.PeerRow;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.client.Script.Failure;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -65,7 +66,6 @@ class ChoiceOfPeerTest {
         int stride = 1 + random.nextInt(4);
         world.peerAt = address -> "peer " + (world.lines.size() / stride % peers);
       }
-      world.usesTls = random.nextBoolean();
       HoldfastClient client = balanced ? world.client("balancer:1") : world.client(PEERS);
       Lease lease = world.held(client.lock("x"));
       world.acquireAnswer = Script.granted("y", 5);
@@ -74,7 +74,7 @@ class ChoiceOfPeerTest {
 
       fail(world, first.peer, how);
       pass(world, client, random.nextInt(5_000), reads);
-      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      CompletableFuture<?> acquiring = client.lock("y").tryAcquireAsync(Duration.ZERO);
       pass(world, client, 2_500, reads);
 
       assertThat(acquiring).as("seed %d", seed).isCompleted();
@@ -119,7 +119,7 @@ class ChoiceOfPeerTest {
     script.held(client.lock("x"));
     Script.Line first = script.line();
     script.failure = peer -> peer.equals(first.peer) ? Failure.HUNG : Failure.CUT_OFF;
-    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    CompletableFuture<?> acquiring = client.lock("y").tryAcquireAsync(Duration.ZERO);
     script.advanceMillis(300);
     assertThat(script.lines).hasSize(2).allMatch(line -> line.open);
     Script.Line second = script.lines.get(1);
@@ -141,7 +141,7 @@ class ChoiceOfPeerTest {
     script.held(client.lock("x"));
     Script.Line first = script.line();
     script.failure = peer -> Failure.CUT_OFF;
-    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    CompletableFuture<?> acquiring = client.lock("y").tryAcquireAsync(Duration.ZERO);
     script.advanceMillis(900);
     assertThat(open(script)).hasSize(2);
 
@@ -159,7 +159,47 @@ class ChoiceOfPeerTest {
     script.advanceMillis(10_000);
 
     assertThat(script.lines).hasSize(1);
-    assertThat(script.line().probes).hasSizeBetween(10, 30);
+    assertThat(script.line().probes).hasSizeBetween(3, 6);
+  }
+
+  @Test
+  void aNewClientWithTimeToSpareAddsNoLoadToASlowCluster() {
+    for (int seed = 0; seed < 20; seed++) {
+      Script world = new Script(seed);
+      world.leader = new LeaderHint("the leader", "leader:1");
+      world.answersGreetings = false;
+      world.answersSessions = false;
+      CompletableFuture<Lease> acquiring = world.client(PEERS).lock("x").acquireAsync();
+      world.advanceMillis(1_400);
+      Script.Line line = world.lines.get(0);
+      world.answersGreetings = true;
+      line.send(line.last(Request.Hello.class));
+      world.advanceMillis(900);
+      line.answer(
+          Request.OpenSession.class, new Reply.SessionOpened(Script.SESSION, 10_000, false));
+      world.advanceMillis(900);
+      line.answer(Request.Acquire.class, Script.granted("x", 1));
+
+      assertThat(acquiring).isCompleted();
+      assertThat(world.lines).as("seed %d", seed).containsExactly(line);
+      assertThat(line.probes).as("seed %d", seed).isEmpty();
+    }
+  }
+
+  @Test
+  void aCallWithTimeToSparePassesAHungPeerBehindABalancer() {
+    for (int seed = 0; seed < 20; seed++) {
+      Script world = new Script(seed);
+      world.peerAt = address -> world.lines.size() < 6 ? "hung" : "other";
+      HoldfastClient client = world.client("balancer:1");
+      assertThat(client.reads().checkAsync("x", 1)).isCompleted();
+      fail(world, "hung", Failure.HUNG);
+
+      CompletableFuture<?> reading = client.reads().checkAsync("x", 1);
+      world.advanceMillis(8_000);
+
+      assertThat(reading).as("seed %d", seed).isCompleted().isNotCompletedExceptionally();
+    }
   }
 
   @Test
@@ -182,11 +222,13 @@ class ChoiceOfPeerTest {
 
   @Test
   void aHintedLeaderMustServeBeforeTheClientMoves() {
-    Lease lease = script.held(script.client("a:1").lock("x"));
+    HoldfastClient client = script.client("a:1");
+    Lease lease = script.held(client.lock("x"));
     Script.Line first = script.line();
     fail(script, "peer b:1", Failure.CUT_OFF);
 
     first.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1")));
+    script.warmUp(client);
     script.advanceMillis(2 * Script.TTL_MILLIS);
 
     assertThat(script.lines).hasSize(2);
@@ -228,6 +270,7 @@ class ChoiceOfPeerTest {
     script.cluster = "blue";
     HoldfastClient client = script.client(PEERS);
     Lease lease = script.held(client.lock("x"));
+    script.warmUp(client);
     Script.Line first = script.line();
     script.cluster = "green";
     fail(script, first.peer, Failure.LEADERLESS);
@@ -247,6 +290,7 @@ class ChoiceOfPeerTest {
   void closingTheClientClosesItsAttempts() {
     HoldfastClient client = script.client(PEERS);
     script.held(client.lock("x"));
+    script.warmUp(client);
     script.failure = peer -> Failure.CUT_OFF;
     CompletableFuture<Void> closing = client.closeAsync();
     script.advanceMillis(300);
@@ -288,7 +332,7 @@ class ChoiceOfPeerTest {
   void aWelcomeAloneDoesNotEndTheOtherHandshakes() {
     script.answersGreetings = false;
     CompletableFuture<Lease> unused = script.client(PEERS).lock("x").acquireAsync();
-    script.advanceMillis(2_000);
+    script.advanceMillis(2_600);
     Script.Line first = script.lines.get(0);
     Script.Line second = script.lines.get(1);
     fail(script, first.peer, Failure.CUT_OFF);
@@ -354,7 +398,7 @@ class ChoiceOfPeerTest {
       fail(world, "peer balancer:1", Failure.HUNG);
       world.acquireAnswer = Script.granted("y", 5);
 
-      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      CompletableFuture<?> acquiring = client.lock("y").tryAcquireAsync(Duration.ZERO);
       world.advanceMillis(3_300);
 
       assertThat(acquiring).as("seed %d", seed).isCompleted();
@@ -370,6 +414,7 @@ class ChoiceOfPeerTest {
     script.answersGreetings = false;
     first.tell(new Event.LeaderChanged(new LeaderHint("other", "stranger:1")));
     first.breakOff();
+    script.advanceMillis(10);
     Script.Line stranger = script.line();
     assertThat(stranger.address).isEqualTo("stranger:1");
 
@@ -389,11 +434,11 @@ class ChoiceOfPeerTest {
       world.failure = peer -> peer.equals("none") ? Failure.HUNG : null;
       HoldfastClient client = world.client("balancer:1");
       world.held(client.lock("x"));
-      world.line().tell(new Event.LeaderChanged(new LeaderHint("p0", "member:1")));
+      world.line().tell(new Event.LeaderChanged(new LeaderHint("another", "member:1")));
       world.failure = peer -> peer.equals("none") || peer.equals("p0") ? Failure.HUNG : null;
       world.acquireAnswer = Script.granted("y", 5);
 
-      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      CompletableFuture<?> acquiring = client.lock("y").tryAcquireAsync(Duration.ZERO);
       world.advanceMillis(700);
 
       assertThat(world.lines.get(1).address).isEqualTo("member:1");
@@ -403,10 +448,9 @@ class ChoiceOfPeerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"stops", "breaks", "hangs"})
-  void withTlsABusyPeerHasAThirdOfTheTtlForItsHandshake(String how) {
+  void aBusyPeerGetsOneHandshakeFromEachClient(String how) {
     for (int seed = 0; seed < 20; seed++) {
       Script world = new Script(seed);
-      world.usesTls = true;
       world.clusterAnswer = members(PEERS);
       HoldfastClient client = world.client(PEERS);
       Lease lease = world.held(client.lock("x"));
@@ -417,23 +461,24 @@ class ChoiceOfPeerTest {
         case "breaks" -> first.breakOff();
         default -> fail(world, first.peer, Failure.HUNG);
       }
-      while (world.lines.size() < 3 && lease.isValid()) {
-        world.advanceMillis(10);
-      }
+      world.advanceMillis(9_000);
 
-      // The request timeout of 8 s is less than the TTL, and the jitter is a quarter.
+      assertThat(lease.isValid()).isTrue();
+      assertThat(world.lines.subList(1, world.lines.size()))
+          .as("seed %d", seed)
+          .extracting(line -> line.address)
+          .containsExactlyInAnyOrder(PEERS);
       assertThat(world.lines.get(2).openedMillis - world.lines.get(1).openedMillis)
           .as("seed %d", seed)
-          .isBetween(2_000L, 3_334L);
+          .isGreaterThanOrEqualTo(750);
     }
   }
 
   @Test
-  void withTlsTheFirstConnectionPassesAHungPeerInTimeForATry() {
-    script.usesTls = true;
+  void theFirstConnectionPassesAHungPeerInTimeForATry() {
     script.failure = peer -> peer.equals(script.lines.get(0).peer) ? Failure.HUNG : null;
     script.acquireAnswer = Script.granted("x", 1);
-    CompletableFuture<Lease> acquiring = script.client(PEERS).lock("x").acquireAsync();
+    CompletableFuture<?> acquiring = script.client(PEERS).lock("x").tryAcquireAsync(Duration.ZERO);
 
     script.advanceMillis(1_300);
 
@@ -441,10 +486,9 @@ class ChoiceOfPeerTest {
   }
 
   @Test
-  void withTlsAnotherAddressOfTheHungPeerCostsNoTry() {
+  void anotherAddressOfTheHungPeerCostsNoTry() {
     for (int seed = 0; seed < 40; seed++) {
       Script world = new Script(seed);
-      world.usesTls = true;
       world.clusterAnswer = members(PEERS);
       // The balancer chooses the leader, which then hangs.
       world.peerAt = address -> "peer " + (address.startsWith("balancer") ? "a:1" : address);
@@ -453,9 +497,9 @@ class ChoiceOfPeerTest {
       world.unreachable.add("b:1");
       world.held(client.lock("x"));
       world.line().tell(new Event.LeaderChanged(new LeaderHint("peer c:1", "c:1")));
-      world.advanceMillis(100);
+      world.warmUp(client);
       world.line().tell(new Event.LeaderChanged(new LeaderHint("peer a:1", "a:1")));
-      world.advanceMillis(100);
+      world.warmUp(client);
       assertThat(open(world)).extracting(line -> line.address).containsExactly("a:1");
       fail(world, "peer a:1", Failure.HUNG);
       if (seed % 3 == 0) {
@@ -465,7 +509,7 @@ class ChoiceOfPeerTest {
       }
       world.acquireAnswer = Script.granted("y", 5);
 
-      CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+      CompletableFuture<?> acquiring = client.lock("y").tryAcquireAsync(Duration.ZERO);
       world.advanceMillis(1_700);
 
       assertThat(acquiring).as("seed %d", seed).isCompleted();
@@ -475,8 +519,7 @@ class ChoiceOfPeerTest {
   }
 
   @Test
-  void withTlsAPeerThatHangsAfterItsGoingAwayCostsNoTry() {
-    script.usesTls = true;
+  void aPeerThatHangsAfterItsGoingAwayCostsNoTry() {
     script.peerAt = address -> script.lines.size() < 2 ? "leaving" : "other";
     HoldfastClient client = script.client("balancer:1");
     script.held(client.lock("x"));
@@ -487,7 +530,7 @@ class ChoiceOfPeerTest {
     assertThat(script.lines).hasSize(2);
     script.acquireAnswer = Script.granted("y", 5);
 
-    CompletableFuture<Lease> acquiring = client.lock("y").acquireAsync();
+    CompletableFuture<?> acquiring = client.lock("y").tryAcquireAsync(Duration.ZERO);
     script.advanceMillis(300);
 
     assertThat(acquiring).isCompleted();

@@ -78,7 +78,7 @@ class ConvergenceTest {
     script.line().answer(Request.Hello.class, Reply.Failed.of(ErrorCode.UNAUTHORIZED, "who?"));
     assertFails(releasing, AccessDeniedException.class);
     script.answersGreetings = true;
-    script.advanceMillis(1_000);
+    script.advanceMillis(3_000); // The next handshake has begun, and gets no answer.
     assertThat(released()).containsExactly(4L);
   }
 

@@ -2,11 +2,13 @@ package io.holdfast.client;
 
 import static io.holdfast.client.Script.granted;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -113,6 +115,17 @@ class FailoverTest {
 
     assertThat(stopping.open).isFalse();
     assertThat(next.all(Request.Acquire.class)).hasSize(1);
+  }
+
+  @Test
+  void theErrorNamesOverloadAlthoughProbesAreServed() {
+    script.acquireAnswer = Reply.Failed.of(ErrorCode.OVERLOADED, "retry later");
+
+    CompletableFuture<?> trying = client.lock("x").tryAcquireAsync(Duration.ZERO);
+    script.advanceMillis(3_000);
+
+    assertThat(script.lines).singleElement().matches(line -> !line.probes.isEmpty());
+    assertThatThrownBy(trying::join).hasMessageContaining("overloaded: retry later");
   }
 
   @Test

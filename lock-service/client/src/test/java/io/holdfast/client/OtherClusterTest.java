@@ -80,6 +80,7 @@ class OtherClusterTest {
     Script.Line own = script.line();
     script.cluster = "green";
     own.tell(new Event.LeaderChanged(new LeaderHint("peer b:1", "b:1")));
+    script.warmUp(client);
     assertThat(script.lines.get(1).address).isEqualTo("b:1");
     assertThat(script.lines.get(1).received).hasSize(1);
     assertThat(own.open).isTrue();

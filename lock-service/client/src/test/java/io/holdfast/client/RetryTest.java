@@ -575,6 +575,8 @@ class RetryTest {
     script.leader = new LeaderHint("peer b:1", "b:1");
     HoldfastClient alone = script.client("a:1");
     CompletableFuture<Lease> acquiring = alone.lock("x").acquireAsync();
+    assertThat(script.lines).hasSize(1);
+    script.warmUp(alone);
 
     assertThat(script.lines).extracting(line -> line.address).containsExactly("a:1", "b:1");
     assertThat(script.lines.get(0).open).isFalse();
@@ -588,6 +590,8 @@ class RetryTest {
     script.unreachable.add("z:1");
     HoldfastClient alone = script.client("a:1");
     CompletableFuture<Lease> acquiring = alone.lock("x").acquireAsync();
+    script.warmUp(alone);
+    script.warmUp(alone);
 
     assertThat(script.lines).extracting(line -> line.address).containsExactly("a:1", "z:1");
     script.lines.get(0).answer(Request.Acquire.class, granted("x", 3));

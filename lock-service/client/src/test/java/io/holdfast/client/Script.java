@@ -66,7 +66,6 @@ final class Script implements Connector {
   int level = Limits.FEATURE_LEVEL;
   int enabledLevel;
   boolean resolves = true;
-  boolean usesTls;
   boolean answersGreetings = true;
   boolean answersSessions = true;
   boolean answersKeepAlives = true;
@@ -133,6 +132,14 @@ final class Script implements Connector {
     return runtime.nanoTime() / 1_000_000;
   }
 
+  /** Has so many requests served that the client follows the leader. */
+  void warmUp(HoldfastClient client) {
+    for (int read = 0; read < 16; read++) {
+      assertThat(client.reads().checkAsync("x", 1)).isCompleted();
+    }
+    advanceMillis(100);
+  }
+
   /** Breaks the connection, and lets the client make a new one. */
   void reconnect() {
     line().breakOff();
@@ -177,11 +184,6 @@ final class Script implements Connector {
           }
         });
     return line;
-  }
-
-  @Override
-  public boolean usesTls() {
-    return usesTls;
   }
 
   /** One connection as the peer sees it. */

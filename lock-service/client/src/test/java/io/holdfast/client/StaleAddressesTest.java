@@ -60,6 +60,7 @@ class StaleAddressesTest {
     membersDropPackets(3);
     HoldfastClient client = script.client(BALANCER);
     script.held(client.lock("x"));
+    script.warmUp(client);
     Script.Line stopping = script.line();
     if (lagMillis > 0) {
       script.unreachable.add(BALANCER);
@@ -82,7 +83,9 @@ class StaleAddressesTest {
   @Test
   void aMemberThatAnswersLateIsKeptAndTheFallbackIsClosed() {
     membersDropPackets(3);
-    script.held(script.client(BALANCER).lock("x"));
+    HoldfastClient client = script.client(BALANCER);
+    script.held(client.lock("x"));
+    script.warmUp(client);
     script.silent.add(BALANCER);
     script.line().breakOff();
     script.advanceMillis(PAUSE_MILLIS_MAX + 10);
@@ -97,7 +100,7 @@ class StaleAddressesTest {
   void aFollowerAtTheLeadersAddressIsUsedWithoutReconnectingAgainAndAgain() {
     script.leader = new LeaderHint("the leader", "swapped:1");
     Lease lease = script.held(script.client(BALANCER).lock("x"));
-    script.advanceMillis(3 * Script.TTL_MILLIS);
+    script.advanceMillis(30 * Script.TTL_MILLIS);
     assertThat(lease.isValid()).isTrue();
     assertThat(script.lines)
         .extracting(line -> line.address)

@@ -155,7 +155,7 @@ public final class Acquisition implements PendingAcquire {
   void start() {
     if (wish.waitMillis() != Limits.WAIT_FOR_EVER) {
       long nanos = wish.waitMillis() * 1_000_000 + settings.patienceNanos(wish.waitMillis());
-      deadline = runtime.schedule(nanos, this::timeIsOver);
+      deadline = session.deadline(nanos, this::timeIsOver);
     }
     session.whenOpen(new Opened());
   }
@@ -663,10 +663,10 @@ public final class Acquisition implements PendingAcquire {
   private void cancelOverdueWait() {
     long recallNanos = queuedNanos + Limits.RECALL_WAIT_MILLIS * 1_000_000 - runtime.nanoTime();
     if (recallNanos > 0) {
-      deadline = runtime.schedule(recallNanos, this::timeIsOver);
+      deadline = session.deadline(recallNanos, this::timeIsOver);
       return;
     }
-    deadline = runtime.schedule(settings.patienceNanos(wish.waitMillis()), this::timeIsOver);
+    deadline = session.deadline(settings.patienceNanos(wish.waitMillis()), this::timeIsOver);
     caller = Caller.OVERDUE;
     cancelAtService();
   }

@@ -113,8 +113,15 @@ final class Call {
     return request.get();
   }
 
+  /** The time until the caller gives up, or {@link #NO_DEADLINE}. */
+  long nanosLeft(long nowNanos) {
+    return callerTold || timeoutNanos == NO_DEADLINE
+        ? NO_DEADLINE
+        : timeoutNanos - (nowNanos - startedNanos);
+  }
+
   boolean overdue(long nowNanos) {
-    return !callerTold && timeoutNanos != NO_DEADLINE && nowNanos - startedNanos >= timeoutNanos;
+    return nanosLeft(nowNanos) <= 0;
   }
 
   void succeed(Reply reply) {

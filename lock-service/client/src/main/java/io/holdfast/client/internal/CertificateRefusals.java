@@ -20,7 +20,7 @@ final class CertificateRefusals {
   boolean areConclusiveAfter(Line dead) {
     if (!dead.certificateRefused) {
       // A peer that refuses may reset the connection before its alert is read.
-      if (!dead.isEstablished()) {
+      if (!dead.connection.isConnected) {
         inARow.remove(dead.address);
       }
       return false;

@@ -72,14 +72,14 @@ public final class ClientCore implements Link.Owner {
    */
   public SessionCore newSession(long ttlMillis) {
     long ttl = ttlMillis == 0 ? settings.sessionTtlMillis() : ttlMillis;
-    SessionCore session = new SessionCore(runtime, link, settings, listener, ttl);
+    SessionCore session = new SessionCore(runtime, link, settings, listener);
     if (closed) {
       session.refuse(CallFailure.closed());
       return session;
     }
     sessions.add(session);
     session.onEnd(() -> ended(session));
-    session.open();
+    SessionOpening.start(session, runtime, link, settings, ttl);
     return session;
   }
 
@@ -281,6 +281,11 @@ public final class ClientCore implements Link.Owner {
   @Override
   public boolean wantsConnection() {
     return !sessions.isEmpty() || !watches.isEmpty();
+  }
+
+  @Override
+  public long nanosLeft(long nowNanos) {
+    return sessions.stream().mapToLong(it -> it.nanosLeft(nowNanos)).min().orElse(Call.NO_DEADLINE);
   }
 
   @Override

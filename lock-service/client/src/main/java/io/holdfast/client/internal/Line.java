@@ -3,17 +3,20 @@ package io.holdfast.client.internal;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
 import io.holdfast.api.Feature;
-import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Limits;
+import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.api.ServerMessage;
+import io.holdfast.client.internal.PeerConnection.Kind;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import io.holdfast.client.spi.Connector;
 import io.holdfast.client.spi.Connector.Connection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +34,14 @@ final class Line implements Connector.Listener {
 
   /** Receives the events of a line. */
   interface Owner {
-    /** The peer accepted the greeting. */
-    void ready(Line line);
+    /** The time of the {@link Search}. */
+    long now();
 
-    /**
-     * An answer to a request sent on the line.
-     *
-     * @param served whether it counts as service
-     */
-    void answer(Line line, long id, Reply reply, boolean served);
+    /** The peer accepted the greeting. */
+    void ready(Line line, Reply.Welcome welcome);
+
+    /** An answer to a request sent on the line. */
+    void answer(Line line, long id, Kind kind, Reply reply);
 
     /** An event came. */
     void event(Line line, Event event);
@@ -53,17 +55,18 @@ final class Line implements Connector.Listener {
   }
 
   final String address;
-  final Dues dues = new Dues();
+  final PeerConnection connection;
+
+  /** The requests in flight that the peer answers without a quorum. */
+  private final Set<Long> local = new HashSet<>();
+
   private final ClientRuntime runtime;
   private final CoreSettings settings;
   private final Owner owner;
-  private @Nullable Connection connection;
+  private @Nullable Connection socket;
   private @Nullable Cancellable handshakeTimeout;
-  private boolean established;
   private boolean dead;
   private boolean ready;
-  private String peer = "";
-  private @Nullable LeaderHint leader;
   private int level;
   private int enabledLevel;
   private @Nullable String cluster;
@@ -71,24 +74,6 @@ final class Line implements Connector.Listener {
   private long ttlMillisMin = Limits.TTL_MILLIS_MIN;
   private long ttlMillisMax = Limits.TTL_MILLIS_MAX;
   private boolean greeted;
-  private boolean probing;
-  private int refusedProbes;
-  final long openedNanos;
-
-  /** A factor around 1 for the pauses that depend on this line. */
-  final double jitter;
-
-  /** The earliest time for the next probe. */
-  long probeAtNanos;
-
-  /** Whether the peer has served a request on this line. */
-  boolean hasServed;
-
-  /** Whether the peer has refused a probe since it last served. */
-  boolean refuses;
-
-  /** Whether the peer has sent the client away. */
-  boolean leaving;
 
   /** Whether it goes to an address that the host's name once had, and may have lost. */
   boolean atFormerAddress;
@@ -96,20 +81,18 @@ final class Line implements Connector.Listener {
   /** Whether either side has refused the other's certificate. */
   boolean certificateRefused;
 
-  Line(String address, ClientRuntime runtime, CoreSettings settings, Owner owner) {
-    this.address = address;
+  Line(PeerConnection connection, ClientRuntime runtime, CoreSettings settings, Owner owner) {
+    this.address = connection.address;
+    this.connection = connection;
     this.runtime = runtime;
     this.settings = settings;
     this.owner = owner;
-    this.openedNanos = runtime.nanoTime();
-    this.probeAtNanos = openedNanos;
-    this.jitter = 0.75 + runtime.random().nextDouble() / 2;
   }
 
   void open(Connector connector) {
     handshakeTimeout =
         runtime.schedule(settings.handshakeTimeoutNanos(), () -> die(silence(), null));
-    connection = connector.connect(address, this);
+    socket = connector.connect(address, this);
   }
 
   @Override
@@ -124,7 +107,7 @@ final class Line implements Connector.Listener {
 
   @Override
   public void established() {
-    established = true;
+    connection.isConnected = true;
   }
 
   /** What the user is told if the peer does not answer. */
@@ -132,36 +115,18 @@ final class Line implements Connector.Listener {
     if (ready) {
       return "the peer stopped responding with requests in flight";
     }
-    return greeted
-        ? "it did not respond to the handshake"
+    if (greeted) {
+      return "it did not respond to the handshake";
+    }
+    return connection.isConnected
+        ? "the handshake timed out; the peer is overloaded or stalled, or this is not a client"
+            + " port whose TLS settings match"
         : "the connection timed out; check that this is a client port and that the"
             + " TLS settings match";
   }
 
   boolean isReady() {
     return ready && !dead;
-  }
-
-  boolean isEstablished() {
-    return established;
-  }
-
-  boolean wasWelcomed() {
-    return ready;
-  }
-
-  String peer() {
-    return peer;
-  }
-
-  /** The leader that the peer has named last. */
-  @Nullable LeaderHint leader() {
-    return leader;
-  }
-
-  /** If the leader is named with this address, it is not followed until it is named again. */
-  void forgetLeader(String unreachable) {
-    leader = leader != null && leader.clientAddress().equals(unreachable) ? null : leader;
   }
 
   long allowedTtl(long millis) {
@@ -191,28 +156,31 @@ final class Line implements Connector.Listener {
   }
 
   void send(long id, Request request) {
-    if (connection != null && !dead) {
-      dues.asked(id, request, runtime.nanoTime());
-      connection.send(new RequestMessage(id, request));
+    boolean isLocal = request.op().kind() == Op.Kind.HERE || request.stale();
+    if (isLocal) {
+      local.add(id);
     }
+    connection.sent(isLocal ? Kind.LOCAL : Kind.QUORUM, owner.now());
+    write(id, request);
   }
 
-  boolean isProbing() {
-    return probing;
-  }
-
-  /** Asks the peer for service. Only while it is not {@link #isProbing}. */
+  /** Asks the peer for service. */
   void probe() {
-    probing = true;
-    send(PROBE_ID, PROBE);
+    write(PROBE_ID, PROBE);
+  }
+
+  private void write(long id, Request request) {
+    if (socket != null && !dead) {
+      socket.send(new RequestMessage(id, request));
+    }
   }
 
   /** Ends the line without calling the owner. */
   void close() {
     dead = true;
     stopTimer();
-    if (connection != null) {
-      connection.close();
+    if (socket != null) {
+      socket.close();
     }
   }
 
@@ -226,10 +194,10 @@ final class Line implements Connector.Listener {
 
   @Override
   public void connected() {
-    established = true;
+    connection.isConnected = true;
     if (!dead) {
       greeted = true;
-      send(
+      write(
           HELLO_ID,
           new Request.Hello(
               Limits.PROTOCOL_VERSION,
@@ -240,8 +208,7 @@ final class Line implements Connector.Listener {
 
   @Override
   public void received(List<ServerMessage> messages) {
-    long now = runtime.nanoTime();
-    dues.heard(now);
+    connection.heard(owner.now());
     for (ServerMessage message : messages) {
       if (dead) {
         return;
@@ -249,26 +216,21 @@ final class Line implements Connector.Listener {
       if (message instanceof Event event) {
         received(event);
       } else if (message instanceof ServerMessage.Answer answer) {
-        received(answer, now);
+        received(answer);
       }
     }
   }
 
   private void received(Event event) {
-    if (event instanceof Event.GoingAway) {
-      leaving = true;
-    } else if (event instanceof Event.LeaderChanged changed) {
-      leader = changed.leader();
-      cluster = cluster == null ? changed.cluster() : cluster;
-      probeAtNanos = runtime.nanoTime();
+    if (event instanceof Event.LeaderChanged changed && cluster == null) {
+      cluster = changed.cluster();
     }
     owner.event(this, event);
   }
 
-  private void received(ServerMessage.Answer answer, long nowNanos) {
-    boolean served = dues.answered(answer.id(), answer.reply(), nowNanos);
+  private void received(ServerMessage.Answer answer) {
     if (ready && answer.id() != 0) {
-      answered(answer, served, nowNanos);
+      owner.answer(this, answer.id(), kindOf(answer.id()), answer.reply());
     } else if (answer.reply() instanceof Reply.Welcome welcome && answer.id() == HELLO_ID) {
       welcomed(welcome);
     } else if (answer.reply() instanceof Reply.Failed failed) {
@@ -280,35 +242,23 @@ final class Line implements Connector.Listener {
     }
   }
 
-  private void answered(ServerMessage.Answer answer, boolean served, long nowNanos) {
-    boolean wasProbe = answer.id() == PROBE_ID;
-    probing &= !wasProbe;
-    if (served) {
-      hasServed = true;
-      refuses = false;
-      refusedProbes = 0;
-    } else if (wasProbe) {
-      refuses = true;
-      probeAtNanos = nowNanos + Backoff.retryNanos(++refusedProbes, runtime.random());
+  private Kind kindOf(long answered) {
+    if (answered == PROBE_ID) {
+      return Kind.PROBE;
     }
-    if (answer.reply() instanceof Reply.Failed failed && failed.leader() != null) {
-      leader = failed.leader();
-    }
-    owner.answer(this, answer.id(), answer.reply(), served);
+    return !local.isEmpty() && local.remove(answered) ? Kind.LOCAL : Kind.QUORUM;
   }
 
   private void welcomed(Reply.Welcome welcome) {
     stopTimer();
     ready = true;
-    peer = welcome.peer();
-    leader = welcome.leader();
     level = welcome.level();
     enabledLevel = welcome.enabledLevel();
     cluster = welcome.cluster();
     requestsInFlightMax = welcome.limits().requestsInFlightMax();
     ttlMillisMin = welcome.limits().ttlMillisMin();
     ttlMillisMax = welcome.limits().ttlMillisMax();
-    owner.ready(this);
+    owner.ready(this, welcome);
   }
 
   @Override

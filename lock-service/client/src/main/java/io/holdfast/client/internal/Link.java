@@ -6,6 +6,7 @@ import io.holdfast.api.Request;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import io.holdfast.client.spi.Connector;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries requests to one cluster and answers back, over the line that the {@link Search} chooses.
  */
-final class Link implements Search.User, OpenCalls.Carrier {
+final class Link implements Connections.User, OpenCalls.Carrier {
   private static final long MEMBERS_NANOS = 60_000_000_000L;
 
   /** Decides whether the client needs a connection, and receives its events. */
   interface Owner {
     /** Whether sessions or watches need a connection even without calls. */
     boolean wantsConnection();
+
+    /** When the first session needs its keep-alive answered, from now. */
+    long nanosLeft(long nowNanos);
 
     /** A line is ready; open calls are sent after this returns. */
     void ready();
@@ -38,15 +42,14 @@ final class Link implements Search.User, OpenCalls.Carrier {
   }
 
   private final ClientRuntime runtime;
-  private final Connector connector;
   private final CoreSettings settings;
   private final CoreListener listener;
   private final Owner owner;
-  private final Endpoints endpoints;
   private final Troubles troubles;
   private final CertificateRefusals certificateRefusals;
   private final OpenCalls calls;
-  private final Search search;
+  private final Connections connections;
+  private final Deadlines deadlines;
   private @Nullable Cancellable lookForMembers;
 
   /** The identity of the cluster that the sessions and watches belong to, or null. */
@@ -59,15 +62,14 @@ final class Link implements Search.User, OpenCalls.Carrier {
       CoreListener listener,
       Owner owner) {
     this.runtime = runtime;
-    this.connector = connector;
     this.settings = settings;
     this.listener = listener;
     this.owner = owner;
-    this.endpoints = new Endpoints(settings.endpoints());
     this.troubles = new Troubles(listener);
     this.certificateRefusals = new CertificateRefusals(settings.endpoints());
     this.calls = new OpenCalls(runtime, settings, this);
-    this.search = new Search(runtime, connector, settings, endpoints, troubles, this);
+    this.connections = new Connections(runtime, connector, settings, troubles, this);
+    this.deadlines = new Deadlines(runtime, connections::watch);
   }
 
   boolean isReady() {
@@ -95,13 +97,18 @@ final class Link implements Search.User, OpenCalls.Carrier {
   /** Why no peer serves, in brackets after a space; empty if one does. */
   @Override
   public String trouble() {
-    return troubles.inBrackets();
+    return troubles.inBrackets(runtime.nanoTime());
   }
 
   /** Takes a call until it has an answer, its caller runs out of time, or it is forgotten. */
   void submit(Call call) {
     calls.submit(call);
     connectIfWanted();
+  }
+
+  /** Schedules the task by which a caller gives up. */
+  Cancellable deadline(long delayNanos, Runnable task) {
+    return deadlines.schedule(delayNanos, task);
   }
 
   /** Gives a call up without completing it. */
@@ -130,26 +137,26 @@ final class Link implements Search.User, OpenCalls.Carrier {
 
   @Override
   public @Nullable Line readyLine() {
-    return search.used();
+    return connections.used();
   }
 
   @Override
   public void sent() {
-    search.watch();
+    connections.watch();
   }
 
   /** Connects if there is a need for it. */
   void connectIfWanted() {
-    search.watch();
+    connections.watch();
   }
 
   /** Moves to a new line to the same peer. */
   void renew() {
-    search.renew();
+    connections.renew();
   }
 
   void close() {
-    search.close();
+    connections.close();
     stopLookingForMembers();
     calls.stop();
     calls.interrupted();
@@ -158,14 +165,14 @@ final class Link implements Search.User, OpenCalls.Carrier {
 
   /** Sends no call any more. */
   void stop() {
-    search.stop();
+    connections.stop();
     calls.stop();
   }
 
   /** Ends everything without sending anything. Called again until it returns normally. */
   void abandon(CallFailure failure) {
     stop();
-    search.close();
+    connections.close();
     calls.interrupted();
     calls.abandon(failure);
   }
@@ -173,6 +180,13 @@ final class Link implements Search.User, OpenCalls.Carrier {
   @Override
   public boolean needsService() {
     return !calls.isEmpty() || owner.wantsConnection();
+  }
+
+  @Override
+  public long nanosLeft(long nowNanos) {
+    return Math.min(
+        owner.nanosLeft(nowNanos),
+        Math.min(calls.nanosLeft(nowNanos), deadlines.nanosLeft(nowNanos)));
   }
 
   /**
@@ -192,25 +206,24 @@ final class Link implements Search.User, OpenCalls.Carrier {
       return true;
     }
     String why = line.address + " belongs to cluster " + named + ", not to " + own;
-    Line used = readyLine();
-    boolean isServed =
-        used != null && used.dues.waitedNanos(runtime.nanoTime()) < settings.attemptTimeoutNanos();
-    line.die(why, null);
-    if (!isServed && !line.atFormerAddress && endpoints.isConfigured(line.address)) {
-      search.startOver(why);
-      cluster = named;
-      endpoints.startOverAt(line.address);
-      owner.leaveCluster(why);
-      calls.leaveCluster(CallFailure.sessionLost(why));
+    if (connections.isServed()
+        || line.atFormerAddress
+        || !settings.endpoints().contains(line.address)) {
+      line.die(why, null);
+      return false;
     }
-    return false;
+    connections.startOverAt(line, why);
+    cluster = named;
+    owner.leaveCluster(why);
+    calls.leaveCluster(CallFailure.sessionLost(why));
+    return line.isReady();
   }
 
   @Override
   public void use(Line line, @Nullable Line failed) {
     cluster = cluster == null ? line.cluster() : cluster;
     if (failed != null) {
-      listener.disconnected(failed.address, "it did not serve, and " + line.address + " did");
+      listener.disconnected(failed.address, "it did not serve; moving to " + line.address);
     }
     certificateRefusals.clear();
     listener.connected(line.address);
@@ -227,11 +240,13 @@ final class Link implements Search.User, OpenCalls.Carrier {
             new Request.Cluster(),
             reply -> {
               if (reply instanceof Reply.ClusterState state) {
-                endpoints.learn(
+                List<String> members =
                     state.peers().stream()
                         .flatMap(peer -> Optional.ofNullable(peer.clientAddress()).stream())
-                        .toList());
-                connector.expect(endpoints.all());
+                        .toList();
+                if (!members.isEmpty()) {
+                  connections.learn(members);
+                }
               }
             });
     lookForMembers = asked ? runtime.schedule(MEMBERS_NANOS, this::askForMembers) : null;

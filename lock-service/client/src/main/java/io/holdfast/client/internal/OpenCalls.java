@@ -120,6 +120,11 @@ final class OpenCalls {
     return open.isEmpty();
   }
 
+  /** The time until the first caller gives up, or {@link Call#NO_DEADLINE}. */
+  long nanosLeft(long nowNanos) {
+    return open.stream().mapToLong(it -> it.nanosLeft(nowNanos)).min().orElse(Call.NO_DEADLINE);
+  }
+
   boolean sendOnce(Request request, Consumer<Reply> answer) {
     Line line = carrier.readyLine();
     if (line == null) {

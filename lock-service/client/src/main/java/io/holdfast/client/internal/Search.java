@@ -1,449 +1,370 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.Event;
+import static io.holdfast.client.internal.SearchTimes.NEVER;
+
 import io.holdfast.api.LeaderHint;
-import io.holdfast.api.Reply;
-import io.holdfast.client.spi.ClientRuntime;
-import io.holdfast.client.spi.Connector;
+import io.holdfast.client.internal.PeerConnection.Kind;
+import io.holdfast.client.internal.SearchState.Signal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the line in use. <b>A client leaves a peer because another one has served it.</b>
+ * Chooses the connection in use: <b>a client leaves a peer because another one has served it.</b>
+ * Attempts beside that connection carry only probes. {@link SearchState} has the transitions.
  *
- * <p>A line in use that is late is probed. If that is late too, or the peer sends the client away,
- * the line stays in use while attempts are opened beside it. They carry only probes, and the first
- * line that serves ends the search. The client follows the leader in the same way.
+ * <p>The search has no socket, timer or clock. It is told of events, and {@link #advance} returns
+ * what to do. Times are nanoseconds since any earlier moment. The Python and Go clients have the
+ * same machine, and all three replay the traces in {@code lock-service/clients/search-traces}.
  */
-final class Search implements Line.Owner {
-  /** How long to ignore hints to an address that could not be reached. */
-  private static final long AVOIDED_HINT_NANOS = 30_000_000_000L;
+final class Search {
+  /** A client with fewer served requests may be short-lived, and knows little of its latency. */
+  private static final int WARM_REQUESTS = 16;
 
-  private static final long AVOIDED_BROKEN_NANOS = 1_000_000_000L;
-  private static final long AVOIDED_STOPPING_NANOS = 5_000_000_000L;
-
-  /** Uses the line that is chosen. */
-  interface User {
-    /** Whether calls, sessions or watches need a peer. */
-    boolean needsService();
-
-    /** Whether a welcomed line leads to the client's cluster. If not, this has ended it. */
-    boolean admits(Line line);
-
-    /**
-     * The line is in use from now on.
-     *
-     * @param failed the line before it, if that is left because it did not serve
-     */
-    void use(Line line, @Nullable Line failed);
-
-    /** An answer on the line in use. */
-    void answer(long id, Reply reply);
-
-    /** An event on the line in use. */
-    void event(Line line, Event event);
-
-    /** No answer will come on the line that was in use. */
-    void interrupted();
-
-    /** A line has broken, or could not be opened. */
-    void disconnected(Line line, String reason);
-
-    /** A peer has refused the client's credentials. There is no line in use. */
-    void refused(Reply.Failed refusal);
+  enum Verb {
+    DIAL,
+    PROBE,
+    CLOSE,
+    /** Close the connection in use, if there is one, and use this one. */
+    MOVE
   }
 
-  private final ClientRuntime runtime;
-  private final Connector connector;
-  private final CoreSettings settings;
+  record Action(Verb verb, PeerConnection connection) {}
+
   private final Endpoints endpoints;
-  private final Troubles troubles;
-  private final User user;
-  private final Pace pace;
-  private final Alarm alarm;
-  private final List<Line> attempts = new ArrayList<>();
+  private final SearchTimes times;
+  private final DoubleSupplier jitter;
 
-  /** Handshakes that are no longer needed, and are closed when they end. */
-  private final List<Line> leftOver = new ArrayList<>();
+  /** The open connections that are not in use, oldest first. */
+  private final List<PeerConnection> attempts = new ArrayList<>();
 
-  private @Nullable Line used;
+  private final List<Action> actions = new ArrayList<>();
+  private SearchState state = SearchState.CONNECTING;
+  private @Nullable PeerConnection used;
+  private @Nullable PeerConnection lastUsed;
+  private @Nullable PeerConnection lastDialed;
 
-  /** The attempt that brings new credentials, and replaces the line in use at its welcome. */
-  private @Nullable Line renewal;
+  /** The leader that any peer has named last. */
+  private @Nullable LeaderHint leader;
 
-  /** When the line in use was found late; null if it has served since. */
-  private @Nullable Long lateNanos;
+  private long served;
+  private long probingSince;
 
-  private long openAtNanos;
-  private long followAtNanos;
+  /** When the budget of dials will be full again. */
+  private long budgetFullAt;
 
-  /** Until a configured address has failed too, a learned one that refuses may be a stranger's. */
-  private boolean configuredFailed;
+  /** The arguments of the last {@link #advance}. */
+  private long now;
 
-  private boolean searching;
-  private boolean watching;
-  private boolean closed;
+  private long deadline;
+  private long wakeAt = NEVER;
 
-  Search(
-      ClientRuntime runtime,
-      Connector connector,
-      CoreSettings settings,
-      Endpoints endpoints,
-      Troubles troubles,
-      User user) {
-    this.runtime = runtime;
-    this.connector = connector;
-    this.settings = settings;
+  /**
+   * @param jitter gives a factor from 0.75 to 1.25 for each dial
+   */
+  Search(Endpoints endpoints, SearchTimes times, DoubleSupplier jitter) {
     this.endpoints = endpoints;
-    this.troubles = troubles;
-    this.user = user;
-    this.pace = new Pace(settings, endpoints, connector.usesTls());
-    this.alarm = new Alarm(runtime, this::review);
-    this.openAtNanos = runtime.nanoTime();
+    this.times = times;
+    this.jitter = jitter;
   }
 
-  /** The line in use, which is ready; or null. */
-  @Nullable Line used() {
-    return used;
+  SearchState state() {
+    return state;
   }
 
-  /** A request was sent, or needs a line. */
-  void watch() {
-    if (!watching) {
-      watching = true;
-      runtime.execute(this::review);
+  /** When to call {@link #advance} again, even without an event; or never. */
+  long wakeAt() {
+    return wakeAt;
+  }
+
+  /** Of two attempts that have reached one peer, only the later is known to work. */
+  void welcomed(PeerConnection attempt, String peer, @Nullable LeaderHint named, long time) {
+    close(it -> peer.equals(it.peer));
+    attempt.welcomed(peer, time);
+    leaderNamed(attempt, named);
+  }
+
+  /** Returns whether the answer is service. */
+  boolean answered(PeerConnection attempt, Kind kind, boolean isRefusal, long time) {
+    boolean isService = attempt.answered(kind, isRefusal, time);
+    if (attempt != used) {
+      attempt.isPreferred |= isService;
+    } else if (isService || !attempt.isOwing()) {
+      signalService(attempt, time);
+    }
+    if (isService && kind == Kind.QUORUM) {
+      served++;
+      attempt.servedUnderLeader++;
+    }
+    return isService;
+  }
+
+  /** The peer reports a new leader or none, so it may now answer a probe differently. */
+  void leaderChanged(PeerConnection attempt, @Nullable LeaderHint named) {
+    attempt.probeAt = 0;
+    leaderNamed(attempt, named);
+  }
+
+  /** A welcome or a refusal has named the leader. */
+  void leaderNamed(PeerConnection attempt, @Nullable LeaderHint named) {
+    leader = named;
+    if (!Objects.equals(named, attempt.leader)) {
+      attempt.leader = named;
+      attempt.servedUnderLeader = 0;
     }
   }
 
-  /** Moves to a new line to the same address. */
-  void renew() {
-    Line line = used;
-    if (line != null && !closed) {
-      closeAttempts(it -> true);
-      renewal = open(line.address);
+  void sentAway(PeerConnection attempt, long time) {
+    attempt.drainsUntil = time + SearchTimes.DRAIN;
+    if (attempt == used) {
+      signal(Signal.SENT_AWAY);
     }
   }
 
-  /** Opens nothing any more. */
-  void stop() {
-    closed = true;
-    alarm.cancel();
-    closeAttempts(it -> true);
-    leftOver.forEach(Line::close);
-    leftOver.clear();
-  }
-
-  void close() {
-    stop();
-    if (used != null) {
-      used.close();
+  /** A connection has broken, or could not be opened. */
+  void closed(PeerConnection attempt) {
+    attempts.remove(attempt);
+    if (attempt == used) {
       used = null;
+      signal(Signal.LOST);
     }
   }
 
-  /** Ends all lines, because the client moves to another cluster. */
-  void startOver(String why) {
-    closeAttempts(it -> true);
+  /** Replaces the connection in use by a new one to its address, once that is welcomed. */
+  void renew(long time) {
     if (used != null) {
-      used.die(why, null);
+      now = time;
+      close(it -> true);
+      dial(used.address).isPreferred = true;
     }
   }
 
-  /** Does what is due, and sets the alarm for what is not. */
-  private void review() {
-    if (closed) {
-      return;
+  /**
+   * Returns what is due, in order.
+   *
+   * @param isNeeded whether a call, a session or a watch needs a peer
+   * @param earliestDeadline when the first of them runs out of time, or never
+   */
+  List<Action> advance(long time, boolean isNeeded, long earliestDeadline) {
+    now = time;
+    deadline = earliestDeadline;
+    wakeAt = NEVER;
+    for (PeerConnection next = successor(); next != null; next = successor()) {
+      moveTo(next);
     }
-    Line line = used;
-    if (line != null && isBroken(line) && bestAttempt() != null) {
-      line.die(line.silence(), null);
-      return;
+    if (!isNeeded) {
+      signal(Signal.IDLE);
     }
-    alarm.cancel();
-    boolean needed = user.needsService();
-    boolean searched = searching;
-    boolean mayBeOvertaken = searched && needed && !attempts.isEmpty();
-    searching =
-        line == null
-            || isLate(line, needed)
-            || line.leaving
-            || (mayBeOvertaken && !line.hasServed && line.dues.isOwing());
-    watching = needed && (searching || (line != null && line.dues.isOwing()));
-    if (searching && needed) {
-      openAnother();
-    } else if (!searching && line != null) {
-      follow(line, searched);
+    while (isNeeded && hasComeOrWake(timeoutAt())) {
+      probingSince = now;
+      signal(Signal.TIMEOUT);
     }
-    for (Line attempt : attempts) {
-      if (attempt.isReady() && (needed || !attempt.refuses)) {
+    if (used != null && state.probes()) {
+      probe(used);
+    } else if (used != null && state == SearchState.SERVING) {
+      followLeader(used);
+    }
+    for (PeerConnection attempt : attempts) {
+      if (attempt.isWelcomed() && (isNeeded || attempt.refusals == 0)) {
         probe(attempt);
       }
     }
-    alarm.set();
-  }
-
-  private boolean isLate(Line line, boolean needed) {
-    long now = runtime.nanoTime();
-    long dueNanos = now - line.dues.waitedNanos(now) + pace.patienceNanos(line);
-    if (!needed || !line.dues.isOwing() || (lateNanos == null && !alarm.isDue(dueNanos))) {
-      lateNanos = null;
-      return false;
+    while (isNeeded && state.dials() && hasComeOrWake(dialAt())) {
+      dial(nextAddress());
     }
-    long since = lateNanos == null ? now : lateNanos;
-    lateNanos = since;
-    probe(line);
-    return alarm.isDue(since + pace.graceNanos(line));
+    List<Action> due = List.copyOf(actions);
+    actions.clear();
+    return due;
   }
 
-  /**
-   * A connection on which nothing at all arrives counts as broken, once another has got an answer.
-   * Without that, a stale read would fail at a peer that hangs while there is no majority.
-   */
-  private boolean isBroken(Line line) {
-    return line.dues.silentNanos(runtime.nanoTime()) >= settings.attemptTimeoutNanos();
+  private void signal(Signal signal) {
+    state = state.after(signal);
   }
 
-  private void probe(Line line) {
-    if (!line.isProbing() && alarm.isDue(line.probeAtNanos)) {
-      line.probe();
+  private void signalService(PeerConnection attempt, long time) {
+    signal(time < attempt.drainsUntil ? Signal.SENT_AWAY : Signal.SERVED);
+    if (state == SearchState.SERVING) {
+      endpoints.served();
     }
   }
 
-  /** Opens an attempt, unless a line that may yet serve still has its time. */
-  private void openAnother() {
-    long now = runtime.nanoTime();
-    List<Line> lines = new ArrayList<>(attempts);
-    if (used != null) {
-      lines.add(used);
-      long untilSilentNanos = pace.patienceNanos(used) - used.dues.silentNanos(now);
-      if (used.leaving && untilSilentNanos > 0) {
-        alarm.at(now + untilSilentNanos); // The head starts become shorter then.
-      }
+  /** Whether the moment has come. If not, the search wakes then at the latest. */
+  private boolean hasComeOrWake(long moment) {
+    if (moment > now) {
+      wakeAt = Math.min(wakeAt, moment);
     }
-    long dueNanos = openAtNanos;
-    for (Line line : lines) {
-      if (!line.hasServed && !line.refuses && !line.leaving) {
-        long until = line.openedNanos + pace.headStartNanos(line, used, attempts, now);
-        dueNanos = until - dueNanos > 0 ? until : dueNanos;
-      }
-    }
-    if (alarm.isDue(dueNanos)) {
-      lines.stream()
-          .filter(line -> !line.wasWelcomed() || line.dues.silentNanos(now) > 0)
-          .forEach(line -> troubles.noteLasting(line.address, line.silence(), now));
-      List<String> busy = lines.stream().map(line -> line.address).toList();
-      Line attempt = open(endpoints.next(busy, now, runtime.random()));
-      alarm.at(now + pace.headStartNanos(attempt, used, attempts, now));
+    return moment <= now;
+  }
+
+  private boolean isHurried() {
+    return deadline != NEVER && hasComeOrWake(deadline - times.haste);
+  }
+
+  private void moveTo(PeerConnection next) {
+    attempts.remove(next);
+    used = next;
+    lastUsed = next;
+    endpoints.reached(next.address);
+    actions.add(new Action(Verb.MOVE, next));
+    signal(Signal.MOVED);
+    if (next.isPreferred || now < next.drainsUntil) {
+      signalService(next, now);
     }
   }
 
   /**
-   * The line in use serves. Keeps an attempt only if it leads to the leader.
-   *
-   * @param searched whether a search ends now, whose handshakes are no longer needed
+   * The attempt that has served. A client without a working connection has no peer to leave, and
+   * takes one that has not, since a stale read needs no quorum.
    */
-  private void follow(Line line, boolean searched) {
-    String leader = leaderBeside(line);
-    if (searched) {
-      leaveHandshakesAt(line.address);
-    }
-    closeAttempts(it -> (searched || it.isReady()) && it != renewal && !it.address.equals(leader));
-    if (leader != null
-        && attempts.stream().noneMatch(it -> it == renewal || it.address.equals(leader))
-        && alarm.isDue(followAtNanos)) {
-      open(leader);
-    }
-  }
-
-  /**
-   * Lets the handshakes with this address run out. If they were closed, a load balancer that counts
-   * connections would prefer the peer that hangs, and send all other clients there.
-   */
-  private void leaveHandshakesAt(String address) {
-    for (Line line : List.copyOf(attempts)) {
-      if (line != renewal && !line.isReady() && line.address.equals(address)) {
-        attempts.remove(line);
-        leftOver.add(line);
-      }
-    }
-  }
-
-  /** The address of the leader, if that is another peer and may be reachable; otherwise null. */
-  private @Nullable String leaderBeside(Line line) {
-    LeaderHint hint = line.leader();
-    if (hint == null) {
-      return null;
-    }
-    boolean isBeside =
-        !hint.peer().equals(line.peer())
-            && !hint.clientAddress().equals(line.address)
-            && !endpoints.isHintAvoided(hint.clientAddress(), runtime.nanoTime());
-    return isBeside ? hint.clientAddress() : null;
-  }
-
-  private Line open(String address) {
-    Line line = new Line(address, runtime, settings, this);
-    attempts.add(line);
-    endpoints.tried(address);
-    line.open(connector);
-    return line;
-  }
-
-  private void closeAttempts(Predicate<Line> which) {
-    for (Line line : List.copyOf(attempts)) {
-      if (which.test(line)) {
-        line.close();
-        attempts.remove(line);
-      }
-    }
-    renewal = attempts.contains(renewal) ? renewal : null;
-  }
-
-  /** The welcomed attempt that is most likely to serve, or null. */
-  private @Nullable Line bestAttempt() {
-    Line best = null;
-    for (Line line : attempts) {
-      if (line.isReady() && (best == null || best.refuses || best.leaving)) {
-        best = line;
-      }
-    }
-    return best;
-  }
-
-  private void use(Line line) {
-    if (!user.admits(line)) {
-      return; // The client may have learned its cluster since the welcome.
-    }
-    Line former = used;
-    Line failed = lateNanos != null && searching && line != renewal ? former : null;
-    attempts.remove(line);
-    closeAttempts(it -> it == renewal); // Later attempts have brought the new credentials.
-    used = line;
-    configuredFailed = false;
-    lateNanos = null;
-    followAtNanos = runtime.nanoTime() + pace.beforeFollowingNanos(line);
-    endpoints.reached(line.address);
-    if (line.leaving) {
-      fruitless(line);
-    } else if (line.hasServed) {
-      succeeded(line);
-    }
-    if (former != null) {
-      former.close();
-      user.interrupted();
-    }
-    user.use(line, failed);
-  }
-
-  private void succeeded(Line line) {
-    configuredFailed = false;
-    pace.succeeded();
-    openAtNanos = line.openedNanos;
-  }
-
-  private void fruitless(Line line) {
-    openNoSoonerThan(line.openedNanos + pace.failed(line, bestAttempt() != null, runtime.random()));
-  }
-
-  private void openNoSoonerThan(long nanos) {
-    openAtNanos = nanos - openAtNanos > 0 ? nanos : openAtNanos;
-  }
-
-  @Override
-  public void ready(Line line) {
-    if (leftOver.remove(line)) {
-      line.close();
-      return;
-    }
-    pace.welcomed(line, runtime.nanoTime());
-    if (!user.admits(line)) {
-      return;
-    }
-    endpoints.leader(line.leader());
-    if (used == null || line == renewal) {
-      use(line); // There is no peer to leave. Unless this one serves, the search goes on.
-    } else {
-      int before = attempts.size();
-      closeAttempts(it -> it != line && it.isReady() && it.peer().equals(line.peer()));
-      if (attempts.size() < before) {
-        fruitless(line);
-      }
-    }
-    review();
-  }
-
-  @Override
-  public void answer(Line line, long id, Reply reply, boolean served) {
-    troubles.answered(line.address, reply, served, line == used, runtime.nanoTime());
-    boolean isNews = reply instanceof Reply.Failed || id == Line.PROBE_ID || (served && searching);
-    if (reply instanceof Reply.Failed failed && failed.leader() != null) {
-      endpoints.leader(failed.leader());
-    }
-    if (line == used) {
-      lateNanos = served ? null : lateNanos;
-      if (served && !line.leaving) {
-        succeeded(line);
-      }
-      user.answer(id, reply);
-    } else if (served) {
-      use(line);
-    }
-    if (isNews) {
-      review();
-    }
-  }
-
-  @Override
-  public void event(Line line, Event event) {
-    if (event instanceof Event.GoingAway) {
-      endpoints.avoid(line.address, line.peer(), runtime.nanoTime(), AVOIDED_STOPPING_NANOS);
-    } else if (event instanceof Event.LeaderChanged changed && line.isReady()) {
-      endpoints.leader(changed.leader());
-    }
-    if (line == used) {
-      user.event(line, event);
-    }
-    if (event instanceof Event.GoingAway || event instanceof Event.LeaderChanged) {
-      review();
-    }
-  }
-
-  @Override
-  public void dead(Line line, String reason, Reply.@Nullable Failed refusal) {
-    if (leftOver.remove(line)) {
-      return;
-    }
-    long now = runtime.nanoTime();
-    user.disconnected(line, reason);
-    troubles.note(line.address, reason, now);
-    endpoints.avoid(line.address, line.peer(), now, AVOIDED_BROKEN_NANOS);
-    attempts.remove(line);
-    renewal = line == renewal ? null : renewal;
-    configuredFailed |= line != used && endpoints.isConfigured(line.address);
-    Line current = used;
-    if (line == current) {
-      used = null;
-      lateNanos = null;
-      user.interrupted();
-      openNoSoonerThan(line.openedNanos + pace.lost(line, now, runtime.random()));
-    } else if (current != null && !searching) {
-      endpoints.avoidHint(line.address, now, AVOIDED_HINT_NANOS);
-      current.forgetLeader(line.address);
-    } else {
-      fruitless(line);
-      if (refusal != null && configuredFailed && current != null && isBroken(current)) {
-        current.die(current.silence(), null);
-      }
-    }
-    Line next = used == null ? bestAttempt() : null;
+  private @Nullable PeerConnection successor() {
+    PeerConnection next = first(it -> it.isWelcomed() && it.isPreferred);
     if (next != null) {
-      use(next);
-    } else if (used == null && refusal != null && (line == current || configuredFailed)) {
-      user.refused(refusal);
+      return next;
     }
-    watching = false;
-    watch();
+    if (used != null) {
+      next = first(it -> it.refusals > 0);
+      return next != null && hasComeOrWake(used.silentFor(times.broken)) ? next : null;
+    }
+    next = first(it -> it.isWelcomed() && mayServe(it));
+    return next != null ? next : first(PeerConnection::isWelcomed);
+  }
+
+  private boolean mayServe(PeerConnection attempt) {
+    return attempt.refusals == 0 && now >= attempt.drainsUntil;
+  }
+
+  private long timeoutAt() {
+    if (used == null || !used.isOwing() || state == SearchState.SEARCHING) {
+      return NEVER;
+    }
+    long timeout = times.probeTimeout(used.latency, isHurried(), served >= WARM_REQUESTS);
+    return state == SearchState.PROBING
+        ? probingSince + timeout * 3 / 4 + used.jittered(timeout)
+        : used.owingFor(timeout);
+  }
+
+  private void probe(PeerConnection attempt) {
+    if (!attempt.isProbing && hasComeOrWake(attempt.probeAt)) {
+      attempt.sent(Kind.PROBE, now);
+      actions.add(new Action(Verb.PROBE, attempt));
+    }
+  }
+
+  /**
+   * Closes the attempts, except one to the leader, which is dialed once the saved hop is worth a
+   * connection. Handshakes with the address in use run out: if they were closed, a load balancer
+   * that counts connections would prefer the peer that hangs, and send all other clients there.
+   */
+  private void followLeader(PeerConnection current) {
+    LeaderHint named = current.leader;
+    String address = named == null || isAt(named, current) ? null : named.clientAddress();
+    close(
+        it ->
+            !it.address.equals(address)
+                && (it.isWelcomed() || !it.address.equals(current.address)));
+    if (address != null
+        && current.servedUnderLeader >= WARM_REQUESTS
+        && first(it -> it.address.equals(address)) == null
+        && hasComeOrWake(budgetAt())) {
+      current.servedUnderLeader = Long.MIN_VALUE; // Once for each leader that it names.
+      dial(address);
+    }
+  }
+
+  private static boolean isAt(LeaderHint named, @Nullable PeerConnection attempt) {
+    return attempt != null
+        && (named.peer().equals(attempt.peer) || named.clientAddress().equals(attempt.address));
+  }
+
+  /** When an address is free, and the budget, the backoff and every head start allow a dial. */
+  private long dialAt() {
+    long at = endpoints.all().stream().mapToLong(this::freeAt).min().orElseThrow();
+    at = Math.max(at, budgetAt());
+    if (lastDialed != null) {
+      long backoff =
+          SearchTimes.dialBackoff(endpoints.rounds(), first(PeerConnection::isWelcomed) != null);
+      at = Math.max(at, lastDialed.dialedAt + lastDialed.jittered(backoff));
+    }
+    if (used == null && lastUsed != null) {
+      at = Math.max(at, lastUsed.dialedAt + SearchTimes.RECONNECT_MIN);
+    }
+    for (PeerConnection attempt : attempts) {
+      if (mayServe(attempt)) {
+        at = Math.max(at, attempt.dialedAt + attempt.jittered(headStart(attempt)));
+      }
+    }
+    return at;
+  }
+
+  /** A peer gets one attempt at a time. A configured address that has not connected is no peer. */
+  private long freeAt(String address) {
+    long at = 0;
+    for (PeerConnection attempt : attempts) {
+      if (attempt.address.equals(address)
+          && endpoints.isOfOnePeer(address)
+          && (attempt.isConnected || !endpoints.isConfigured(address))) {
+        at = Math.max(at, attempt.silentFor(times.broken));
+      }
+    }
+    return at;
+  }
+
+  private long budgetAt() {
+    return isAnyOpen()
+        ? budgetFullAt - (SearchTimes.BUDGET_DIALS - 1) * SearchTimes.BUDGET_INTERVAL
+        : 0;
+  }
+
+  private boolean isAnyOpen() {
+    return used != null || !attempts.isEmpty();
+  }
+
+  private long headStart(PeerConnection attempt) {
+    boolean isSuspect =
+        used != null
+            && state == SearchState.SEARCHING
+            && (attempt.isWelcomed()
+                ? Objects.equals(attempt.peer, used.peer)
+                : attempt.address.equals(used.address));
+    boolean hasReachedPeer =
+        attempt.isWelcomed() || (attempt.isConnected && !endpoints.isUnproven(attempt.address));
+    return hasReachedPeer && !isSuspect
+        ? times.longHeadStart(deadline - attempt.dialedAt)
+        : times.shortHeadStart(isHurried(), served >= WARM_REQUESTS);
+  }
+
+  private String nextAddress() {
+    List<String> free = endpoints.all().stream().filter(it -> freeAt(it) <= now).toList();
+    String hint = leader == null || isAt(leader, lastUsed) ? null : leader.clientAddress();
+    boolean goesFirst = hint != null && endpoints.isUntried(hint) && freeAt(hint) <= now;
+    return endpoints.next(free, goesFirst ? hint : null);
+  }
+
+  private PeerConnection dial(String address) {
+    if (isAnyOpen()) {
+      budgetFullAt = Math.max(budgetFullAt, now) + SearchTimes.BUDGET_INTERVAL;
+    }
+    PeerConnection attempt = new PeerConnection(address, now, jitter.getAsDouble());
+    lastDialed = attempt;
+    attempts.add(attempt);
+    endpoints.dialed(address);
+    actions.add(new Action(Verb.DIAL, attempt));
+    return attempt;
+  }
+
+  private void close(Predicate<PeerConnection> which) {
+    for (PeerConnection attempt : List.copyOf(attempts)) {
+      if (which.test(attempt)) {
+        attempts.remove(attempt);
+        actions.add(new Action(Verb.CLOSE, attempt));
+      }
+    }
+  }
+
+  private @Nullable PeerConnection first(Predicate<PeerConnection> which) {
+    return attempts.stream().filter(which).findFirst().orElse(null);
   }
 }

@@ -47,7 +47,6 @@ public final class SessionCore {
   private final Link link;
   private final CoreSettings settings;
   private final CoreListener listener;
-  private final long ttlMillis;
   private final Queue<Completion<SessionCore>> waitingForOpen = new ArrayDeque<>();
   private final List<Consumer<CallFailure>> endWatchers = new ArrayList<>(1);
   private final SessionLeases leases = new SessionLeases();
@@ -81,16 +80,7 @@ public final class SessionCore {
   private CallFailure endedBy = CallFailure.closed();
   private Loss loss = Loss.CLOSED;
 
-  /**
-   * @param ttlMillis TTL to ask for; the service may have bounds for it
-   */
-  SessionCore(
-      ClientRuntime runtime,
-      Link link,
-      CoreSettings settings,
-      CoreListener listener,
-      long ttlMillis) {
-    this.ttlMillis = ttlMillis;
+  SessionCore(ClientRuntime runtime, Link link, CoreSettings settings, CoreListener listener) {
     this.runtime = runtime;
     this.link = link;
     this.settings = settings;
@@ -171,73 +161,16 @@ public final class SessionCore {
     onEnd = action;
   }
 
-  void open() {
-    open(new OpenCompletion(false));
-  }
-
-  private void open(OpenCompletion completion) {
-    long random = runtime.random().nextLong();
-    String nonce = Long.toHexString(random) + "-" + Long.toHexString(runtime.random().nextLong());
-    wallAheadThenNanos = wallAheadNanos();
-    Call call =
-        new Call(
-            () -> new Request.OpenSession(nonce, link.allowedTtl(ttlMillis), settings.ownerName()),
-            true,
-            runtime.nanoTime(),
-            settings.requestTimeoutNanos(),
-            completion);
-    completion.call = call;
-    link.submit(call);
-  }
-
   /** There will be no session. */
   void refuse(CallFailure failure) {
     end(Loss.CLOSED, failure);
   }
 
-  private final class OpenCompletion implements Completion<Reply> {
-    private @Nullable Call call;
-    private final boolean isSecond;
-
-    OpenCompletion(boolean isSecond) {
-      this.isSecond = isSecond;
-    }
-
-    @Override
-    public void succeeded(Reply reply) {
-      if (!(reply instanceof Reply.SessionOpened opened) || call == null) {
-        failed(
-            CallFailure.unknown("unexpected response when opening the session: " + reply.kind()));
-      } else if (state == State.ENDED) {
-        link.sendOnce(new Request.CloseSession(opened.session()), ignored -> {});
-      } else if (!isSecond
-          && runtime.nanoTime() - call.firstSentNanos >= opened.ttlMillis() * 1_000_000 / 3 * 2) {
-        // It is at risk already, and would take its first grant with it.
-        link.sendOnce(new Request.CloseSession(opened.session()), ignored -> {});
-        open(new OpenCompletion(true));
-      } else {
-        // A retry finds the session of the first attempt, so its life counts from that attempt.
-        opened(opened, call.firstSentNanos);
-      }
-    }
-
-    @Override
-    public void failed(CallFailure failure) {
-      // There may be a session now, but it holds nothing, so for the waiting callers nothing was
-      // done.
-      if (failure.isRefusalOfAttempt()) {
-        end(Loss.CLOSED, failure.asFinal());
-        return;
-      }
-      end(
-          Loss.CLOSED,
-          failure.kind() == CallFailure.Kind.CLOSED
-              ? failure
-              : CallFailure.unavailable("no session: " + failure.detail().message()));
-    }
-  }
-
-  private void opened(Reply.SessionOpened opened, long sentNanos) {
+  /**
+   * @param wallAhead {@link #wallAheadNanos} from before the request was sent
+   */
+  void opened(Reply.SessionOpened opened, long sentNanos, long wallAhead) {
+    wallAheadThenNanos = wallAhead;
     id = opened.session();
     ttlNanos = opened.ttlMillis() * 1_000_000;
     state = State.OPEN;
@@ -270,6 +203,17 @@ public final class SessionCore {
       attachment.renew();
       keepAlive();
     }
+  }
+
+  /**
+   * The time until the next keep-alive should be answered. It gets no more than a try does, however
+   * long the TTL, because waiters and watches learn through it that their peer has failed.
+   */
+  long nanosLeft(long nowNanos) {
+    long allowedNanos = Math.min(keepAliveNanos(), settings.patienceNanos(0));
+    return state == State.OPEN
+        ? acknowledgedNanos + keepAliveNanos() + allowedNanos - nowNanos
+        : Call.NO_DEADLINE;
   }
 
   /** The pause after a temporary refusal. */
@@ -460,6 +404,11 @@ public final class SessionCore {
 
   Cancellable schedule(long delayNanos, Runnable task) {
     return runtime.schedule(delayNanos, task);
+  }
+
+  /** Schedules the task by which a caller gives up. */
+  Cancellable deadline(long delayNanos, Runnable task) {
+    return link.deadline(delayNanos, task);
   }
 
   /** Sends a request of the session's sequence. */

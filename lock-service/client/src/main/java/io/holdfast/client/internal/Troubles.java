@@ -5,6 +5,7 @@ import io.holdfast.api.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers why no peer serves: the last error of each address, for messages of exceptions and for
@@ -17,11 +18,19 @@ final class Troubles {
   private static final long FIRST_WORD_NANOS = 1_000_000_000L;
   private static final long NEXT_WORD_NANOS = 60_000_000_000L;
 
+  /** Longer than the pause between two attempts of a call. */
+  private static final long OVERLOAD_NANOS = 3_000_000_000L;
+
   private record Trouble(String reason, int times) {}
 
   private final Map<String, Trouble> byAddress = new LinkedHashMap<>();
   private final CoreListener listener;
   private long tellAtNanos;
+
+  /** The last refusal for overload. It outlasts service, because keep-alives are served first. */
+  private @Nullable String overload;
+
+  private long overloadNanos;
 
   Troubles(CoreListener listener) {
     this.listener = listener;
@@ -32,9 +41,10 @@ final class Troubles {
     if (served
         || (inUse && !(reply instanceof Reply.Failed || reply instanceof Reply.ClusterState))) {
       end();
-    } else if (reply instanceof Reply.Failed failed
-        && failed.error().retryable()
-        && failed.error() != ErrorCode.OVERLOADED) {
+    } else if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.OVERLOADED) {
+      overload = address + ": overloaded: " + failed.message();
+      overloadNanos = nowNanos;
+    } else if (reply instanceof Reply.Failed failed && failed.error().retryable()) {
       note(address, failed.message(), nowNanos);
     }
   }
@@ -74,8 +84,12 @@ final class Troubles {
   }
 
   /** The errors in brackets, with a space before them; empty if there are none. */
-  String inBrackets() {
-    return byAddress.isEmpty() ? "" : " (" + describe() + ")";
+  String inBrackets(long nowNanos) {
+    String errors = describe();
+    if (overload != null && nowNanos - overloadNanos < OVERLOAD_NANOS) {
+      errors = errors.isEmpty() ? overload : overload + "; " + errors;
+    }
+    return errors.isEmpty() ? "" : " (" + errors + ")";
   }
 
   private String describe() {

@@ -62,7 +62,7 @@ final class WatchPulse {
               watch.get()::probe,
               false,
               runtime.nanoTime(),
-              settings.requestTimeoutNanos(),
+              settings.patienceNanos(0),
               new Answered()));
     } else {
       scheduleNext();

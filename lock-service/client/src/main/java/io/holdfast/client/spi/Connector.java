@@ -20,7 +20,7 @@ public interface Connector {
    */
   default void expect(List<String> addresses) {}
 
-  /** Whether connections use TLS, whose handshakes are costly for both sides. */
+  /** Whether connections use TLS. The client does not depend on it. */
   default boolean usesTls() {
     return false;
   }

@@ -394,9 +394,4 @@ public final class ClientHost implements ClientRuntime, Connector {
     return timers.opened(
         network.connect(this, address, new AnswerListener(listener, address, answers)));
   }
-
-  @Override
-  public boolean usesTls() {
-    return network.entrance().hasHandshakes();
-  }
 }
