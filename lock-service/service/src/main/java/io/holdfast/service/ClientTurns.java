@@ -1,7 +1,7 @@
 package io.holdfast.service;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.holdfast.api.Op;
+import io.holdfast.service.ClientQueue.Waiting;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -50,9 +50,9 @@ final class ClientTurns {
   /** A client is present for one to two times as long after its last request. */
   private static final long PRESENCE_NANOS = 1_000_000_000L;
 
-  private static final Deque<Waiting> NOTHING = new ArrayDeque<>(0);
+  private static final ClientQueue NOTHING = new ClientQueue();
 
-  private final Map<String, Deque<Waiting>> waiting = new LinkedHashMap<>();
+  private final Map<String, ClientQueue> waiting = new LinkedHashMap<>();
   private final Map<ClientChannel, Integer> waitingOf = new LinkedHashMap<>();
   private final Map<String, Integer> underWay = new LinkedHashMap<>();
 
@@ -68,12 +68,6 @@ final class ClientTurns {
   private int underWayMax = UNDER_WAY_MAX;
 
   private boolean behind;
-
-  /**
-   * @param channel whose request it is; null for one of another peer, or if the client is gone
-   * @param isRead whether it is in vain if the client is gone
-   */
-  private record Waiting(@Nullable ClientChannel channel, boolean isRead, Runnable serve) {}
 
   /** Requests of one client that are served together. */
   private static final class Lot {
@@ -98,17 +92,17 @@ final class ClientTurns {
    *
    * @param channel null for a request of another peer
    */
-  void take(String client, @Nullable ClientChannel channel, boolean isRead, Runnable serve) {
+  void take(String client, @Nullable ClientChannel channel, Op op, Runnable serve) {
     if (!client.isEmpty()) {
       present.put(client, true);
     }
-    Deque<Waiting> queue = waiting.get(client);
+    ClientQueue queue = waiting.get(client);
     if (queue == null && hasRoom(client)) {
       serve.run();
     } else {
       waiting
-          .computeIfAbsent(client, key -> new ArrayDeque<>())
-          .add(new Waiting(channel, isRead, serve));
+          .computeIfAbsent(client, key -> new ClientQueue())
+          .add(new Waiting(channel, op.isRead(), op == Op.OPEN_SESSION, serve));
       count++;
       if (channel != null) {
         waitingOf.merge(channel, 1, Integer::sum);
@@ -173,9 +167,9 @@ final class ClientTurns {
     boolean served = !waiting.isEmpty();
     while (served && left > 0) {
       served = false;
-      Iterator<Map.Entry<String, Deque<Waiting>>> clients = waiting.entrySet().iterator();
+      Iterator<Map.Entry<String, ClientQueue>> clients = waiting.entrySet().iterator();
       while (clients.hasNext() && left > 0) {
-        Map.Entry<String, Deque<Waiting>> client = clients.next();
+        Map.Entry<String, ClientQueue> client = clients.next();
         if (isNext(client.getKey())) {
           Waiting next = client.getValue().remove();
           if (client.getValue().isEmpty()) {
@@ -221,39 +215,34 @@ final class ClientTurns {
     if (waitingOf.remove(channel) == null) {
       return; // As with nearly every HTTP request, however much others wait for.
     }
-    Iterator<Deque<Waiting>> queues = waiting.values().iterator();
-    while (queues.hasNext()) {
-      Deque<Waiting> queue = queues.next();
-      for (int left = queue.size(); left > 0; left--) {
-        Waiting next = queue.remove();
-        if (next.channel() != channel) {
-          queue.add(next);
-        } else if (next.isRead()) {
-          count--;
-        } else {
-          queue.add(
-              new Waiting(
-                  null,
-                  false,
-                  () -> {
-                    next.serve().run();
-                    afterEach.run();
-                  }));
-        }
-      }
-      if (queue.isEmpty()) {
-        queues.remove();
-      }
+    for (ClientQueue queue : waiting.values()) {
+      count -= queue.size();
+      queue.replaceAll(next -> next.channel() == channel ? orphaned(next, afterEach) : next);
+      count += queue.size();
     }
+    waiting.values().removeIf(ClientQueue::isEmpty);
+  }
+
+  private static @Nullable Waiting orphaned(Waiting request, Runnable afterwards) {
+    Runnable serve =
+        () -> {
+          request.serve().run();
+          afterwards.run();
+        };
+    return request.isRead() ? null : new Waiting(null, false, request.opensSession(), serve);
   }
 
   /** Serves everything, whatever the shares: the peer stops. */
   void serveAll() {
-    Map<String, Deque<Waiting>> rest = new LinkedHashMap<>(waiting);
+    Map<String, ClientQueue> rest = new LinkedHashMap<>(waiting);
     waiting.clear();
     waitingOf.clear();
     count = 0;
-    rest.values().forEach(queue -> queue.forEach(next -> next.serve().run()));
+    for (ClientQueue queue : rest.values()) {
+      while (!queue.isEmpty()) {
+        queue.remove().serve().run();
+      }
+    }
   }
 
   /** Requests that wait for their turn. */

@@ -207,7 +207,7 @@ public final class PeerService implements EventLoop {
     turns.take(
         principal.isEmpty() ? channel.address() : principal,
         channel,
-        request.op().isRead(),
+        request.op(),
         () -> accept(channel, principal, id, request));
   }
 
@@ -216,10 +216,7 @@ public final class PeerService implements EventLoop {
       takeForwarded(forwarded); // A peer of an older version does not tell for whom it asks.
     } else {
       turns.take(
-          forwarded.client(),
-          null,
-          forwarded.request().op().isRead(),
-          () -> takeForwarded(forwarded));
+          forwarded.client(), null, forwarded.request().op(), () -> takeForwarded(forwarded));
     }
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.Op;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import io.holdfast.api.RequestMessage;
@@ -31,6 +32,25 @@ class ClientTurnsTest {
   }
 
   @Test
+  void aCloseOvertakesAFloodOfNewSessionsOfTheSameClient() {
+    for (ServicePeer peer : List.of(cluster.settledLeader(), cluster.follower())) {
+      ServiceCluster.Client fleet = cluster.client(peer);
+      ServiceCluster.Client leaving = cluster.client(peer);
+      long session = open(leaving, "alice");
+      List<RequestMessage> openings = new ArrayList<>();
+      for (int i = 1; i <= FLOOD; i++) {
+        Request open = new Request.OpenSession(peer.id() + "/" + i, 60_000, "host");
+        openings.add(new RequestMessage(1_000 + i, open));
+      }
+      assertThat(peer.service().submit(fleet, "alice", openings)).isTrue();
+      Reply answer = leaving.await(leaving.sendAs("alice", new Request.CloseSession(session)));
+      assertThat(answer).isInstanceOf(Reply.SessionClosed.class);
+      assertThat(fleet.answered()).isLessThan(FLOOD / 2);
+      assertThat(cluster.world.runUntil(() -> fleet.answered() >= FLOOD, 60_000)).isTrue();
+    }
+  }
+
+  @Test
   void fewerRequestsAreUnderWayWhileTheyMakeTurnsLong() {
     ClientTurns turns = new ClientTurns();
     int[] served = new int[1];
@@ -52,7 +72,7 @@ class ClientTurnsTest {
   void littleIsUnderWayAheadOfAClientThatAsksNowAndThen() {
     ClientTurns turns = new ClientTurns();
     int[] served = new int[1];
-    turns.take("bob", null, false, () -> {});
+    turns.take("bob", null, Op.ACQUIRE, () -> {});
     ask(turns, served, FLOOD);
     turns.endTurn(false, 1_000_000_000);
     assertThat(served[0]).isEqualTo(ClientTurns.BESIDE_OTHERS_MAX);
@@ -65,11 +85,11 @@ class ClientTurnsTest {
     ClientTurns turns = new ClientTurns();
     int[] served = new int[1];
     int[] own = new int[1];
-    turns.take("", null, true, () -> own[0]++);
+    turns.take("", null, Op.LIST_LOCKS, () -> own[0]++);
     ask(turns, served, FLOOD);
     assertThat(served[0]).isEqualTo(ClientTurns.UNDER_WAY_MAX);
     answer(turns, served);
-    turns.take("", null, true, () -> own[0]++);
+    turns.take("", null, Op.LIST_LOCKS, () -> own[0]++);
     assertThat(own[0]).as("served at once").isEqualTo(2);
     turns.endTurn(false, 0);
     assertThat(served[0]).as("without a rest").isEqualTo(ClientTurns.UNDER_WAY_MAX);
@@ -80,7 +100,7 @@ class ClientTurnsTest {
     ClientTurns turns = new ClientTurns();
     int[] served = new int[1];
     int[] bobs = new int[1];
-    turns.take("bob", null, false, () -> bobs[0]++);
+    turns.take("bob", null, Op.ACQUIRE, () -> bobs[0]++);
     ask(turns, served, 6 * ClientTurns.BESIDE_OTHERS_MAX);
     answer(turns, served);
     long millis = 1_000_000;
@@ -92,7 +112,7 @@ class ClientTurnsTest {
     assertThat(turns.untilNextWakeNanos())
         .as("as long as the four lots that wait will take")
         .isEqualTo(8 * millis);
-    turns.take("bob", null, false, () -> bobs[0]++);
+    turns.take("bob", null, Op.ACQUIRE, () -> bobs[0]++);
     assertThat(bobs[0]).as("bob is served at once").isEqualTo(2);
     turns.endTurn(false, 11 * millis);
     assertThat(served[0]).as("the next lot").isEqualTo(ClientTurns.BESIDE_OTHERS_MAX);
@@ -109,14 +129,14 @@ class ClientTurnsTest {
   void aLotOfExpensiveRequestsIsAShortOne() {
     ClientTurns turns = new ClientTurns();
     int[] served = new int[1];
-    turns.take("bob", null, false, () -> {});
+    turns.take("bob", null, Op.ACQUIRE, () -> {});
     int weight = ClientTurns.BESIDE_OTHERS_MAX / 2;
     turns.began("alice", ClientTurns.BESIDE_OTHERS_MAX);
     for (int i = 0; i < 8; i++) {
       turns.take(
           "alice",
           null,
-          true,
+          Op.LIST_LOCKS,
           () -> {
             turns.began("alice", weight);
             turns.ended("alice", weight); // Answered at once.
@@ -134,7 +154,7 @@ class ClientTurnsTest {
   void whoAsksForALittleMoreHardlyRests() {
     ClientTurns turns = new ClientTurns();
     int[] served = new int[1];
-    turns.take("bob", null, false, () -> {});
+    turns.take("bob", null, Op.ACQUIRE, () -> {});
     ask(turns, served, 2 * ClientTurns.BESIDE_OTHERS_MAX + 1);
     answer(turns, served);
     turns.endTurn(false, 0);
@@ -150,8 +170,8 @@ class ClientTurnsTest {
     int[] served = new int[2];
     turns.began("alice", 2 * ClientTurns.UNDER_WAY_MAX);
     for (int i = 0; i < FLOOD; i++) {
-      turns.take("alice", gone, true, () -> served[0]++);
-      turns.take("alice", gone, false, () -> served[1]++);
+      turns.take("alice", gone, Op.LIST_LOCKS, () -> served[0]++);
+      turns.take("alice", gone, Op.ACQUIRE, () -> served[1]++);
     }
     int[] released = new int[1];
     turns.closed(gone, () -> released[0]++);
@@ -171,7 +191,7 @@ class ClientTurnsTest {
       turns.take(
           "alice",
           null,
-          false,
+          Op.ACQUIRE,
           () -> {
             turns.began("alice", 1);
             served[0]++;
