@@ -127,6 +127,8 @@
     <spring.version>7.1.1</spring.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <vertx.version>5.2.5</vertx.version>
+    <!-- The version of netty-tcnative-classes that the Netty of Vert.x depends on. -->
+    <tcnative.version>2.0.86.Final</tcnative.version>
   </properties>
 
   <dependencyManagement>
@@ -351,6 +353,11 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>

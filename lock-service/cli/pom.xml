@@ -42,6 +42,12 @@
       <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Here and not in the server, so that embedded peers get no native library. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-client</artifactId>

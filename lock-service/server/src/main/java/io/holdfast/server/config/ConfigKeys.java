@@ -402,6 +402,14 @@ public final class ConfigKeys {
           path(),
           "CA certificates for verifying clients, PEM. Needed unless"
               + " `tls.client-certificates` is none.");
+  public static final ConfigKey<TlsProvider> TLS_PROVIDER =
+      defaulted(
+          "tls.provider",
+          choice(TlsProvider.class),
+          TlsProvider.AUTO,
+          "Implementation of TLS on the client port. `auto` uses BoringSSL unless client"
+              + " certificates or the JDK's TLS properties are configured. The JDK's provider"
+              + " serves wherever BoringSSL does not load or cannot use the key, and in embedded peers.");
 
   public static final ConfigKey<Boolean> PEER_TLS_ENABLED =
       defaulted(

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Admission {
   private final GatewaySettings.Bounds bounds;
   private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicInteger openings = new AtomicInteger();
   private final ConcurrentMap<String, ClientShare> shares = new ConcurrentHashMap<>();
 
   Admission(GatewaySettings.Bounds bounds) {
@@ -77,6 +78,19 @@ final class Admission {
 
   int requestsInFlight() {
     return requests.get();
+  }
+
+  /** Streams that wait for the response to a hello or an openSession. */
+  int openings() {
+    return openings.get();
+  }
+
+  void openingBegan() {
+    openings.incrementAndGet();
+  }
+
+  void openingEnded() {
+    openings.decrementAndGet();
   }
 
   Reply.Failed tooManyOnThisConnection() {

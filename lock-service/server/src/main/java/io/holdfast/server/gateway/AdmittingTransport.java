@@ -11,10 +11,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.vertx.core.spi.transport.Transport;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +51,15 @@ final class AdmittingTransport implements io.vertx.core.transport.Transport, Tra
   }
 
   private final class AdmittingChannel extends NioServerSocketChannel {
-    private final ConnectionPace pace = new ConnectionPace();
+    private @Nullable NewConnections arrivals;
 
-    /** Accepted, and not set up yet; the first has waited longest. */
-    private final Set<ClientSocket> waiting = new LinkedHashSet<>();
+    @Override
+    protected void doClose() throws Exception {
+      super.doClose();
+      if (arrivals != null) {
+        arrivals.close();
+      }
+    }
 
     @Override
     protected int doReadMessages(List<Object> accepted) throws Exception {
@@ -71,19 +73,10 @@ final class AdmittingTransport implements io.vertx.core.transport.Transport, Tra
       if (newest == null) {
         return 0;
       }
-      String from = String.valueOf(newest.remoteAddress());
-      if (!connections.accepted(newest) && !acceptInsteadOfWaiting(newest)) {
-        newest.unsafe().closeForcibly();
-        parts.refusedConnection(from);
-        return 1;
+      if (arrivals == null) {
+        arrivals = new NewConnections(parts, shares, eventLoop(), pipeline()::fireChannelRead);
       }
-      long delay = pace.delayNanos(newest.client(), System.nanoTime());
-      if (delay > 0) {
-        waiting.add(newest);
-        Future<?> unused = eventLoop().schedule(() -> setUp(newest), delay, TimeUnit.NANOSECONDS);
-      } else {
-        accepted.add(newest);
-      }
+      arrivals.accepted(newest);
       return 1;
     }
 
@@ -96,23 +89,6 @@ final class AdmittingTransport implements io.vertx.core.transport.Transport, Tra
       } catch (ChannelException goneAlready) { // Netty would close the port.
         socket.close();
         return null;
-      }
-    }
-
-    private boolean acceptInsteadOfWaiting(ClientSocket newest) {
-      Iterator<ClientSocket> longest = waiting.iterator();
-      if (!longest.hasNext()) {
-        return false;
-      }
-      ClientSocket dropped = longest.next();
-      longest.remove();
-      connections.drop(dropped);
-      return connections.accepted(newest);
-    }
-
-    private void setUp(ClientSocket connection) {
-      if (waiting.remove(connection)) {
-        pipeline().fireChannelRead(connection);
       }
     }
   }

@@ -18,6 +18,7 @@ final class ClientLog {
   private final RepeatedEvent hoarding = new RepeatedEvent();
   private final RepeatedEvent connections = new RepeatedEvent();
   private final RepeatedEvent overloaded = new RepeatedEvent();
+  private final RepeatedEvent delayed = new RepeatedEvent();
   private final RepeatedEvent unauthorized = new RepeatedEvent();
   private final RepeatedEvent broken = new RepeatedEvent();
 
@@ -76,6 +77,16 @@ final class ClientLog {
 
   void overloaded(String what) {
     overloaded.happened(more -> LOG.warn("requests are refused: {}{}", what, others(more)));
+  }
+
+  void delayed(int waiting) {
+    delayed.happened(
+        more ->
+            LOG.warn(
+                "the cluster is overloaded: a new connection waited for more than a second, and {}"
+                    + " are waiting; established clients are served first{}",
+                waiting,
+                others(more)));
   }
 
   void unauthorized(String from) {

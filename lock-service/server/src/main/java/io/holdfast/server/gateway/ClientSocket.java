@@ -1,6 +1,7 @@
 package io.holdfast.server.gateway;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -8,10 +9,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The socket of one client. It knows what the peer keeps for the client, and reads it more slowly
@@ -42,6 +46,9 @@ final class ClientSocket extends NioSocketChannel {
   private boolean working;
   private boolean resting;
   private boolean toBeRead;
+
+  /** What {@link #readAhead} has taken from the socket, until the pipeline gets it. */
+  private @Nullable ByteBuffer early;
 
   /**
    * @param whenCutOff is told who had to give way to others
@@ -84,6 +91,47 @@ final class ClientSocket extends NioSocketChannel {
     ChannelFuture unused = pipeline().firstContext().close();
   }
 
+  /**
+   * Before the connection is set up: whether its client is still there. The end of a stream shows
+   * only behind its data, which is kept for the pipeline.
+   */
+  boolean readAhead() {
+    ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES_FIRST);
+    try {
+      int count;
+      do {
+        count = javaChannel().read(bytes);
+      } while (count > 0);
+      early = bytes.flip();
+      return count == 0;
+    } catch (IOException reset) {
+      return false;
+    }
+  }
+
+  /** Sends a short response on a connection that will be closed instead of set up. */
+  void respondUnread(byte[] response) {
+    try {
+      if (readAhead()) { // A close with unread data is a reset, which may discard the response.
+        javaChannel().write(ByteBuffer.wrap(response));
+      }
+    } catch (IOException reset) {
+      // The client is gone.
+    }
+  }
+
+  /**
+   * Runs a task on the event loop, after that has set this socket up and polled all its sockets.
+   */
+  void afterNextIteration(Runnable task) {
+    // Netty runs a plain task before it polls again, and a scheduled one after.
+    eventLoop()
+        .execute(
+            () -> {
+              Future<?> unused = eventLoop().schedule(task, 0, TimeUnit.NANOSECONDS);
+            });
+  }
+
   /** An IPv4 address, or the network of an IPv6 address. */
   String client() {
     return client;
@@ -122,13 +170,17 @@ final class ClientSocket extends NioSocketChannel {
     wanted.attemptedBytesRead(Math.min(target.writableBytes(), most));
     int count = target.writeBytes(javaChannel(), wanted.attemptedBytesRead());
     if (count > 0) {
-      lastRead = count;
-      notUnderstood += count;
-      asked = false;
-      unfinished.add(count);
-      shares.willCost(client, count * NANOS_PER_BYTE, System.nanoTime());
+      received(count);
     }
     return count;
+  }
+
+  private void received(int count) {
+    lastRead = count;
+    notUnderstood += count;
+    asked = false;
+    unfinished.add(count);
+    shares.willCost(client, count * NANOS_PER_BYTE, System.nanoTime());
   }
 
   @Override
@@ -193,6 +245,17 @@ final class ClientSocket extends NioSocketChannel {
 
   /** What was read is taken, and answered, as a part of its work. */
   private final class Turn extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      context.fireChannelActive();
+      ByteBuffer bytes = early;
+      early = null;
+      if (bytes != null && bytes.hasRemaining()) {
+        received(bytes.remaining());
+        pipeline().fireChannelRead(Unpooled.wrappedBuffer(bytes)).fireChannelReadComplete();
+      }
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object read) {
       work(() -> context.fireChannelRead(read));

@@ -38,7 +38,7 @@ public final class Gateway implements AutoCloseable {
 
   private Gateway(GatewayParts parts) {
     this.parts = parts;
-    this.handshakes = new Handshakes(parts.settings().eventLoops());
+    this.handshakes = parts.handshakes();
     VertxOptions options =
         new VertxOptions()
             .setEventLoopPoolSize(parts.settings().eventLoops())
@@ -74,6 +74,7 @@ public final class Gateway implements AutoCloseable {
             peer,
             connections,
             admission,
+            new Handshakes(settings.eventLoops()),
             settings.gatekeeper(),
             new GatewayMetrics(connections, admission),
             new ClientLog(),

@@ -4,7 +4,11 @@ package io.holdfast.server.gateway;
 public enum GatewayCounter {
   CONNECTIONS_OPENED("connections.opened", "Client connections accepted"),
   CONNECTIONS_REFUSED(
-      "connections.refused", "Client connections refused because of the connection limit"),
+      "connections.refused",
+      "Client connections refused because of the connection limit or overload"),
+  CONNECTIONS_DELAYED(
+      "connections.delayed",
+      "New connections that waited for more than a second because of overload"),
   HTTP_REQUESTS("http.requests", "HTTP requests received, upgrades to a stream included"),
   HTTP_PROBLEMS("http.problems", "HTTP requests answered with an error"),
   MALFORMED("malformed", "Requests or frames that violated HTTP, WebSocket or the stream protocol"),
@@ -14,7 +18,7 @@ public enum GatewayCounter {
   STREAM_MESSAGES("stream.messages", "Responses and events sent on streams"),
   SLOW_CLIENTS(
       "slow.clients", "Clients disconnected because of too much unread or incomplete data"),
-  OVERLOADED("overloaded", "Requests refused because of a request limit"),
+  OVERLOADED("overloaded", "Requests refused because of a request limit or overload"),
   UNAUTHORIZED("unauthorized", "Requests without valid credentials"),
   FORBIDDEN("forbidden", "Requests refused for lack of permission"),
   TIMED_OUT("timed.out", "HTTP requests whose body or response timed out"),

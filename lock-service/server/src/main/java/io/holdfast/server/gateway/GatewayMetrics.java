@@ -10,6 +10,7 @@ public final class GatewayMetrics {
   private final Map<GatewayCounter, LongAdder> counters = new EnumMap<>(GatewayCounter.class);
   private final OpenConnections connections;
   private final Admission admission;
+  private volatile int connectionsWaiting;
   private volatile long certificateExpirySeconds = CertificateExpiry.NONE;
 
   GatewayMetrics(OpenConnections connections, Admission admission) {
@@ -27,6 +28,19 @@ public final class GatewayMetrics {
   /** Client connections open now. */
   public int connections() {
     return connections.count();
+  }
+
+  /** New connections that wait for admission. */
+  public int connectionsWaiting() {
+    return connectionsWaiting;
+  }
+
+  void setConnectionsWaiting(int count) {
+    connectionsWaiting = count;
+  }
+
+  int openings() {
+    return admission.openings();
   }
 
   /** Requests accepted and not yet answered. */

@@ -13,6 +13,7 @@ record GatewayParts(
     PeerPort peer,
     OpenConnections connections,
     Admission admission,
+    Handshakes handshakes,
     Gatekeeper gatekeeper,
     GatewayMetrics metrics,
     ClientLog clientLog,
@@ -62,6 +63,12 @@ record GatewayParts(
   void refusedConnection(String from) {
     metrics.add(GatewayCounter.CONNECTIONS_REFUSED);
     clientLog.tooManyConnections(from);
+  }
+
+  /** Counts and logs that a new connection has waited long, because the peer is overloaded. */
+  void delayedConnection(int waiting) {
+    metrics.add(GatewayCounter.CONNECTIONS_DELAYED);
+    clientLog.delayed(waiting);
   }
 
   /** Counts and logs that a client had to give way, because the peer keeps most for it. */

@@ -4,6 +4,7 @@ import io.holdfast.server.config.ClientCertificates;
 import io.holdfast.server.config.Config;
 import io.holdfast.server.config.ConfigKeys;
 import io.holdfast.server.config.PeerList;
+import io.holdfast.server.config.TlsProvider;
 import io.holdfast.service.Share;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -65,10 +66,11 @@ public record GatewaySettings(
       Path certificateFile,
       Path keyFile,
       ClientCertificates clientCertificates,
-      Optional<Path> clientCaFile) {}
+      Optional<Path> clientCaFile,
+      TlsProvider provider) {}
 
   /** The settings that a configuration asks for. */
-  public static GatewaySettings from(Config config, Gatekeeper gatekeeper) {
+  public static GatewaySettings from(Config config, Gatekeeper gatekeeper, boolean ownsProcess) {
     PeerList.PeerAddress self =
         config.get(ConfigKeys.CLUSTER_PEERS).byId().get(config.get(ConfigKeys.PEER_ID));
     return new GatewaySettings(
@@ -77,7 +79,7 @@ public record GatewaySettings(
         config.get(ConfigKeys.CLIENT_EVENT_LOOPS),
         timeouts(config),
         bounds(config),
-        tls(config),
+        tls(config, ownsProcess),
         gatekeeper,
         config.get(ConfigKeys.CLUSTER_ID));
   }
@@ -108,7 +110,7 @@ public record GatewaySettings(
         config.get(ConfigKeys.LIMIT_SHARE_PERCENT));
   }
 
-  private static Optional<Tls> tls(Config config) {
+  private static Optional<Tls> tls(Config config, boolean ownsProcess) {
     if (!config.get(ConfigKeys.TLS_ENABLED)) {
       return Optional.empty();
     }
@@ -117,7 +119,8 @@ public record GatewaySettings(
             config.find(ConfigKeys.TLS_CERTIFICATE_FILE).orElseThrow(),
             config.find(ConfigKeys.TLS_KEY_FILE).orElseThrow(),
             config.get(ConfigKeys.TLS_CLIENT_CERTIFICATES),
-            config.find(ConfigKeys.TLS_CLIENT_CA_FILE)));
+            config.find(ConfigKeys.TLS_CLIENT_CA_FILE),
+            ownsProcess ? config.get(ConfigKeys.TLS_PROVIDER) : TlsProvider.JDK));
   }
 
   private static String withoutBrackets(String host) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * TLS of one client connection, with its tasks on {@link Handshakes}. The handshake's timeout does
  * not count the time in that queue, which is not the client's fault.
  */
-final class HandshakeHandler extends SslHandler {
+class HandshakeHandler extends SslHandler {
   private static final long CHECK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Handshakes handshakes;
@@ -37,6 +37,11 @@ final class HandshakeHandler extends SslHandler {
     setHandshakeTimeoutMillis(0);
     super.handlerAdded(context);
     closeIfOverdue(socket, System.nanoTime() + timeoutNanos);
+  }
+
+  /** Runs a part of the handshake as if the engine had delegated it. */
+  final void offload(Runnable task) {
+    tasks.execute(task);
   }
 
   private void closeIfOverdue(ClientSocket socket, long deadlineNanos) {

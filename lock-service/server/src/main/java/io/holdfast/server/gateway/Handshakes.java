@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -25,6 +26,8 @@ final class Handshakes implements AutoCloseable {
 
   /** By client address; the first is next. Guarded by this. */
   private final Map<String, Queue<Task>> waiting = new LinkedHashMap<>();
+
+  private final AtomicInteger waitingCount = new AtomicInteger();
 
   /** Starts no thread before the first handshake. */
   Handshakes(int threadCount) {
@@ -47,7 +50,13 @@ final class Handshakes implements AutoCloseable {
     };
   }
 
+  /** Tasks that no thread has begun. */
+  int waiting() {
+    return waitingCount.get();
+  }
+
   private synchronized void add(String client, Task task) {
+    waitingCount.incrementAndGet();
     waiting
         .computeIfAbsent(
             client, unused -> new PriorityQueue<>(Comparator.comparingLong(Task::connection)))
@@ -66,6 +75,7 @@ final class Handshakes implements AutoCloseable {
     String client = first.getKey();
     Queue<Task> tasks = first.getValue();
     Task task = tasks.remove();
+    waitingCount.decrementAndGet();
     waiting.remove(client);
     if (!tasks.isEmpty()) {
       waiting.put(client, tasks);

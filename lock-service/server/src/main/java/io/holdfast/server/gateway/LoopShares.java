@@ -78,6 +78,18 @@ final class LoopShares {
     return use.lastTurnNanos - nowNanos;
   }
 
+  /**
+   * Whether a client is well within its share. Otherwise its new connections wait, so that they do
+   * not delay the reads of its established ones.
+   */
+  synchronized boolean hasTimeToSpare(String client, long nowNanos) {
+    Use use = uses.get(client);
+    return use == null
+        || percent == 100
+        || isAlone(nowNanos)
+        || use.paidNanos - nowNanos <= AT_ONCE_NANOS / 2;
+  }
+
   /** Counts what it cost to take what a client had sent. */
   synchronized void used(String client, long nanos, boolean isRequest, long nowNanos) {
     if (client.equals(latest)) {

@@ -2,13 +2,13 @@ package io.holdfast.server.gateway;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Reply;
-import io.netty.channel.ChannelFuture;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,9 +70,10 @@ final class OpenConnections {
   /**
    * Takes a connection that was just accepted.
    *
+   * @param evict closes the connection that makes room
    * @return false if it has to be closed, because every socket is taken and none is idle
    */
-  boolean accepted(ClientSocket channel) {
+  boolean accepted(ClientSocket channel, Consumer<ClientSocket> evict) {
     InetSocketAddress remote = channel.remoteAddress();
     InetSocketAddress local = channel.localAddress();
     if (remote == null || local == null) {
@@ -81,10 +82,10 @@ final class OpenConnections {
     Connection longestIdle = null;
     synchronized (this) {
       if (open.size() >= bounds.connections() + SPARE) {
-        longestIdle = longestIdle();
-        if (longestIdle == null) {
+        if (idle.isEmpty()) {
           return false;
         }
+        longestIdle = idle.iterator().next();
         idle.remove(longestIdle);
       }
       Connection connection = new Connection(channel);
@@ -94,22 +95,26 @@ final class OpenConnections {
       channel.closeFuture().addListener(unused -> closed(ends, connection));
     }
     if (longestIdle != null) {
-      ChannelFuture unused = longestIdle.channel.close();
+      evict.accept(longestIdle.channel);
     }
     return true;
   }
 
+  /** Its idle time begins again, so that connections which still wait are evicted before it. */
+  synchronized void admitted(ClientSocket socket) {
+    Connection connection = open.get(Ends.of(socket.remoteAddress(), socket.localAddress()));
+    if (connection != null && idle.remove(connection)) {
+      idle.add(connection);
+    }
+  }
+
   /** Closes a connection that was accepted and never set up. */
   void drop(ClientSocket neverSetUp) {
-    InetSocketAddress remote = neverSetUp.remoteAddress();
-    InetSocketAddress local = neverSetUp.localAddress();
-    if (remote != null && local != null) {
-      Ends ends = Ends.of(remote, local);
-      synchronized (this) {
-        Connection connection = open.get(ends);
-        if (connection != null) {
-          closed(ends, connection);
-        }
+    Ends ends = Ends.of(neverSetUp.remoteAddress(), neverSetUp.localAddress());
+    synchronized (this) {
+      Connection connection = open.get(ends);
+      if (connection != null) {
+        closed(ends, connection);
       }
     }
     neverSetUp.unsafe().closeForcibly();
@@ -121,16 +126,6 @@ final class OpenConnections {
    */
   synchronized boolean isClosingMany() {
     return open.size() >= bounds.connections() + 2 * SPARE;
-  }
-
-  /** Of those that are set up: Netty can close no other. */
-  private @Nullable Connection longestIdle() {
-    for (Connection connection : idle) {
-      if (connection.channel.isRegistered()) {
-        return connection;
-      }
-    }
-    return null;
   }
 
   /** The connection between these ends, or null if it was closed meanwhile. */

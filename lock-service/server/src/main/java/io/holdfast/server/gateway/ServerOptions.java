@@ -16,15 +16,17 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Translates the settings for Vert.x. */
 final class ServerOptions {
   private static final Logger LOG = LoggerFactory.getLogger("io.holdfast.gateway");
-  private static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
+  static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
 
   private ServerOptions() {}
 
@@ -88,17 +90,29 @@ final class ServerOptions {
     Set<String> warnings = new LinkedHashSet<>(); // One file may serve several keys.
     try {
       TlsFiles.Own own = new TlsFiles.Own(tls.certificateFile(), tls.keyFile());
-      options.setKeyCertOptions(KeyCertOptions.wrap(TlsFiles.keys(own, warnings::add)));
+      KeyManagerFactory keys = TlsFiles.keys(own, warnings::add);
       if (tls.clientCaFile().isPresent()) {
         PemFile file = PemFile.read(tls.clientCaFile().get(), warnings::add);
         options.setTrustOptions(
             TrustOptions.wrap(file.authorities(Purpose.CLIENTS).trustManager()));
       }
+      KeyPairCheck.require(keys);
+      options.setKeyCertOptions(KeyCertOptions.wrap(forProvider(tls, keys)));
     } catch (IOException | GeneralSecurityException e) {
       throw new GatewayException("cannot load the files of tls.*: " + e.getMessage(), e);
     }
     warnings.forEach(LOG::warn);
     return options;
+  }
+
+  /** The provider is chosen with each key, because a reload may bring one of another type. */
+  private static KeyManagerFactory forProvider(GatewaySettings.Tls tls, KeyManagerFactory keys)
+      throws GeneralSecurityException {
+    Optional<String> obstacle = BoringSsl.obstacle(tls, keys);
+    LOG.info(
+        "TLS provider of the client port: {}",
+        obstacle.map(why -> "JDK (" + why + ")").orElse("BoringSSL"));
+    return obstacle.isPresent() ? keys : BoringSsl.adopt(keys);
   }
 
   private static ClientAuth clientAuth(ClientCertificates wanted) {

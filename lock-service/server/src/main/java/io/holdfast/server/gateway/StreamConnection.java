@@ -58,6 +58,11 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
   private @Nullable ClientShare share;
   private boolean readingPaused;
 
+  /**
+   * The id of a hello or openSession in flight. A connection counts once, however many it sends.
+   */
+  private @Nullable Long opening;
+
   StreamConnection(
       GatewayParts parts,
       Outbox outbox,
@@ -165,6 +170,10 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       return tooMany;
     }
     unanswered.put(id, weight);
+    if (opening == null && (request.op() == Op.HELLO || request.op() == Op.OPEN_SESSION)) {
+      opening = id;
+      parts.admission().openingBegan();
+    }
     if (parts.isAudited(principal(), request)) {
       Map<Long, Audited> open = audited == null ? new ConcurrentHashMap<>() : audited;
       open.put(id, new Audited(request, 0));
@@ -288,6 +297,9 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       parts.admission().requestsEnded(share(), weight);
       readOn();
     }
+    if (opening != null && opening == id) {
+      endOpening();
+    }
     switch (reply.kind()) {
       case WATCHING -> watches++;
       case UNWATCHED -> watches--;
@@ -296,6 +308,13 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       }
     }
     leaving.add(new ServerMessage.Answer(id, reply));
+  }
+
+  private void endOpening() {
+    if (opening != null) {
+      opening = null;
+      parts.admission().openingEnded();
+    }
   }
 
   @Override
@@ -354,6 +373,7 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       return;
     }
     state = State.CLOSED;
+    endOpening();
     if (share != null) {
       parts
           .admission()

@@ -132,6 +132,10 @@ public final class ServerMetrics implements AutoCloseable {
     }
     measure("gateway.connections", "Client connections open now", metrics::connections);
     measure(
+        "gateway.connections.waiting",
+        "New connections that wait for admission",
+        metrics::connectionsWaiting);
+    measure(
         "gateway.requests.in.flight",
         "Requests accepted and not yet answered",
         metrics::requestsInFlight);

@@ -12,6 +12,7 @@ import io.holdfast.api.SessionRow;
 import io.holdfast.client.internal.files.PemFile;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
+import io.holdfast.server.config.TlsProvider;
 import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.Principals;
 import io.holdfast.server.security.PrincipalsException;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** What an operator does while the peer runs: replaces secrets, ends sessions, reads the trail. */
@@ -84,15 +86,18 @@ class OperatedSecurityTest {
     }
   }
 
-  @Test
-  void aNewCertificateIsShownWithoutARestartAndAWrongOneIsNot() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aNewCertificateIsShownWithoutARestartAndAWrongOneIsNot(TlsProvider provider)
+      throws Exception {
     Identity former = Identity.create(directory, "former");
     Identity next = Identity.create(directory, "next");
     Path certificate = Files.copy(former.certificateFile(), directory.resolve("server.pem"));
     Path key = Files.copy(former.keyFile(), directory.resolve("server.key"));
     settings.tls =
         Optional.of(
-            new GatewaySettings.Tls(certificate, key, ClientCertificates.NONE, Optional.empty()));
+            new GatewaySettings.Tls(
+                certificate, key, ClientCertificates.NONE, Optional.empty(), provider));
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
       assertServedTo(harness, former);
       Files.copy(next.certificateFile(), certificate, StandardCopyOption.REPLACE_EXISTING);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.holdfast.client.internal.files.TlsFiles;
 import io.holdfast.server.config.ClientCertificates;
+import io.holdfast.server.config.TlsProvider;
 import io.holdfast.server.log.LoggedLines;
 import java.io.IOException;
 import java.net.Socket;
@@ -17,8 +18,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Connects the Java client's TLS to a peer's, with the PEM files that all clients share. */
 @Tag("slow")
@@ -32,8 +34,9 @@ class PemFilesTest {
 
   private record Result(String outcome, List<String> messages) {}
 
-  @Test
-  void theyMeanWhatTheyMeanToOpenSsl() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void theyMeanWhatTheyMeanToOpenSsl(TlsProvider provider) throws Exception {
     List<Case> cases = generate();
     assertThat(cases).isNotEmpty();
     install("plain");
@@ -42,7 +45,11 @@ class PemFilesTest {
     settings.tls =
         Optional.of(
             new GatewaySettings.Tls(
-                own, own, ClientCertificates.REQUIRED, Optional.of(peersFolder.resolve("ca.pem"))));
+                own,
+                own,
+                ClientCertificates.REQUIRED,
+                Optional.of(peersFolder.resolve("ca.pem")),
+                provider));
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
       for (Case it : cases) {
         expect(

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
+import io.holdfast.server.config.TlsProvider;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -20,9 +21,9 @@ import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -108,8 +109,9 @@ class SecretsTest {
     assertNothingLeaked();
   }
 
-  @Test
-  void aRequestInTheClearToAPortWithTlsIsNotQuoted() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aRequestInTheClearToAPortWithTlsIsNotQuoted(TlsProvider provider) throws Exception {
     GatewayHarness.Settings settings = new GatewayHarness.Settings();
     Identity server = Identity.create(directory, "server");
     settings.tls =
@@ -118,7 +120,8 @@ class SecretsTest {
                 server.certificateFile(),
                 server.keyFile(),
                 ClientCertificates.NONE,
-                Optional.empty()));
+                Optional.empty(),
+                provider));
     try (GatewayHarness harness = new GatewayHarness(settings.build());
         Socket socket = harness.socket()) {
       String request = "GET /v1/cluster HTTP/1.1\r\nAuthorization: Bearer " + SECRET + "\r\n\r\n";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.fixtures.Identity;
 import io.holdfast.server.config.ClientCertificates;
+import io.holdfast.server.config.TlsProvider;
 import io.holdfast.server.security.CurrentPrincipals;
 import io.holdfast.server.security.Principals;
 import java.io.ByteArrayOutputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class SecurityTest {
@@ -96,10 +98,11 @@ class SecurityTest {
     }
   }
 
-  @Test
-  void aHandshakeThatNeverBeginsTimesOut() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aHandshakeThatNeverBeginsTimesOut(TlsProvider provider) throws Exception {
     Identity server = Identity.create(directory, "server");
-    settings.tls = Optional.of(tls(server, ClientCertificates.NONE, Optional.empty()));
+    settings.tls = Optional.of(tls(provider, server, ClientCertificates.NONE, Optional.empty()));
     settings.headerMillis = 300;
     try (GatewayHarness harness = new GatewayHarness(settings.build());
         Socket silent = new Socket("127.0.0.1", harness.gateway.port())) {
@@ -134,10 +137,12 @@ class SecurityTest {
   }
 
   /** It says that it has no room for any byte of an answer, and asks again and again. */
-  @Test
-  void whoTakesNoAnswersOverHttpTwoIsCutOffBeforeTheyFillTheHeap() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void whoTakesNoAnswersOverHttpTwoIsCutOffBeforeTheyFillTheHeap(TlsProvider provider)
+      throws Exception {
     Identity server = Identity.create(directory, "server");
-    settings.tls = Optional.of(tls(server, ClientCertificates.NONE, Optional.empty()));
+    settings.tls = Optional.of(tls(provider, server, ClientCertificates.NONE, Optional.empty()));
     settings.clientBytes = 1 << 20;
     try (GatewayHarness harness = new GatewayHarness(settings.build());
         SSLSocket socket =
@@ -198,10 +203,12 @@ class SecurityTest {
     return out.toByteArray();
   }
 
-  @Test
-  void overTlsBothVersionsOfHttpAreServedAndNothingInTheClear() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void overTlsBothVersionsOfHttpAreServedAndNothingInTheClear(TlsProvider provider)
+      throws Exception {
     Identity server = Identity.create(directory, "server");
-    settings.tls = Optional.of(tls(server, ClientCertificates.NONE, Optional.empty()));
+    settings.tls = Optional.of(tls(provider, server, ClientCertificates.NONE, Optional.empty()));
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
       SSLContext context = server.trusted();
       for (HttpClient.Version version : HttpClient.Version.values()) {
@@ -237,19 +244,27 @@ class SecurityTest {
     }
   }
 
-  @Test
-  void aClientCertificateIsAskedForAndTellsWhoItIs() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aClientCertificateIsAskedForAndTellsWhoItIs(TlsProvider provider) throws Exception {
     Identity server = Identity.create(directory, "server");
     Identity worker = Identity.create(directory, "worker");
     Identity stranger = Identity.create(directory, "stranger");
     settings.tls =
         Optional.of(
-            tls(server, ClientCertificates.REQUIRED, Optional.of(worker.certificateFile())));
+            tls(
+                provider,
+                server,
+                ClientCertificates.REQUIRED,
+                Optional.of(worker.certificateFile())));
     settings.principals = Optional.of(principals());
     try (GatewayHarness harness = new GatewayHarness(settings.build())) {
-      HttpClient known = HttpClient.newBuilder().sslContext(server.trustedBy(worker)).build();
-      assertThat(known.send(secure(harness), strings()).statusCode()).isEqualTo(200);
-      assertThat(harness.peer.takeAsked().principal()).isEqualTo("worker");
+      SSLContext known = server.trustedBy(worker);
+      for (int connection = 0; connection < 2; connection++) { // The second may resume the session.
+        HttpClient client = HttpClient.newBuilder().sslContext(known).build();
+        assertThat(client.send(secure(harness), strings()).statusCode()).isEqualTo(200);
+        assertThat(harness.peer.takeAsked().principal()).isEqualTo("worker");
+      }
       for (SSLContext context : new SSLContext[] {server.trusted(), server.trustedBy(stranger)}) {
         HttpClient unknown = HttpClient.newBuilder().sslContext(context).build();
         assertThatThrownBy(() -> unknown.send(secure(harness), strings()))
@@ -267,7 +282,8 @@ class SecurityTest {
                 server.certificateFile(),
                 server.certificateFile(),
                 ClientCertificates.NONE,
-                Optional.empty()));
+                Optional.empty(),
+                TlsProvider.AUTO));
     assertThatThrownBy(() -> new GatewayHarness(settings.build()).close())
         .isInstanceOf(GatewayException.class)
         .hasMessageContaining("server.pem holds no private key")
@@ -275,8 +291,9 @@ class SecurityTest {
   }
 
   private static GatewaySettings.Tls tls(
-      Identity server, ClientCertificates wanted, Optional<Path> authority) {
-    return new GatewaySettings.Tls(server.certificateFile(), server.keyFile(), wanted, authority);
+      TlsProvider provider, Identity server, ClientCertificates wanted, Optional<Path> authority) {
+    return new GatewaySettings.Tls(
+        server.certificateFile(), server.keyFile(), wanted, authority, provider);
   }
 
   private static HttpRequest secure(GatewayHarness harness) {

@@ -1,0 +1,66 @@
+package io.holdfast.server.gateway;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepted connections that are not set up yet. Client addresses take turns, and the oldest
+ * connection of an address goes first. Not thread-safe.
+ */
+final class AcceptQueue<C> {
+  record Entry<C>(C connection, String client, long acceptedNanos) {}
+
+  /** The oldest first. */
+  private final Map<C, Entry<C>> all = new LinkedHashMap<>();
+
+  /** The first client is next. */
+  private final Map<String, Queue<Entry<C>>> byClient = new LinkedHashMap<>();
+
+  void add(C connection, String client, long nowNanos) {
+    Entry<C> entry = new Entry<>(connection, client, nowNanos);
+    all.put(connection, entry);
+    byClient.computeIfAbsent(client, unused -> new ArrayDeque<>(1)).add(entry);
+  }
+
+  /** Removes the oldest connection of the next eligible client; null if there is none. */
+  @Nullable Entry<C> takeNext(Predicate<String> isEligible) {
+    for (Queue<Entry<C>> ofClient : byClient.values()) {
+      Entry<C> next = ofClient.element();
+      if (isEligible.test(next.client())) {
+        remove(next.connection());
+        if (byClient.remove(next.client()) != null) {
+          byClient.put(next.client(), ofClient);
+        }
+        return next;
+      }
+    }
+    return null;
+  }
+
+  @Nullable Entry<C> oldest() {
+    return all.isEmpty() ? null : all.values().iterator().next();
+  }
+
+  /** Returns whether the connection was in the queue. */
+  boolean remove(C connection) {
+    Entry<C> entry = all.remove(connection);
+    if (entry == null) {
+      return false;
+    }
+    Queue<Entry<C>> ofClient = Objects.requireNonNull(byClient.get(entry.client()));
+    ofClient.remove(entry);
+    if (ofClient.isEmpty()) {
+      byClient.remove(entry.client());
+    }
+    return true;
+  }
+
+  int size() {
+    return all.size();
+  }
+}

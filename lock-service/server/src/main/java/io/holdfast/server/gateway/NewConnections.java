@@ -1,0 +1,184 @@
+package io.holdfast.server.gateway;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.ProtocolCodec;
+import io.holdfast.api.Reply;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Admission control for new connections: a peer sets them up only as fast as it serves those that
+ * it has admitted. The others wait unread, which costs a descriptor and no processor time. A client
+ * sends no request while it waits here, so it causes no probes and uses up no TTL.
+ *
+ * <p>An event loop gets a few new connections per iteration, and each iteration serves all its
+ * established ones. None is admitted while many handshakes and session openings are unfinished.
+ * Only the peer's own work counts, so a slow or silent client delays nobody.
+ *
+ * <p>Runs on the acceptor's thread.
+ */
+final class NewConnections {
+  static final int PER_ITERATION = 8;
+
+  /** Enough to fill a commit, and few enough to finish before a client suspects its peer. */
+  static final int UNFINISHED_MAX = 64;
+
+  /**
+   * Above that bound, one connection is admitted per interval, so that health checks are answered
+   * while openings wait for a leader.
+   */
+  static final long TRICKLE_NANOS = 10_000_000;
+
+  /** A connection that waits so long shows that the peer is overloaded. */
+  static final long DELAYED_NANOS = 1_000_000_000;
+
+  /** Clients give up after 10 s. To begin just before that would be work for nothing. */
+  static final long WAIT_NANOS_MAX = 8_000_000_000L;
+
+  private static final long RECHECK_NANOS = 2_000_000;
+
+  private final GatewayParts parts;
+  private final LoopShares shares;
+  private final EventLoop acceptor;
+  private final Consumer<ClientSocket> setUp;
+  private final AcceptQueue<ClientSocket> waiting = new AcceptQueue<>();
+  private final byte[] refusal;
+
+  /** Admitted, and their event loop has not begun another iteration since. */
+  private int inIteration;
+
+  private long admittedNanos = System.nanoTime();
+  private boolean isRecheckScheduled;
+
+  /**
+   * @param setUp registers a connection with an event loop, or closes it
+   */
+  NewConnections(
+      GatewayParts parts, LoopShares shares, EventLoop acceptor, Consumer<ClientSocket> setUp) {
+    this.parts = parts;
+    this.shares = shares;
+    this.acceptor = acceptor;
+    this.setUp = setUp;
+    // Under TLS, a response would cost the handshake for which the peer has no time.
+    this.refusal = parts.settings().tls().isPresent() ? new byte[0] : overloadedResponse();
+  }
+
+  void accepted(ClientSocket connection) {
+    if (parts.connections().accepted(connection, this::evict)) {
+      waiting.add(connection, connection.client(), System.nanoTime());
+      admit();
+    } else {
+      parts.refusedConnection(String.valueOf(connection.remoteAddress()));
+      connection.unsafe().closeForcibly();
+    }
+  }
+
+  /** The port is closed. */
+  void close() {
+    for (var oldest = waiting.oldest(); oldest != null; oldest = waiting.oldest()) {
+      waiting.remove(oldest.connection());
+      parts.connections().drop(oldest.connection());
+    }
+  }
+
+  private void evict(ClientSocket connection) {
+    if (waiting.remove(connection)) {
+      parts.refusedConnection(String.valueOf(connection.remoteAddress()));
+      refuse(connection);
+    } else {
+      ChannelFuture unused = connection.close();
+    }
+  }
+
+  private void admit() {
+    long now = System.nanoTime();
+    refuseOverdue(now);
+    while (hasCapacity() && (!isBehind() || now - admittedNanos >= TRICKLE_NANOS)) {
+      var next = waiting.takeNext(client -> shares.hasTimeToSpare(client, now));
+      if (next == null) {
+        break;
+      }
+      boolean isDelayed = now - next.acceptedNanos() >= DELAYED_NANOS;
+      if (isDelayed) {
+        parts.delayedConnection(waiting.size() + 1);
+      }
+      if (isDelayed && !next.connection().readAhead()) {
+        parts.connections().drop(next.connection());
+      } else {
+        admittedNanos = now;
+        handOver(next.connection());
+      }
+    }
+    parts.metrics().setConnectionsWaiting(waiting.size());
+    if (waiting.size() > 0 && inIteration == 0 && !isRecheckScheduled) {
+      isRecheckScheduled = true;
+      Future<?> unused = acceptor.schedule(this::recheck, RECHECK_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private boolean hasCapacity() {
+    return inIteration < PER_ITERATION * parts.settings().eventLoops();
+  }
+
+  private boolean isBehind() {
+    return parts.handshakes().waiting() + parts.admission().openings() >= UNFINISHED_MAX;
+  }
+
+  private void recheck() {
+    isRecheckScheduled = false;
+    admit();
+  }
+
+  private void handOver(ClientSocket connection) {
+    parts.connections().admitted(connection);
+    setUp.accept(connection);
+    if (connection.isOpen()) {
+      inIteration++;
+      connection.afterNextIteration(() -> acceptor.execute(this::iterated));
+    }
+  }
+
+  private void iterated() {
+    inIteration--;
+    admit();
+  }
+
+  private void refuseOverdue(long nowNanos) {
+    for (var oldest = waiting.oldest();
+        oldest != null && nowNanos - oldest.acceptedNanos() >= WAIT_NANOS_MAX;
+        oldest = waiting.oldest()) {
+      parts.delayedConnection(waiting.size());
+      parts.metrics().add(GatewayCounter.CONNECTIONS_REFUSED);
+      parts.metrics().add(GatewayCounter.OVERLOADED);
+      waiting.remove(oldest.connection());
+      refuse(oldest.connection());
+    }
+  }
+
+  private void refuse(ClientSocket connection) {
+    connection.respondUnread(refusal);
+    parts.connections().drop(connection);
+  }
+
+  /** Clients of the first release show only the status line, so that names the cause too. */
+  private static byte[] overloadedResponse() {
+    Reply.Failed failure =
+        Reply.Failed.of(
+            ErrorCode.OVERLOADED,
+            "the cluster is overloaded: more clients are connecting than this peer can serve;"
+                + " retry later");
+    byte[] body = ProtocolCodec.encodeProblem(failure, 503);
+    byte[] head =
+        ("HTTP/1.1 503 Cluster Overloaded\r\ncontent-type: application/problem+json\r\n"
+                + "retry-after: 1\r\nconnection: close\r\ncontent-length: "
+                + body.length
+                + "\r\n\r\n")
+            .getBytes(StandardCharsets.US_ASCII);
+    return ByteBuffer.allocate(head.length + body.length).put(head).put(body).array();
+  }
+}

@@ -1,0 +1,162 @@
+package io.holdfast.server.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Op;
+import io.holdfast.fixtures.Waits;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A peer with too many unfinished openings admits one connection per interval. So the length of the
+ * queue gives a lower bound for the wait, on a machine of any speed.
+ */
+@Tag("slow")
+class NewConnectionsTest {
+  private static final int DELAYING =
+      (int) (NewConnections.DELAYED_NANOS / NewConnections.TRICKLE_NANOS);
+  private static final int OVERDUE =
+      (int) (NewConnections.WAIT_NANOS_MAX / NewConnections.TRICKLE_NANOS);
+
+  private final GatewayHarness.Settings settings = new GatewayHarness.Settings();
+  private final List<AutoCloseable> open = new ArrayList<>();
+
+  @AfterEach
+  void closeAll() throws Exception {
+    for (AutoCloseable it : open) {
+      it.close();
+    }
+  }
+
+  @Test
+  void establishedClientsAreServedWhileNewOnesWaitAndThoseAreServedLater() throws Exception {
+    GatewayHarness harness = harness();
+    RawStream established = keep(harness.stream().hello());
+    fallBehind(harness);
+    List<Socket> delayed = connectUntilWaiting(harness, 2 * DELAYING);
+
+    established.send(StreamTest.acquire(2));
+    assertThat(established.next().path("ok").asBoolean()).isTrue();
+    for (Socket socket : delayed) {
+      assertThat(response(socket)).startsWith("HTTP/1.1 200");
+    }
+    assertThat(count(harness, GatewayCounter.CONNECTIONS_DELAYED)).isPositive();
+  }
+
+  @Test
+  void aConnectionThatItsClientGaveUpIsNotSetUp() throws Exception {
+    GatewayHarness harness = harness();
+    fallBehind(harness);
+    List<Socket> sockets = connectUntilWaiting(harness, 3 * DELAYING);
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+    Waits.await("an empty queue").until(() -> harness.gateway.metrics().connectionsWaiting() == 0);
+
+    assertThat(harness.get("/health/live").statusCode()).isEqualTo(200);
+    assertThat(count(harness, GatewayCounter.CONNECTIONS_OPENED))
+        .isLessThan(NewConnections.UNFINISHED_MAX + sockets.size() - DELAYING);
+  }
+
+  @Test
+  void aConnectionThatWaitsTooLongIsToldThatTheClusterIsOverloaded() throws Exception {
+    settings.connections = 10_000;
+    GatewayHarness harness = harness();
+    fallBehind(harness);
+    List<Socket> sockets = connectUntilWaiting(harness, OVERDUE + DELAYING);
+
+    List<String> responses = new ArrayList<>();
+    for (Socket socket : sockets) {
+      responses.add(response(socket));
+    }
+    assertThat(responses)
+        .filteredOn(it -> !it.startsWith("HTTP/1.1 200"))
+        .hasSize((int) count(harness, GatewayCounter.CONNECTIONS_REFUSED))
+        .isNotEmpty()
+        .allSatisfy(
+            it ->
+                assertThat(it)
+                    .startsWith("HTTP/1.1 503")
+                    .contains("\"error\":\"overloaded\"", "the cluster is overloaded"));
+  }
+
+  @Test
+  void anOpeningCountsOncePerConnectionUntilItIsAnsweredOrClosed() throws Exception {
+    GatewayHarness harness = harness();
+    RawStream first = keep(harness.stream().hello());
+    RawStream second = keep(harness.stream().hello());
+    harness.peer.answer(request -> null);
+    first.send(openSession(2));
+    first.send(openSession(3));
+    FakePeer.Asked asked = harness.peer.takeAsked();
+    harness.peer.takeAsked();
+    second.send(openSession(2));
+    harness.peer.takeAsked();
+    assertThat(harness.gateway.metrics().openings()).isEqualTo(2);
+
+    harness.peer.reply(asked, FakePeer.fullReply(asked.request()));
+    first.next();
+    assertThat(harness.gateway.metrics().openings()).isEqualTo(1);
+    second.close();
+    Waits.await("no opening").until(() -> harness.gateway.metrics().openings() == 0);
+  }
+
+  private GatewayHarness harness() throws GatewayException {
+    settings.drainMillis = 100;
+    return keep(new GatewayHarness(settings.build()));
+  }
+
+  private void fallBehind(GatewayHarness harness) throws Exception {
+    harness.peer.answer(it -> it.op() == Op.OPEN_SESSION ? null : FakePeer.fullReply(it));
+    for (int i = 0; i < NewConnections.UNFINISHED_MAX; i++) {
+      keep(harness.stream().hello()).send(openSession(2));
+      harness.peer.takeAsked();
+    }
+  }
+
+  private List<Socket> connectUntilWaiting(GatewayHarness harness, int waiting) throws IOException {
+    String request = "GET /health/live HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+    List<Socket> sockets = new ArrayList<>();
+    while (harness.gateway.metrics().connectionsWaiting() < waiting) {
+      assertThat(sockets).hasSizeLessThan(5 * waiting);
+      Socket socket = keep(harness.socket());
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      sockets.add(socket);
+      // The kernel's backlog must not hide connections from the count.
+      while (accounted(harness) < NewConnections.UNFINISHED_MAX + sockets.size() - 10) {
+        Thread.yield();
+      }
+    }
+    return sockets;
+  }
+
+  private static long accounted(GatewayHarness harness) {
+    return harness.gateway.metrics().connectionsWaiting()
+        + count(harness, GatewayCounter.CONNECTIONS_OPENED)
+        + count(harness, GatewayCounter.CONNECTIONS_REFUSED);
+  }
+
+  private static String openSession(int id) {
+    return "{\"id\":%d,\"op\":\"openSession\",\"nonce\":\"nonce-of-session-%d\",\"ttlMillis\":10000}"
+        .formatted(id, id);
+  }
+
+  private static String response(Socket socket) throws IOException {
+    return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  private static long count(GatewayHarness harness, GatewayCounter counter) {
+    return harness.gateway.metrics().count(counter);
+  }
+
+  private <T extends AutoCloseable> T keep(T resource) {
+    open.add(0, resource);
+    return resource;
+  }
+}

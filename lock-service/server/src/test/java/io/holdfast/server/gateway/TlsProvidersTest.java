@@ -1,0 +1,238 @@
+package io.holdfast.server.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.holdfast.client.internal.files.TlsFiles;
+import io.holdfast.fixtures.Waits;
+import io.holdfast.server.config.ClientCertificates;
+import io.holdfast.server.config.TlsProvider;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
+
+/** Which provider serves the client port, and that both serve and refuse the same clients. */
+@Tag("slow")
+class TlsProvidersTest {
+  private static final String P256 = "ec -pkeyopt ec_paramgen_curve:P-256";
+  private static final List<String> VERSIONS = List.of("TLSv1.2", "TLSv1.3");
+
+  @TempDir private Path folder;
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger("io.holdfast.gateway");
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+  @BeforeEach
+  void listen() {
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(Level.INFO);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(log);
+    logger.setLevel(null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "AUTO,      NONE,     rsa:2048, BoringSSL",
+    "AUTO,      NONE,     " + P256 + ", BoringSSL",
+    "AUTO,      NONE,     ed25519,  JDK (BoringSSL cannot use this key",
+    "AUTO,      OPTIONAL, rsa:2048, JDK (BoringSSL would refuse client certificates",
+    "BORINGSSL, OPTIONAL, rsa:2048, BoringSSL",
+    "BORINGSSL, NONE,     ec -pkeyopt ec_paramgen_curve:P-521, JDK (BoringSSL cannot use this key",
+    "JDK,       NONE,     rsa:2048, JDK (tls.provider",
+  })
+  void theLogNamesTheProviderThatServes(
+      TlsProvider wanted, ClientCertificates certificates, String key, String named)
+      throws Exception {
+    selfSigned("server", key);
+    selfSigned("ca", P256);
+    try (GatewayHarness harness = open(wanted, certificates)) {
+      assertServedBy(harness, named);
+    }
+  }
+
+  @Test
+  void aReloadChoosesTheProviderForTheNewKey() throws Exception {
+    selfSigned("server", P256);
+    try (GatewayHarness harness = open(TlsProvider.AUTO, ClientCertificates.NONE);
+        RawStream before = RawStream.upgrade(connect(harness, null)).hello()) {
+      selfSigned("server", "ed25519");
+      harness.gateway.reloadCertificates();
+      assertServedBy(harness, "JDK");
+      selfSigned("server", "rsa:2048");
+      harness.gateway.reloadCertificates();
+      assertServedBy(harness, "BoringSSL");
+      before.send(StreamTest.acquire(2));
+      assertThat(before.next().path("ok").asBoolean()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void onlyValidCertificatesOfTheCaAreAccepted(TlsProvider provider) throws Exception {
+    selfSigned("server", P256);
+    selfSigned("ca", P256);
+    issue("valid", "ca", 1, "clientAuth");
+    issue("expired", "ca", -1, "clientAuth");
+    issue("for-servers", "ca", 1, "serverAuth");
+    selfSigned(
+        "forged-ca", P256); // It has the same name, so a client does present its certificates.
+    issue("forged", "forged-ca", 1, "clientAuth");
+    for (var wanted : List.of(ClientCertificates.OPTIONAL, ClientCertificates.REQUIRED)) {
+      try (GatewayHarness harness = open(provider, wanted)) {
+        for (String version : VERSIONS) {
+          assertThat(isServed(harness, "valid", only(version))).isTrue();
+          assertThat(isServed(harness, null, only(version)))
+              .isEqualTo(wanted == ClientCertificates.OPTIONAL);
+          for (String invalid : List.of("expired", "for-servers", "forged")) {
+            assertThat(isServed(harness, invalid, only(version)))
+                .as("%s, %s, %s", wanted, version, invalid)
+                .isFalse();
+          }
+        }
+      }
+    }
+  }
+
+  /** OpenSSL is the client, because the JDK would not offer these. */
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void oldProtocolsAndWeakCiphersAreRefused(TlsProvider provider) throws Exception {
+    selfSigned("server", "rsa:2048");
+    try (GatewayHarness harness = open(provider, ClientCertificates.NONE)) {
+      String client = "s_client -connect 127.0.0.1:" + harness.gateway.port() + " ";
+      assertThat(openssl(client + "-tls1_2 -cipher ALL:@SECLEVEL=0")).isZero();
+      // The client's first key share is of no use to BoringSSL, which has to ask for another.
+      assertThat(openssl(client + "-tls1_3 -groups X448:P-256")).isZero();
+      for (String weak :
+          List.of(
+              "-tls1 -cipher ALL:@SECLEVEL=0",
+              "-tls1_1 -cipher ALL:@SECLEVEL=0",
+              "-tls1_2 -cipher aNULL:eNULL:@SECLEVEL=0")) {
+        assertThat(openssl(client + weak)).as(weak).isNotZero();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aMalformedHandshakeEndsItsConnection(TlsProvider provider) throws Exception {
+    selfSigned("server", P256);
+    try (GatewayHarness harness = open(provider, ClientCertificates.NONE)) {
+      for (int type = 19; type <= 24; type++) {
+        try (Socket socket = harness.socket()) {
+          socket.getOutputStream().write(new byte[] {(byte) type, 3, 3, 0, 6, 1, 0, 0, 2, 9, 9});
+          assertThat(socket.getInputStream().readAllBytes()).hasSizeLessThan(16); // An alert.
+        }
+      }
+      Waits.await("no connection").until(() -> harness.gateway.metrics().connections() == 0);
+    }
+  }
+
+  /** Only the JDK's provider agrees to a key exchange with X448. */
+  private void assertServedBy(GatewayHarness harness, String provider) throws Exception {
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .filteredOn(line -> line.startsWith("TLS provider"))
+        .last()
+        .asString()
+        .startsWith("TLS provider of the client port: " + provider);
+    for (String version : VERSIONS) {
+      assertThat(isServed(harness, null, only(version))).as(version).isTrue();
+    }
+    String client = "s_client -tls1_3 -groups X448 -connect 127.0.0.1:";
+    assertThat(openssl(client + harness.gateway.port()) == 0).isEqualTo(provider.startsWith("JDK"));
+  }
+
+  private GatewayHarness open(TlsProvider provider, ClientCertificates wanted) throws Exception {
+    GatewayHarness.Settings settings = new GatewayHarness.Settings();
+    Optional<Path> authority =
+        Optional.of(folder.resolve("ca.pem")).filter(unused -> wanted != ClientCertificates.NONE);
+    TlsFiles.Own own = files("server");
+    settings.tls =
+        Optional.of(
+            new GatewaySettings.Tls(own.certificate(), own.key(), wanted, authority, provider));
+    return new GatewayHarness(settings.build());
+  }
+
+  private static Consumer<SSLSocket> only(String version) {
+    return socket -> socket.setEnabledProtocols(new String[] {version});
+  }
+
+  private boolean isServed(GatewayHarness harness, @Nullable String as, Consumer<SSLSocket> setUp)
+      throws IOException {
+    try (SSLSocket socket = connect(harness, as)) {
+      setUp.accept(socket);
+      RawStream.upgrade(socket).hello();
+      return true;
+    } catch (SocketTimeoutException hangs) {
+      throw hangs;
+    } catch (IOException refused) {
+      return false;
+    }
+  }
+
+  private SSLSocket connect(GatewayHarness harness, @Nullable String as) throws IOException {
+    return (SSLSocket)
+        TlsFiles.context(folder.resolve("server.pem"), as == null ? null : files(as))
+            .getSocketFactory()
+            .createSocket(harness.socket(), "127.0.0.1", harness.gateway.port(), true);
+  }
+
+  private TlsFiles.Own files(String name) {
+    return new TlsFiles.Own(folder.resolve(name + ".pem"), folder.resolve(name + ".key"));
+  }
+
+  private void selfSigned(String name, String key) throws Exception {
+    String request = "req -x509 -newkey %s -nodes -subj /CN=a -keyout %s.key -out %s.pem";
+    assertThat(openssl(request.formatted(key, name, name))).isZero();
+  }
+
+  private void issue(String name, String ca, int days, String usage) throws Exception {
+    String request =
+        "req -newkey %s -nodes -subj /CN=%s -addext extendedKeyUsage=%s -keyout %s.key -out csr";
+    assertThat(openssl(request.formatted(P256, name, usage, name))).isZero();
+    String signing =
+        "x509 -req -in csr -copy_extensions copy -CA %s.pem -CAkey %s.key -days %d -out %s.pem";
+    assertThat(openssl(signing.formatted(ca, ca, days, name))).isZero();
+  }
+
+  private int openssl(String arguments) throws Exception {
+    Process process;
+    try {
+      process =
+          new ProcessBuilder(("openssl " + arguments).split(" "))
+              .directory(folder.toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+    } catch (IOException missing) {
+      process = abort("OpenSSL (apt install openssl)");
+    }
+    process.getOutputStream().close();
+    return process.waitFor();
+  }
+}
