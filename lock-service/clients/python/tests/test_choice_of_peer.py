@@ -5,7 +5,6 @@ import json
 import logging
 import random
 import selectors
-import ssl
 import unittest
 from contextlib import ExitStack, suppress
 from unittest import mock
@@ -13,7 +12,7 @@ from unittest import mock
 from scripted_peer import PROBE_SESSION, SESSION
 
 import holdfast
-from holdfast import _dial, _engine, _loop, _reads
+from holdfast import _dial, _engine, _loop, _reads, _search
 
 PEERS = ["192.0.2.1:1", "192.0.2.2:1", "192.0.2.3:1"]
 """Only names of simulated peers."""
@@ -73,9 +72,9 @@ class Line:
             "cluster": {"peers": [{"clientAddress": it} for it in self.world.members]},
         }.get(op, {})
 
-    def tell(self, message, delay=LATENCY):
+    def tell(self, message, delay=None):
         body = json.dumps(message).encode()
-        self.deliver(len(body).to_bytes(4, "big") + body, delay)
+        self.deliver(len(body).to_bytes(4, "big") + body, delay or self.world.latency)
 
     def deliver(self, data, delay):
         def arrive():
@@ -88,20 +87,20 @@ class Line:
 class World:
     """The engine of one client, and the peers that it reaches."""
 
-    def __init__(self, endpoints, tls):
+    def __init__(self, endpoints):
         self.lines = []
         self.cluster = "one"
         self.members = []
-        self.handshake = LATENCY
+        self.handshake = self.latency = LATENCY
         self.peer_at = lambda address: address
         self.failure = lambda peer: None
         self.sends_away = lambda peer: self.failure(peer) == "leaving"
-        self.client = holdfast.Client(endpoints, ttl=TTL, tls=tls)
+        self.client = holdfast.Client(endpoints, ttl=TTL)
         self.engine = _engine.Engine(self.client._settings)
 
     async def dial(self, connection, targets, tls):
         self.lines.append(Line(self, connection, self.peer_at(connection.address)))
-        connection.established = True
+        connection.state.is_connected = True
         connection.connection_made(self.lines[-1])
 
     def open_lines(self):
@@ -118,6 +117,11 @@ class World:
         (hold,) = await (engine or self.engine).acquire(self.client.lock(name, wait=wait)._terms)
         return hold
 
+    async def warm_up(self):
+        """Has so many requests served that the client follows the leader."""
+        for _ in range(_search.WARM_REQUESTS):
+            await _reads.read(self.engine.link, "x")
+
     async def read_stale(self):
         while True:
             with suppress(holdfast.UnavailableError):
@@ -126,7 +130,7 @@ class World:
 
 
 class ChoiceOfPeerTest(unittest.TestCase):
-    def play(self, story, endpoints=PEERS, seed=0, tls=False):
+    def play(self, story, endpoints=PEERS, seed=0):
         clock, errors = Clock(), []
         self.addCleanup(random.setstate, random.getstate())
         random.seed(seed)
@@ -135,7 +139,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
             patches.enter_context(mock.patch("time.time", lambda: clock.now))
             patches.enter_context(mock.patch.object(_loop, "_selector", lambda: clock))
             patches.enter_context(mock.patch.object(_loop.Loop, "start"))
-            world = World(endpoints, tls and ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+            world = World(endpoints)
             patches.enter_context(mock.patch.object(_dial, "dial", world.dial))
             loop = world.engine.loop
             loop.set_exception_handler(lambda _, context: errors.append(context))
@@ -173,9 +177,9 @@ class ChoiceOfPeerTest(unittest.TestCase):
                 case = random.Random(seed)
                 balanced = case.random() < 0.5
                 with self.subTest(how, seed=seed):
-                    self.play(story, PEERS[:1] if balanced else PEERS, seed, tls=seed % 2 == 1)
+                    self.play(story, PEERS[:1] if balanced else PEERS, seed)
 
-    def test_with_tls_a_busy_peer_has_a_third_of_the_ttl_for_its_handshake(self):
+    def test_a_busy_peer_gets_one_handshake_from_each_client(self):
         async def story(world):
             world.members = PEERS
             hold = await world.acquire("x")
@@ -188,13 +192,17 @@ class ChoiceOfPeerTest(unittest.TestCase):
                 world.fail(how, first.peer)
             await asyncio.sleep(2 * TTL)
             self.assertTrue(hold.session.is_alive())
-            self.assertEqual(len(world.lines), 2)
+            addresses = [it.connection.address for it in world.lines[1:]]
+            self.assertCountEqual(addresses, set(addresses))
+            second, third = (it.connection.state.dialed_at for it in world.lines[1:3])
+            self.assertGreaterEqual(third - second, 0.75e9)
+            self.assertEqual(world.open_lines(), world.lines[1:2])
 
         for how in "hung", "leaving", "broken":
             with self.subTest(how):
-                self.play(story, tls=True)
+                self.play(story)
 
-    def test_with_tls_another_address_of_the_hung_peer_costs_no_try(self):
+    def test_another_address_of_the_hung_peer_costs_no_try(self):
         async def story(world):
             world.members = PEERS
             world.peer_at = lambda address: address if address in PEERS else PEERS[1]
@@ -202,6 +210,8 @@ class ChoiceOfPeerTest(unittest.TestCase):
             world.lines[0].tell(
                 {"event": "leader", "leader": {"peer": PEERS[0], "clientAddress": PEERS[0]}}
             )
+            await asyncio.sleep(0.1)
+            await world.warm_up()
             await asyncio.sleep(1)
             (used,) = world.open_lines()
             self.assertEqual(used.peer, PEERS[0])
@@ -211,7 +221,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
         for seed in range(10):
             with self.subTest(seed=seed):
-                self.play(story, ["192.0.2.9:1"], seed, tls=True)
+                self.play(story, ["192.0.2.9:1"], seed)
 
     def test_without_a_majority_the_client_stays_and_asks_little(self):
         async def story(world):
@@ -264,6 +274,106 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
         self.play(story)
 
+    def test_a_new_client_with_time_to_spare_adds_no_load_to_a_slow_cluster(self):
+        async def story(world):
+            world.handshake, world.latency = 0.9, 0.7
+            await world.acquire("x", wait=60)
+            (line,) = world.lines
+            self.assertNotIn("probe", line.ops)
+
+        for seed in range(10):
+            with self.subTest(seed=seed):
+                self.play(story, seed=seed)
+
+    def test_a_try_is_hurried_while_its_session_is_being_opened(self):
+        async def story(world):
+            await _reads.read(world.engine.link, "x")
+            world.fail("hung", world.lines[0].peer)
+            await asyncio.wait_for(world.acquire("x"), 0.5)
+
+        self.play(story)
+
+    def test_a_keep_alive_and_the_periodic_read_of_an_observer_are_hurried(self):
+        async def story(world):
+            link = world.engine.link
+            if due == TTL / 3:
+                await world.acquire("x")
+            else:
+                link.loop.spawn(_reads.Observation("x", None, None).next_leader(link))
+            await asyncio.sleep(1)
+            (first,) = world.lines
+            world.fail("hung", first.peer)
+            await asyncio.sleep(due - 1 + 0.5)
+            self.assertFalse(first.is_open)
+
+        for due in TTL / 3, 5:
+            with self.subTest(due=due):
+                self.play(story)
+
+    def test_requests_at_a_peer_that_serves_share_a_timer(self):
+        async def story(world):
+            await world.warm_up()
+            loop, advance = world.engine.loop, world.engine.link.connections._advance
+            with mock.patch.object(loop, "call_at", wraps=loop.call_at) as call_at:
+                await world.warm_up()
+            self.assertLessEqual(sum(it.args[1] == advance for it in call_at.call_args_list), 1)
+
+        self.play(story)
+
+    def test_a_timeout_names_an_overload_although_probes_are_served(self):
+        async def story(world):
+            await world.acquire("x")
+            (line,) = world.lines
+            write = line.write
+
+            def refuse_reads(data):
+                if b"getLock" not in data:
+                    write(data)
+                elif world.engine.loop.time() < until:
+                    refusal = {"ok": False, "error": "overloaded", "definite": True, "retry": True}
+                    line.tell({"id": json.loads(data[4:])["id"], "message": "busy", **refusal})
+
+            line.write, until = refuse_reads, world.engine.loop.time() + seconds
+            with self.assertRaises(holdfast.UnavailableError) as raised:
+                await _reads.read(world.engine.link, "x")
+            self.assertIn("probe", line.ops)
+            self.assertEqual("the cluster is overloaded" in str(raised.exception), seconds == 8)
+
+        for seconds in 6, 8:
+            with self.subTest(seconds=seconds):
+                self.play(story)
+
+    def test_a_timeout_names_the_overload_of_a_peer_that_refuses_connections(self):
+        async def story(world):
+            def refuse(line, data):
+                line.deliver(b"HTTP/1.1 503 Cluster Overloaded\r\n\r\n", LATENCY)
+
+            with (
+                mock.patch.object(Line, "write", refuse),
+                self.assertRaisesRegex(holdfast.UnavailableError, "the cluster is overloaded"),
+            ):
+                await world.acquire("x")
+
+        self.play(story)
+
+    def test_a_timeout_says_how_far_a_connection_got(self):
+        async def story(world):
+            async def never_connect(*_):
+                await world.engine.loop.create_future()
+
+            world.fail("hung")
+            with (
+                mock.patch.object(_dial, "dial", world.dial if connects else never_connect),
+                self.assertRaisesRegex(holdfast.UnavailableError, f"{PEERS[0]}: {message}"),
+            ):
+                await world.acquire("x")
+
+        stalled = "the handshake timed out; the peer may be overloaded or stalled"
+        for connects in True, False:
+            message = stalled if connects else "the connection timed out"
+            with self.subTest(message):
+                self.play(story, PEERS[:1])
+
     def test_a_handshake_is_not_abandoned_for_another(self):
         async def story(world):
             world.handshake = 8
@@ -283,6 +393,8 @@ class ChoiceOfPeerTest(unittest.TestCase):
             (first,) = world.lines
             world.fail("leaderless", PEERS[1])
             first.tell({"event": "leader", "leader": {"peer": "b", "clientAddress": PEERS[1]}})
+            await asyncio.sleep(0.1)
+            await world.warm_up()
             await asyncio.sleep(2 * TTL)
             self.assertEqual([it.is_open for it in world.lines], [True, True])
             world.fail(None)
@@ -295,6 +407,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
     def test_another_cluster_is_not_used_during_an_election(self):
         async def story(world):
             hold = await world.acquire("x")
+            await world.warm_up()
             world.cluster = "two"
             world.fail("leaderless", world.lines[0].peer)
             acquiring = asyncio.ensure_future(world.acquire("y", wait=TTL))
@@ -308,9 +421,9 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
     def test_a_welcome_alone_does_not_end_the_other_handshakes(self):
         async def story(world):
-            world.handshake = 2
+            world.handshake = 4
             acquiring = asyncio.ensure_future(world.acquire("x", wait=TTL))
-            await asyncio.sleep(1.9)
+            await asyncio.sleep(3.5)
             first, second = world.lines
             world.fail("cut off", first.peer)
             await acquiring
@@ -336,7 +449,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
                 self.assertEqual(len(world.open_lines()), len(engines))
             finally:
                 for engine in engines:
-                    engine.link.search.close()
+                    engine.link.connections.close()
 
         self.play(story, PEERS[:1])
 

@@ -12,7 +12,7 @@ from scripted_peer import TIMEOUT, ScriptedPeer, eventually
 from test_protocol import TTL, ScriptedTest
 
 import holdfast
-from holdfast import _link, _pace
+from holdfast import _link, _search, _search_times
 
 
 class LookupTest(ScriptedTest):
@@ -69,7 +69,7 @@ class LookupTest(ScriptedTest):
 
 
 class StaleMembersTest(ScriptedTest):
-    long_pauses = ("PATIENCE",)
+    long_pauses = ("PROBE_TIMEOUT_MIN",)
 
     def test_stale_member_addresses_do_not_outlast_a_lease_with_the_default_ttl(self):
         """As after a rollout: the members' names drop packets, and the load balancer fails once."""
@@ -103,6 +103,7 @@ class ReassignedAddressTest(ScriptedTest):
     def assert_stays_after_a_hint(self):
         lease = self.lease()
         self.peer.event("leader", leader=self.old_owner)
+        self.warm_up()
         eventually(lambda: self.other.seen and not self.other.is_connected())
         self.lease("b")
         self.assertEqual([it["op"] for it in self.other.seen], ["hello"])
@@ -113,6 +114,7 @@ class ReassignedAddressTest(ScriptedTest):
         self.other.leader, self.other.serves = self.old_owner, False
         lease = self.lease()
         self.peer.event("leader", leader=self.old_owner)
+        self.warm_up()
         eventually(lambda: self.other.probes)
         self.lease("b")
         self.assertEqual([it["op"] for it in self.other.seen], ["hello"])
@@ -156,7 +158,9 @@ class FailoverTest(ScriptedTest):
 
     def test_a_connection_that_served_is_replaced_without_a_pause(self):
         lease = self.lease()
-        with mock.patch.multiple(_pace, BACKOFF_FIRST=TTL, BACKOFF_MAX=TTL):
+        with mock.patch.multiple(
+            _search_times, DIAL_BACKOFF_FIRST=TTL * 10**9, BACKOFF_MAX=TTL * 10**9
+        ):
             self.peer.disconnect()
             eventually(lambda: len(self.seen("attach")) == 2)
         self.assertTrue(lease.is_valid())
@@ -164,7 +168,7 @@ class FailoverTest(ScriptedTest):
     def test_a_peer_that_serves_one_call_and_closes_causes_no_busy_loop(self):
         self.lease()
         began = time.monotonic()
-        with mock.patch.object(_pace, "AFTER_WELCOME", 0.2):
+        with mock.patch.object(_search, "RECONNECT_MIN", 200 * _search_times.MILLI):
             for attached in (2, 3):
                 self.peer.disconnect()
                 eventually(lambda count=attached: len(self.seen("attach")) == count)
@@ -175,7 +179,7 @@ class FailoverTest(ScriptedTest):
 
 
 class SilentLeaderTest(ScriptedTest):
-    long_pauses = ("SHORT_PAUSE",)
+    long_pauses = ("HEAD_START_SHORT",)
 
     def test_the_client_moves_when_another_peer_serves(self):
         other = ScriptedPeer()
@@ -183,6 +187,7 @@ class SilentLeaderTest(ScriptedTest):
         other.name, other.leader = "p2", {"peer": "p1", "clientAddress": self.peer.address}
         self.peer.members = [{"peer": "p2", "clientAddress": other.address}]
         lease = self.lease()
+        self.warm_up()
         self.peer.manual = {"cluster", "keepAlive"}
         self.peer.serves = other.serves = False
         releasing = self.threads.submit(lease.release)

@@ -15,7 +15,7 @@ from isolated import IsolatedTest
 from scripted_peer import SESSION, TIMEOUT, ScriptedPeer
 
 import holdfast
-from holdfast import _pace
+from holdfast import _search, _search_times
 
 TTL = 600
 DELAY = 0.2
@@ -23,12 +23,12 @@ logging.getLogger("holdfast").setLevel(logging.ERROR)
 
 
 class ScriptedTest(IsolatedTest):
-    long_pauses = ("PATIENCE", "SHORT_PAUSE")
+    long_pauses = ("PROBE_TIMEOUT_MIN", "HEAD_START_SHORT")
     """Else a busy machine makes the client open connections that the script does not expect."""
 
     def setUp(self):
         super().setUp()
-        patch = mock.patch.multiple(_pace, **dict.fromkeys(self.long_pauses, TTL))
+        patch = mock.patch.multiple(_search_times, **dict.fromkeys(self.long_pauses, TTL * 10**9))
         patch.start()
         self.addCleanup(patch.stop)
         warnings.filterwarnings("ignore", "the lease of .* was dropped")
@@ -54,6 +54,13 @@ class ScriptedTest(IsolatedTest):
         acquiring = self.start(name)
         self.grant(token)
         return acquiring.result(TIMEOUT)
+
+    def warm_up(self):
+        """Has so many requests served that the client follows the leader."""
+        for _ in range(_search.WARM_REQUESTS):
+            reading = self.threads.submit(self.client.read, "a")
+            self.peer.answer(self.peer.expect("getLock"), holders=[], waiting=0)
+            reading.result(TIMEOUT)
 
     def seen(self, op):
         return [it for it in self.peer.seen if it["op"] == op]

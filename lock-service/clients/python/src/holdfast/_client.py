@@ -244,7 +244,7 @@ class Client:
         """Replaces the bearer token or its file. The client reconnects; leases and waits stay."""
         self._settings.credentials.set_token(token)
         if engine := self._current:
-            engine.loop.post(engine.link.search.token_changed)
+            engine.loop.post(engine.link.connections.token_changed)
 
     def close(self) -> None:
         """Ends all leases and pending calls, the session and the client's thread."""

@@ -2,18 +2,16 @@
 
 import asyncio
 import json
-import random
 import ssl
-import time
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any, NamedTuple, Protocol, cast
+from typing import Any, Protocol, cast
 
 from ._credentials import Credentials
-from ._dues import Dues
-from ._loop import backoff
+from ._loop import now_nanos
+from ._peer_connection import Kind, PeerConnection
 
 Message = dict[str, Any]
 
@@ -26,8 +24,8 @@ CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
 PROBE = {"op": "keepAlive", "session": 2**53 - 1}
 """Needs a quorum, but no permission, and changes nothing: this session never exists."""
-PROBE_PAUSE_SECONDS_FIRST = 0.02
-PROBE_PAUSE_SECONDS_MAX = 1.0
+LOCAL_OPS = frozenset({"cluster", "watch", "unwatch"})
+"""A peer answers these without a quorum."""
 
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode
 
@@ -42,21 +40,15 @@ class Watch:
     observers: int = 0
 
 
-class Hint(NamedTuple):
-    """The leader, as a peer names it."""
-
-    peer: str
-    address: str
-
-
 class Owner(Protocol):
     """Learns at once what happens on a connection."""
 
     def welcomed(self, connection: "Connection") -> None: ...
 
-    def asked(self, connection: "Connection") -> None: ...
+    def asked(self, connection: "Connection") -> None:
+        """A request other than a handshake or a probe was sent."""
 
-    def answered(self, connection: "Connection", reply: Message, served: bool) -> None: ...
+    def answered(self, connection: "Connection", kind: Kind, reply: Message) -> None: ...
 
     def event(self, connection: "Connection", event: Message) -> None: ...
 
@@ -66,47 +58,40 @@ class Owner(Protocol):
 
 class Connection(asyncio.Protocol):
     def __init__(
-        self, address: str, credentials: Credentials, owner: Owner, handshake_timeout: float
+        self,
+        state: PeerConnection,
+        credentials: Credentials,
+        owner: Owner,
+        handshake_timeout: float,
     ) -> None:
         self._loop = asyncio.get_running_loop()
-        self.address = address
-        self.opened_at = time.monotonic()
-        self.jitter = random.uniform(0.75, 1.25)
-        """A factor for the pauses that depend on this connection."""
-        self.silence = "the name lookup timed out"
-        """What the user is told if nothing more happens."""
+        self.state = state
+        """What the search knows about the connection."""
+        self.address = state.address
+        self.is_looking_up = False
         self.at_former_address = False
         """It goes to an address that the host's name once had, and may have lost."""
-        self.established = False
-        """The socket is connected, and its handshakes have begun."""
         self.greeted = False
         self.token: str | None = None
         self.welcome: Message = {}
-        self.peer: str | None = None
         self.closed: asyncio.Future[str] = self._loop.create_future()
         self.error: BaseException | None = None
         """With which the socket has failed."""
-        self.leader: Hint | None = None
+        self.last_word: Message = {}
+        """With which the peer has refused the whole connection."""
         self.leader_named: asyncio.Future[None] = self._loop.create_future()
         """The next event that names a leader."""
-        self.dues = Dues()
-        self.has_served = False
-        self.refusals = 0
-        """Probes that the peer has refused since it last served."""
-        self.probe_at = self.opened_at
-        """The earliest time for the next probe."""
-        self.leaving = False
-        """The peer has sent the client away."""
         self.watches: dict[str, Watch] = {}
         self._credentials = credentials
         self._owner = owner
-        self._probe: asyncio.Future[Message | None] | None = None
-        self._handshake = self._loop.call_later(handshake_timeout, lambda: self.close(self.silence))
+        self._handshake = self._loop.call_later(
+            handshake_timeout, lambda: self.close(self.silence())
+        )
         self._transport: asyncio.Transport | None = None
         self._buffer = bytearray()
         self._last_id = 0
         self._in_flight_max = 1
-        self._in_flight: dict[int, asyncio.Future[Message | None]] = {}
+        self._in_flight: dict[int, tuple[Kind, asyncio.Future[Message | None]]] = {}
         self._backlog: deque[tuple[Message, asyncio.Future[Message | None]]] = deque()
 
     def send(self, request: Message, urgent: bool = False) -> "asyncio.Future[Message | None]":
@@ -115,14 +100,25 @@ class Connection(asyncio.Protocol):
         if self.closed.done():
             answer.set_result(None)
         elif urgent or len(self._in_flight) < self._in_flight_max:
-            self._write(request, answer)
+            self._ask(request, answer)
         else:
             self._backlog.append((request, answer))
         return answer
 
     def probe(self) -> None:
         """Asks the peer for service."""
-        self._probe = self.send(PROBE, urgent=True)
+        self._write(PROBE, Kind.PROBE, self._loop.create_future())
+
+    def silence(self) -> str:
+        """What the user is told if nothing more happens."""
+        if self.welcome:
+            return "the peer is not responding"
+        if self.state.is_connected:
+            hint = "" if self.greeted else ", or the port or the TLS settings are wrong"
+            return f"the handshake timed out; the peer may be overloaded or stalled{hint}"
+        if self.is_looking_up:
+            return "the name lookup timed out"
+        return "the connection timed out; check the port and the TLS settings"
 
     def knows_job_options(self) -> bool:
         return bool(self.welcome.get("level", 0) >= JOB_OPTIONS_LEVEL)
@@ -133,9 +129,6 @@ class Connection(asyncio.Protocol):
             str(getattr(self.error, "reason", "")) if isinstance(self.error, ssl.SSLError) else ""
         )
         return "CERTIFICATE" in reason or "UNKNOWN_CA" in reason
-
-    def is_probing(self) -> bool:
-        return self._probe is not None
 
     @contextmanager
     def watching(self, name: str) -> Iterator[Watch]:
@@ -172,7 +165,7 @@ class Connection(asyncio.Protocol):
         self._handshake.cancel()
         if self._transport:
             self._transport.abort()
-        for answer in [*self._in_flight.values(), *(answer for _, answer in self._backlog)]:
+        for _, answer in [*self._in_flight.values(), *self._backlog]:
             if not answer.done():
                 answer.set_result(None)
         self._owner.ended(self, why, refusal)
@@ -193,7 +186,7 @@ class Connection(asyncio.Protocol):
         self.close(f"{exc or 'the peer closed the connection'}{hint}")
 
     def data_received(self, data: bytes) -> None:
-        self.dues.heard(time.monotonic())
+        self.state.heard(now_nanos())
         self._buffer += data
         try:
             if self.greeted or self._read_upgrade():
@@ -201,26 +194,36 @@ class Connection(asyncio.Protocol):
         except (ValueError, LookupError, TypeError, AttributeError) as error:
             self.close(f"protocol error: {error}")
 
-    def _write(self, request: Message, answer: "asyncio.Future[Message | None]") -> None:
+    def _ask(self, request: Message, answer: "asyncio.Future[Message | None]") -> None:
+        kind = Kind.LOCAL if request["op"] in LOCAL_OPS or request.get("stale") else Kind.QUORUM
+        self.state.sent(kind, now_nanos())
+        self._write(request, kind, answer)
+        self._owner.asked(self)
+
+    def _write(
+        self, request: Message, kind: Kind, answer: "asyncio.Future[Message | None]"
+    ) -> None:
         assert self._transport
         self._last_id += 1
-        self._in_flight[self._last_id] = answer
-        self.dues.asked(self._last_id, request, time.monotonic())
+        self._in_flight[self._last_id] = kind, answer
         body = _encode({"id": self._last_id, **request}).encode()
         self._transport.write(len(body).to_bytes(4, "big") + body)
-        self._owner.asked(self)
 
     def _read_upgrade(self) -> bool:
         head, complete, rest = self._buffer.partition(b"\r\n\r\n")
         if not complete and len(head) < UPGRADE_BYTES_MAX:
             return False
         lines = head.decode("latin-1").split("\r\n")
+        if lines[0].endswith(" 503 Cluster Overloaded"):
+            self.last_word = {"error": "overloaded", "message": "it admits no new connection"}
+            self.close("the peer refused the connection")
+            return False
         if " 101 " not in lines[0] or "upgrade: holdfast/1" not in map(str.lower, lines):
             raise ValueError(f"not a Holdfast client port; the response is {lines[0][:80]!r}")
         self._buffer = rest
         self.greeted, self.token = True, self._credentials.token
-        self.silence = "the peer is not responding"
-        self.send({"op": "hello", "protocol": 1, "client": "python", "token": self.token})
+        hello = {"op": "hello", "protocol": 1, "client": "python", "token": self.token}
+        self._write(hello, Kind.LOCAL, self._loop.create_future())
         return True
 
     def _read_frames(self) -> None:
@@ -241,31 +244,27 @@ class Connection(asyncio.Protocol):
         if "event" in message:
             self._event(message)
         elif message["id"] == 0:
+            self.last_word = message
             self.close(message["message"])
         elif message["id"] in self._in_flight:
-            served = self.dues.answered(message, time.monotonic())
-            answer = self._in_flight.pop(message["id"])
+            kind, answer = self._in_flight.pop(message["id"])
             if not answer.done():
                 answer.set_result(message)
             if self.welcome:
-                self._answered(message, served, answer is self._probe)
+                self._answered(kind, message)
             else:
                 self._hello_answered(message)
 
     def _event(self, event: Message) -> None:
-        if event["event"] == "goingAway":
-            self.leaving = True
-        elif event["event"] == "leader":
-            self.leader = _hint_in(event)
-            self.probe_at = time.monotonic()
-            if self.leader:
-                self.leader_named.set_result(None)
-                self.leader_named = self._loop.create_future()
+        if event["event"] == "leader" and event.get("leader"):
+            self.leader_named.set_result(None)
+            self.leader_named = self._loop.create_future()
         self._owner.event(self, event)
 
     def _hello_answered(self, reply: Message) -> None:
         if not reply["ok"]:
             is_final = reply["error"] in CREDENTIAL_ERRORS and self.token == self._credentials.token
+            self.last_word = reply
             self.close(reply["message"], reply if is_final else None)
         elif "cluster" not in reply:
             self.close(
@@ -277,29 +276,12 @@ class Connection(asyncio.Protocol):
             self._in_flight_max = max(
                 1, reply["limits"]["requestsInFlightMax"] - RESERVED_IN_FLIGHT
             )
-            self.leader = self.leader or _hint_in(reply)
-            self.peer, self.welcome = reply["peer"], reply
+            self.welcome = reply
             self._owner.welcomed(self)
 
-    def _answered(self, reply: Message, served: bool, was_probe: bool) -> None:
-        if served:
-            self.has_served, self.refusals = True, 0
-        elif was_probe:
-            self.refusals += 1
-        if was_probe:
-            self._probe = None
-            self.probe_at = time.monotonic() + backoff(
-                max(1, self.refusals), PROBE_PAUSE_SECONDS_FIRST, PROBE_PAUSE_SECONDS_MAX
-            )
-        if not reply["ok"]:
-            self.leader = _hint_in(reply) or self.leader
+    def _answered(self, kind: Kind, reply: Message) -> None:
+        self._owner.answered(self, kind, reply)
         while self._backlog and len(self._in_flight) < self._in_flight_max:
             request, answer = self._backlog.popleft()
             if not answer.done():
-                self._write(request, answer)
-        self._owner.answered(self, reply, served)
-
-
-def _hint_in(message: Message) -> Hint | None:
-    leader = message.get("leader")
-    return Hint(leader["peer"], leader["clientAddress"]) if leader else None
+                self._ask(request, answer)

@@ -56,9 +56,10 @@ class Dialer:
         connection.closed.add_done_callback(lambda _: dialing.cancel())
 
     async def _open(self, connection: Connection) -> None:
+        connection.is_looking_up = True  # A literal address is resolved without a pause.
         targets = await self._resolver.resolve(connection.address)
+        connection.is_looking_up = False
         connection.at_former_address = not self._resolver.is_current(connection.address)
-        connection.silence = "the connection timed out; check the port and the TLS settings"
         if self._credentials.has_files():
             await first(self._reread_files(), until=time.monotonic() + self._files_timeout)
         await dial(connection, targets, self._credentials.tls)
@@ -157,7 +158,7 @@ async def dial(connection: Connection, targets: list[Target], tls: ssl.SSLContex
             break
     else:
         opened = await _open_socket(targets[-1])
-    connection.established = True
+    connection.state.is_connected = True
     name = host_and_port(connection.address)[0] if tls else None
     await asyncio.get_running_loop().create_connection(
         lambda: connection, sock=opened, ssl=tls, server_hostname=name

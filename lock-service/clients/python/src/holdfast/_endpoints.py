@@ -1,96 +1,75 @@
-"""Chooses the next address: the leader's if it is known, otherwise the one tried longest ago.
+"""The configured addresses and those of the members.
 
-A learned address is followed by a configured one, until a connection is in use. After a rollout,
-every member's name may be stale, while a configured load balancer still leads to a peer. Only a
-configured address gets several connections at once, because it may lead to several peers.
+Every address gets its turn: the next one is that which was used longest ago. The leader's address
+goes first once in each search. A learned address is followed by a configured one: after a rollout,
+every member's name may be stale, while a configured load balancer still leads to a peer.
 """
 
-import random
-import time
-from collections.abc import Collection
-
-from ._connection import Connection, Hint
-
-
-class _Avoided:
-    """Addresses, each for a while."""
-
-    def __init__(self) -> None:
-        self._until: dict[str, float] = {}
-
-    def __contains__(self, address: str) -> bool:
-        return address in self._until and time.monotonic() < self._until[address]
-
-    def add(self, address: str, seconds: float) -> None:
-        self._until = {it: until for it, until in self._until.items() if it in self}
-        self._until[address] = time.monotonic() + seconds
-
-    def discard(self, address: str) -> None:
-        self._until.pop(address, None)
+MEMBERS_MAX = 64
 
 
 class Endpoints:
-    def __init__(self, configured: list[str]) -> None:
-        self.configured = frozenset(configured)
-        self.all: list[str] = []
-        """In the order of their turns, which is random at first so that clients spread."""
-        self.leader: Hint | None = None
-        self._avoided = _Avoided()
-        # Separate: one failed move to a peer must not exclude it, because it may be the last one.
-        self._avoided_hints = _Avoided()
+    def __init__(self, configured: list[str], offset: int) -> None:
+        """`offset` is where to begin in each list, so that clients spread over the peers."""
+        self._offset = offset
+        self.configured = self._rotated(configured)
+        self._members: list[str] = []
+        self.all = self.configured
+        self._turns: dict[str, int] = {}
+        """The number of the last turn of each address."""
+        self._turn = 0
+        self._turn_before_search = 0
+        self._dialed_learned = False
         self._reached_learned = False
-        self._tried_learned = False
-        self.learn(())
 
-    def learn(self, members: Collection[str]) -> None:
+    def _rotated(self, addresses: list[str]) -> list[str]:
+        distinct = list(dict.fromkeys(addresses))
+        start = self._offset % len(distinct) if distinct else 0
+        return distinct[start:] + distinct[:start]
+
+    def learn(self, addresses: list[str]) -> None:
         """Replaces the addresses of the members."""
-        self._members = frozenset(members)
-        known = self.configured.union(members)
-        new = sorted(known.difference(self.all))
-        random.shuffle(new)
-        self.all = [it for it in self.all if it in known] + new
+        self._members = self._rotated(addresses[:MEMBERS_MAX])
+        self.all = list(dict.fromkeys(self.configured + self._members))
+        self._turns = {it: turn for it, turn in self._turns.items() if it in self.all}
 
-    def are_of_two_members(self, one: str, other: str) -> bool:
-        """Whether they certainly lead to two peers. Any other may be a balancer or an alias."""
-        return one != other and {one, other} <= self._members
+    def is_configured(self, address: str) -> bool:
+        return address in self.configured
 
-    def avoid(self, connection: Connection, seconds: float) -> None:
-        """Prefers other addresses for a while. A hint may name the peer by another address."""
-        if self.leader and self.leader.peer == connection.peer:
-            self.leader = None
-        self._avoided.add(connection.address, seconds)
-
-    def avoid_hint(self, address: str, seconds: float) -> None:
-        self._avoided_hints.add(address, seconds)
-
-    def is_hint_avoided(self, address: str) -> bool:
-        return address in self._avoided or address in self._avoided_hints
-
-    def tried(self, address: str) -> None:
-        self._tried_learned = address not in self.configured
-        self.all.sort(key=lambda it: it == address)
+    def is_of_one_peer(self, address: str) -> bool:
+        """Whether the address leads to one peer. Any other configured one may be a balancer."""
+        return address in self._members or not self.is_configured(address)
 
     def is_unproven(self, address: str) -> bool:
         """Whether it is a learned address, and no such address has led to a peer so far."""
-        return not self._reached_learned and address not in self.configured
+        return not self._reached_learned and not self.is_configured(address)
+
+    def rounds(self) -> int:
+        """How many times the search has dialed as many connections as there are addresses."""
+        return (self._turn - self._turn_before_search) // len(self.all)
+
+    def is_untried(self, address: str) -> bool:
+        """Whether the search has not dialed this address yet."""
+        return self._turns.get(address, 0) <= self._turn_before_search
+
+    def next(self, free: list[str], leader: str | None) -> str:
+        """The address to dial, of those that are `free`. `leader` is given if it goes first."""
+        choice = [it for it in free if self.is_configured(it)]
+        if not self._dialed_learned or not choice:
+            choice = free if leader is None else [leader]
+        return min(choice, key=lambda it: self._turns.get(it, 0))
+
+    def dialed(self, address: str) -> None:
+        self._turn += 1
+        self._turns[address] = self._turn
+        self._dialed_learned = not self.is_configured(address)
 
     def reached(self, address: str) -> None:
-        self._reached_learned |= address not in self.configured
-        self._tried_learned = False
-        self._avoided.discard(address)
-        self._avoided_hints.discard(address)
+        """The connection in use goes to this address from now on."""
+        self._turns[address] = self._turn
+        self._reached_learned |= not self.is_configured(address)
+        self._dialed_learned = False
 
-    def choose(self, busy: Collection[str]) -> str:
-        """`busy` are the addresses that have a connection."""
-
-        def rank(address: str) -> int:
-            if address in busy:
-                return 1 if address in self.configured else 2
-            return 1 if address in self._avoided else 0
-
-        if self._tried_learned:
-            return min((it for it in self.all if it in self.configured), key=rank)
-        hint, self.leader = self.leader, None
-        if hint and hint.address not in busy and not self.is_hint_avoided(hint.address):
-            return hint.address
-        return min(self.all, key=rank)
+    def served(self) -> None:
+        """The search has ended."""
+        self._turn_before_search = self._turn

@@ -58,9 +58,10 @@ class Engine:
         asked, unnamed_until = terms, math.inf
         while holds is None:
             try:
-                session = await self._live_session(deadline, terms.stands_by)
-                wait_end = min(start + wait, unnamed_until) if wait else None
-                holds = await Acquisition(session, asked, wait_end, cycles).run(deadline)
+                with self.link.connections.needed(deadline):
+                    session = await self._live_session(deadline, terms.stands_by)
+                    wait_end = min(start + wait, unnamed_until) if wait else None
+                    holds = await Acquisition(session, asked, wait_end, cycles).run(deadline)
             except WaitUnnamedError as unnamed:
                 asked, unnamed_until = replace(terms, waiter=None), unnamed.until
                 continue
@@ -99,7 +100,7 @@ class Engine:
             if self._opening is None or self._opening.done():
                 self._opening = self.loop.spawn(self._open_session())
             opening = self._opening
-            distrust = [self.link.search.distrust] if stands_by else []
+            distrust = [self.link.connections.distrust] if stands_by else []
             await first(opening, *distrust, until=deadline)
             if distrust and distrust[0].done():
                 raise RefusedError("unauthorized", distrust[0].result())
@@ -168,7 +169,7 @@ class Engine:
                     call = Call(lambda: {"op": "closeSession", "session": session.id})
                     await self.link.call(call, deadline, farewell)
         finally:
-            self.link.search.close()
+            self.link.connections.close()
             await self.loop.cancel_tasks()
             await asyncio.sleep(0)  # The transport closes its socket in a callback.
 

@@ -260,7 +260,8 @@ class Holds:
                 if not hold.loss():
                     releases[hold.grant] = self._releases[hold.grant]
         for releasing in releases.values():
-            await first(releasing, until=deadline)
+            with link.connections.needed(deadline):
+                await first(releasing, until=deadline)
         for hold in holds:
             unconfirmed = (
                 self._lost_during_release.get(hold.grant) if hold.grant in releases else None

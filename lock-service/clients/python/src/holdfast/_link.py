@@ -8,13 +8,11 @@ from dataclasses import dataclass, field
 from typing import NamedTuple, Protocol
 
 from ._connection import Connection, Message
+from ._connections import Connections
 from ._credentials import Credentials
 from ._cycles import Detection
-from ._endpoints import Endpoints
 from ._errors import HoldfastError, OutcomeUnknownError, RefusedError, UnavailableError
 from ._loop import Loop, first
-from ._pace import Pace
-from ._search import Search
 from ._threads import Callback
 
 DOUBLINGS_MAX = 4
@@ -79,9 +77,14 @@ class Link:
         self.settings = settings
         self.on_event: Callable[[Connection, Message], None] = lambda connection, event: None
         self.never: asyncio.Future[None] = loop.create_future()
-        endpoints = Endpoints(settings.endpoints)
-        pace = Pace(settings.ttl, settings.timeout, endpoints, settings.credentials.tls is not None)
-        self.search = Search(loop, endpoints, pace, settings.credentials, self._event)
+        self.connections = Connections(
+            loop,
+            settings.endpoints,
+            settings.ttl,
+            settings.timeout,
+            settings.credentials,
+            self._event,
+        )
 
     async def call(
         self, call: Call, deadline: float, scope: Scope | None = None
@@ -90,7 +93,7 @@ class Link:
 
         The answer may be a failure. Raises UnavailableError or OutcomeUnknownError at the deadline.
         """
-        with self.search.needed():
+        with self.connections.needed(deadline):
             return await self._call(call, deadline, scope)
 
     async def _call(
@@ -154,8 +157,7 @@ class Link:
         return reply
 
     def timed_out(self, uncertain: bool) -> HoldfastError:
-        causes = "; ".join(f"{address}: {why}" for address, why in self.search.troubles().items())
-        causes = f" ({causes})" if causes else ""
+        causes = self.connections.trouble()
         if uncertain:
             return OutcomeUnknownError(
                 f"timed out waiting for a response; the request may take effect{causes}"
@@ -165,16 +167,16 @@ class Link:
     async def connect(self, deadline: float, ended: "asyncio.Future[None]") -> Connection | None:
         """The connection in use; None if the deadline or `ended` comes first.
 
-        The caller is inside `search.needed()`, for as long as it relies on the connection.
+        The caller is inside `connections.needed()`, for as long as it relies on the connection.
         """
-        while self.search.used is None:
-            outcome = self.search.outcome
+        while self.connections.used is None:
+            outcome = self.connections.outcome
             await first(outcome, ended, until=deadline)
             if not outcome.done():
                 return None
             if refusal := outcome.result():
                 raise RefusedError(refusal["error"], refusal["message"])
-        return self.search.used
+        return self.connections.used
 
     def _event(self, connection: Connection, event: Message) -> None:
         if event["event"] in ("lock", "watchReset"):

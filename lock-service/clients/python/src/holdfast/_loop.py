@@ -18,6 +18,7 @@ from contextlib import suppress
 from typing import Any, Generic, TypeVar
 
 from ._errors import OutcomeUnknownError
+from ._search_times import NEVER
 from ._threads import (
     Outcome,
     Process,
@@ -42,6 +43,15 @@ async def first(*futures: "asyncio.Future[Any]", until: float = math.inf) -> Non
     if not any(future.done() for future in futures):
         timeout = None if until == math.inf else until - time.monotonic()
         await asyncio.wait(futures, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+
+
+def nanos(seconds: float) -> int:
+    """A time in the unit of the search."""
+    return int(min(seconds * 1e9, NEVER))
+
+
+def now_nanos() -> int:
+    return int(time.monotonic() * 1e9)
 
 
 def backoff(failures: int, shortest: float, longest: float) -> float:

@@ -68,7 +68,7 @@ class Observation:
         """Waits for a change. Refused credentials may be replaced, or accepted again."""
         while True:
             try:
-                with link.search.needed():
+                with link.connections.needed():
                     if await self._watch(link):
                         return self.known
             except RefusedError as refusal:
@@ -95,13 +95,14 @@ class Observation:
         period = link.settings.timeout / 2  # A periodic read finds a connection that died silently.
         connection = await link.connect(math.inf, link.never)
         assert connection
+        deadline = math.inf
         with connection.watching(self.name) as watch:
             while not connection.closed.done():
                 until = time.monotonic() + period
                 await first(watch.answer, until=until)
                 refused = watch.answer.done() and self._is_refused(watch.answer.result())
                 changed = watch.changed
-                with suppress(UnavailableError):
+                with suppress(UnavailableError), link.connections.needed(deadline):
                     current = await leader(link, self.name)
                     self._refused_since = math.inf
                     if current != self.known:
@@ -110,6 +111,9 @@ class Observation:
                 if refused:
                     break
                 await first(changed, connection.closed, until=until)
+                # A periodic read stands in for a keep-alive, so it is hurried as a try is.
+                is_periodic = not changed.done()
+                deadline = time.monotonic() + link.settings.timeout / 3 if is_periodic else math.inf
         await first(connection.closed, until=time.monotonic() + POLL_SECONDS)
         return False
 

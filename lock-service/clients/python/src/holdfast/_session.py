@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from functools import partial
 
 from ._connection import Connection, Message
+from ._connections import Need
 from ._errors import LossReason, RefusedError
 from ._holds import CLOCK_SECONDS_MAX, Grant, Holds, grants_in
 from ._link import Call, Link, Moment, SessionEndedError
@@ -107,10 +108,15 @@ class Session:
             await first(self.ended, until=time.monotonic() + pause)
 
     async def _keep_alive(self) -> None:
-        with self.link.search.needed():
-            await self._send_keep_alives()
+        with self.link.connections.needed(self._renewal_deadline()) as need:
+            await self._send_keep_alives(need)
 
-    async def _send_keep_alives(self) -> None:
+    def _renewal_deadline(self) -> float:
+        """When the next keep-alive should have been answered. It has the time of a try, at most."""
+        interval = self.ttl * RENEW_AFTER
+        return self._renewed.monotonic + interval + min(interval, self.link.settings.timeout / 3)
+
+    async def _send_keep_alives(self, need: Need) -> None:
         while self.is_alive():
             try:
                 connection = await self.link.connect(math.inf, self.ended)
@@ -122,7 +128,7 @@ class Session:
                 return
             sent = Moment.now()
             answer = connection.send({"op": "keepAlive", "session": self.id}, urgent=True)
-            answer.add_done_callback(partial(self._kept_alive, sent))
+            answer.add_done_callback(partial(self._kept_alive, need, sent))
             await first(answer, self.ended, until=sent.monotonic + self.ttl * ANSWER_WITHIN)
             if not answer.done():
                 continue
@@ -141,11 +147,14 @@ class Session:
             self.end("session-ended")
         return self.is_alive() and bool(reply["ok"])
 
-    def _kept_alive(self, sent: Moment, answer: "asyncio.Future[Message | None]") -> None:
+    def _kept_alive(
+        self, need: Need, sent: Moment, answer: "asyncio.Future[Message | None]"
+    ) -> None:
         reply = answer.result()
         if reply is None or not self._accepts(reply):
             return
         self._renewed = max(self._renewed, sent)
+        need.deadline = self._renewal_deadline()
         self.at_risk &= self._renewed.age() >= self.ttl * AT_RISK_AFTER
         if reply.get("index"):
             self._indexes.append((reply["index"], sent))
