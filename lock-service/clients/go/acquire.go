@@ -207,7 +207,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		t.waitEnd = time.Now().Add(t.wait)
 		// The service gets time to answer after the wait; a try gives it time to elect a leader.
 		var cancel context.CancelFunc
-		ctx, cancel = withTimeout(ctx, max(t.wait+c.config.Timeout/10, c.config.Timeout/3))
+		ctx, cancel = withTimeout(ctx, max(t.wait+c.config.Timeout/10, c.config.tryTimeout()))
 		defer cancel()
 	}
 	t.patience = t.timeLeft()

@@ -213,6 +213,7 @@ func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error)
 	}
 	ctx, cancel := withTimeout(ctx, c.config.Timeout)
 	defer cancel()
+	defer c.link.needUntil(ctx).end()
 	distrust := new(task)
 	if standsBy {
 		distrust = c.link.nextDistrust()

@@ -77,7 +77,18 @@ func (m *message) grants(lock string) []grant {
 // An answer is a reply, with what it says about the peer.
 type answer struct {
 	*message
-	isService, ofProbe bool
+	kind    requestKind
+	isFirst bool // in its frame
+}
+
+// isRefusal is false of an expired session, because only a quorum can say that.
+func (m *message) isRefusal() bool { return !m.OK && m.Error != "session-expired" }
+
+func kindOf(request fields) requestKind {
+	if op := request["op"]; op == "cluster" || op == "watch" || op == "unwatch" {
+		return kindLocal
+	}
+	return kindQuorum
 }
 
 // A conn is one connection to one peer. It matches answers to requests.
@@ -90,22 +101,22 @@ type conn struct {
 	slots           chan struct{} // one element for each request in flight that is not urgent
 	unsent          chan struct{} // wakes the writer
 	closed          chan struct{}
-	early           []*message // events that came with the welcome
-	atFormerAddress bool       // its IP address is one that the name once had, and may have lost
-	onRequest       func()     // must not block
+	early           []*message        // events that came with the welcome
+	atFormerAddress bool              // its IP address is one that the name once had, and may have lost
+	onRequest       func(requestKind) // before it is sent
 
 	mu       sync.Mutex
 	why      error // of the close
 	lastID   int64
 	inFlight map[int64]inFlight
 	output   []byte
-	dues     dues
 	watches  map[string]*watch
 }
 
 type inFlight struct {
-	answer                        chan *message
-	hasSlot, needsQuorum, isProbe bool
+	answer  chan *message
+	kind    requestKind
+	hasSlot bool
 }
 
 // newConn greets. The error is a *RefusedError if the peer refuses the credentials.
@@ -226,35 +237,31 @@ func (c *conn) read(onEvent func(*message), onAnswer func(answer)) error {
 		if err != nil {
 			return err
 		}
-		c.mu.Lock()
-		c.dues.heard(time.Now())
-		c.mu.Unlock()
-		for _, m := range messages {
+		for i, m := range messages {
 			switch {
 			case m.Event != "":
 				onEvent(m)
 			case m.ID == 0:
 				return errors.New(m.Message)
 			default:
-				onAnswer(c.answered(m))
+				if request, ok := c.answered(m); ok {
+					onAnswer(answer{m, request.kind, i == 0})
+					request.answer <- m
+				}
 			}
 		}
 	}
 }
 
-func (c *conn) answered(reply *message) answer {
+func (c *conn) answered(reply *message) (inFlight, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	request, ok := c.inFlight[reply.ID]
-	if !ok {
-		return answer{message: reply}
-	}
 	delete(c.inFlight, reply.ID)
-	request.answer <- reply
 	if request.hasSlot {
 		<-c.slots
 	}
-	return answer{reply, c.dues.answered(request.needsQuorum, reply, time.Now()), request.isProbe}
+	return request, ok
 }
 
 // write sends frames until the connection ends, so that a stalled socket blocks no caller.
@@ -288,8 +295,9 @@ func (c *conn) sendLocked(request fields, hasSlot bool) <-chan *message {
 		close(answer)
 		return answer
 	}
-	c.enqueueLocked(request, inFlight{answer: answer, hasSlot: hasSlot, needsQuorum: needsQuorum(request)})
-	c.onRequest()
+	kind := kindOf(request)
+	c.onRequest(kind)
+	c.enqueueLocked(request, inFlight{answer, kind, hasSlot})
 	return answer
 }
 
@@ -298,13 +306,12 @@ func (c *conn) probe() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.why == nil {
-		probe := inFlight{answer: make(chan *message, 1), needsQuorum: true, isProbe: true}
+		probe := inFlight{answer: make(chan *message, 1), kind: kindProbe}
 		c.enqueueLocked(fields{"op": "keepAlive", "session": probeSession}, probe)
 	}
 }
 
 func (c *conn) enqueueLocked(request fields, sent inFlight) {
-	c.dues.asked(sent.needsQuorum, time.Now())
 	c.output = c.appendFrame(c.output, request)
 	c.inFlight[c.lastID] = sent
 	signal(c.unsent)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -30,10 +31,18 @@ const (
 
 // unfinished is what the user is told about a dial that gets no further.
 func (s stage) unfinished() error {
-	if s == resolving {
+	switch s {
+	case resolving:
 		return errors.New("the name lookup has not finished; check the name servers")
+	case connecting:
+		return errors.New("the connection timed out; check the port and the TLS settings")
 	}
-	return errors.New("the connection timed out; check the port and the TLS settings")
+	return errors.New("the handshake timed out; the peer is overloaded or stalled, or the port or the TLS settings are wrong")
+}
+
+func isLiteral(host string) bool {
+	_, err := netip.ParseAddr(host)
+	return err == nil
 }
 
 // A dialer opens connections. A name lookup has a timeout of its own and outlives the attempt that
@@ -61,6 +70,9 @@ type resolvedName struct {
 // resolve returns the addresses of a host in random order, and whether they are only remembered.
 // ctx ends the lookup, timeout only the wait.
 func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) ([]string, bool, error) {
+	if isLiteral(host) {
+		return []string{host}, false, nil
+	}
 	d.mu.Lock()
 	name := d.names[host]
 	if name == nil {

@@ -110,8 +110,7 @@ func (c *Client) observe(ctx context.Context, name string, report func(Leader), 
 		return err
 	}
 	defer runtime.KeepAlive(c)
-	c.link.users.Add(1)
-	defer c.link.users.Add(-1)
+	defer c.link.need(time.Time{}).end()
 	known := Leader{Token: -1}
 	refusals := 0 // since the last read
 	var refusedSince time.Time
@@ -158,8 +157,9 @@ func (c *Client) observeOn(ctx context.Context, conn *conn, name string, running
 		if refusal != nil && !refusal.Retry && !(running && refusal.Error == "limit-exceeded") {
 			return failure(refusal, false)
 		}
+		hurry := c.link.need(time.Now().Add(c.config.tryTimeout())) // The read takes the place of a keep-alive.
 		leader, err := c.Leader(ctx, name)
-		if err == nil {
+		if hurry.end(); err == nil {
 			report(leader)
 		} else if errors.Is(err, ErrUnavailable) {
 			return nil

@@ -1,120 +1,86 @@
 package holdfast
 
 import (
+	"cmp"
 	"maps"
-	"math/rand/v2"
 	"slices"
-	"time"
 )
 
-// endpoints choose the next address: the leader's if it is known, otherwise the most promising of
-// the configured and the learned ones, in turns.
+const membersMax = 64
+
+// endpoints are the configured addresses and those of the members. Every address gets its turn: the
+// next one is that which was used longest ago.
 //
-// A learned address is followed by a configured one: after a rollout, every member's name may be
-// stale, while a load balancer still leads to a peer. Only a configured address gets several lines
-// at once, because it may lead to several peers.
+// The leader's address goes first once in each search. A learned address is followed by a configured
+// one: after a rollout, every member's name may be stale, while a load balancer still leads to a peer.
 type endpoints struct {
-	configured, all []string
-	members         []string
-	leader          leaderHint
-	triedLearned    bool
-	reachedLearned  bool
-	turn            int // in all
-	configuredTurn  int
-	avoided         avoidance
-	// Separate, because one failed move to a peer must not exclude it: it may be the last one.
-	avoidedHints avoidance
+	offset                        int // where to begin in each list, so that clients spread over the peers
+	configured, members, all      []string
+	turns                         map[string]int // the number of the last turn of each address
+	turn, turnBeforeSearch        int
+	dialedLearned, reachedLearned bool
 }
 
-// An avoidance says until when each address is avoided.
-type avoidance map[string]time.Time
-
-func (a avoidance) add(address string, duration time.Duration) {
-	now := time.Now()
-	maps.DeleteFunc(a, func(_ string, until time.Time) bool { return until.Before(now) })
-	a[address] = now.Add(duration)
+func newEndpoints(configured []string, offset int) *endpoints {
+	e := &endpoints{offset: offset, turns: map[string]int{}}
+	e.configured = e.rotated(configured)
+	e.all = e.configured
+	return e
 }
 
-func (a avoidance) has(address string) bool { return time.Now().Before(a[address]) }
-
-// newEndpoints begins at a random address, so that clients spread over the peers.
-func newEndpoints(configured []string) *endpoints {
-	return &endpoints{configured: configured, all: configured, turn: rand.N(len(configured)),
-		avoided: avoidance{}, avoidedHints: avoidance{}}
+func (e *endpoints) rotated(addresses []string) []string {
+	addresses = distinct(addresses)
+	first := e.offset % max(1, len(addresses))
+	return slices.Concat(addresses[first:], addresses[:first])
 }
 
+// learn replaces the addresses of the members.
 func (e *endpoints) learn(members []string) {
-	e.members, e.all = members, slices.Clone(e.configured)
-	for _, address := range members {
-		if !slices.Contains(e.all, address) {
-			e.all = append(e.all, address)
-		}
-	}
+	e.members = e.rotated(members[:min(len(members), membersMax)])
+	e.all = distinct(slices.Concat(e.configured, e.members))
+	maps.DeleteFunc(e.turns, func(address string, _ int) bool { return !slices.Contains(e.all, address) })
 }
 
 func (e *endpoints) isConfigured(address string) bool { return slices.Contains(e.configured, address) }
 
-// areOfTwoMembers says whether the addresses certainly lead to two peers. Any other address may be a
-// load balancer or an alias.
-func (e *endpoints) areOfTwoMembers(one, other string) bool {
-	return one != other && slices.Contains(e.members, one) && slices.Contains(e.members, other)
+// isOfOnePeer reports whether the address leads to one peer. Any other may be a load balancer.
+func (e *endpoints) isOfOnePeer(address string) bool {
+	return slices.Contains(e.members, address) || !e.isConfigured(address)
 }
 
-// avoid passes over the address of a line for a while, unless there is no other.
-func (e *endpoints) avoid(l *line, duration time.Duration) {
-	if e.leader.Peer == l.peer() { // The hint may name that peer by another address.
-		e.leader = leaderHint{}
-	}
-	e.avoided.add(l.address, duration)
-}
-
-func (e *endpoints) reached(address string) {
-	e.reachedLearned = e.reachedLearned || !e.isConfigured(address)
-	e.triedLearned = false
-	delete(e.avoided, address)
-	delete(e.avoidedHints, address)
-}
-
-// isUnproven says whether it is a learned address, and no such address has led to a peer so far.
+// isUnproven reports whether it is a learned address, and no such address has led to a peer so far.
 func (e *endpoints) isUnproven(address string) bool {
 	return !e.reachedLearned && !e.isConfigured(address)
 }
 
-func (e *endpoints) followsHintTo(address string) bool {
-	return address != "" && !e.avoided.has(address) && !e.avoidedHints.has(address)
-}
+// rounds is how many times the search has dialed as many connections as there are addresses.
+func (e *endpoints) rounds() int { return (e.turn - e.turnBeforeSearch) / len(e.all) }
 
-// next returns the address to try. busy are those that have a line.
-func (e *endpoints) next(busy []string) string {
-	if e.triedLearned {
-		return e.best(e.configured, &e.configuredTurn, busy)
-	}
-	hinted := e.leader.ClientAddress
-	if e.leader = (leaderHint{}); e.followsHintTo(hinted) && !slices.Contains(busy, hinted) {
-		return hinted
-	}
-	return e.best(e.all, &e.turn, busy)
-}
+// isUntried reports whether the search has not dialed this address yet.
+func (e *endpoints) isUntried(address string) bool { return e.turns[address] <= e.turnBeforeSearch }
 
-// best returns the first of the most promising addresses from turn on, and moves turn past it.
-func (e *endpoints) best(addresses []string, turn *int, busy []string) string {
-	best := *turn % len(addresses)
-	for i := range addresses {
-		if other := (*turn + i) % len(addresses); e.rank(addresses[other], busy) < e.rank(addresses[best], busy) {
-			best = other
+// next returns the address to dial: one of those that are free, or the leader's unless that is empty.
+func (e *endpoints) next(free []string, leader string) string {
+	choice := slices.DeleteFunc(slices.Clone(free), func(it string) bool { return !e.isConfigured(it) })
+	if !e.dialedLearned || len(choice) == 0 {
+		if leader != "" {
+			return leader
 		}
+		choice = free
 	}
-	*turn = best + 1
-	return addresses[best]
+	return slices.MinFunc(choice, func(a, b string) int { return cmp.Compare(e.turns[a], e.turns[b]) })
 }
 
-// rank is lower for a more promising address.
-func (e *endpoints) rank(address string, busy []string) int {
-	switch isBusy := slices.Contains(busy, address); {
-	case isBusy && !e.isConfigured(address):
-		return 2
-	case isBusy || e.avoided.has(address):
-		return 1
-	}
-	return 0
+func (e *endpoints) dialed(address string) {
+	e.turn++
+	e.turns[address], e.dialedLearned = e.turn, !e.isConfigured(address)
 }
+
+// reached notes that the connection in use goes to this address from now on.
+func (e *endpoints) reached(address string) {
+	e.turns[address], e.dialedLearned = e.turn, false
+	e.reachedLearned = e.reachedLearned || !e.isConfigured(address)
+}
+
+// served notes that the search has ended.
+func (e *endpoints) served() { e.turnBeforeSearch = e.turn }

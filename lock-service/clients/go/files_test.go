@@ -54,7 +54,7 @@ func scriptWithFiles(t *testing.T, peer *scriptedPeer, files Files) script {
 	log := make(testLog, 1000)
 	client, err := NewWithFiles(Config{Endpoints: []string{peer.address}, TTL: longTTL, Timeout: longTTL, Logger: log.logger()}, files)
 	must(t, err)
-	client.link.pace.floor = longTTL
+	beSlowToSuspect(client)
 	t.Cleanup(func() { peer.takeOver(); client.Close() })
 	return script{peer, client, log}
 }

@@ -3,6 +3,7 @@ package holdfast
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ const (
 
 // A link carries requests to the cluster over the connection that its search chooses, and retries.
 type link struct {
-	*search
+	*connections
 	stop context.CancelFunc
 	step time.Duration // the pause of those who poll or campaign again
 }
@@ -54,13 +55,16 @@ type call struct {
 func fixed(request fields) func() fields { return func() fields { return request } }
 
 func newLink(config *Config, log *logger, files credentials, onEvent func(*conn, *message)) *link {
-	l := &link{search: &search{
+	l := &link{connections: &connections{
 		config:   config,
 		log:      log,
 		token:    &bearer{token: config.Token, file: files.token},
 		onEvent:  onEvent,
-		wake:     make(chan struct{}, 1),
-		pace:     pace{config: config, usesTLS: config.TLS != nil || files.roots != nil},
+		times:    newSearchTimes(config),
+		origin:   time.Now(),
+		needs:    map[*need]struct{}{},
+		timerAt:  never,
+		lines:    map[*peerConnection]*line{},
 		choice:   &task{done: make(chan struct{})},
 		distrust: &task{done: make(chan struct{})},
 		troubles: map[string]string{},
@@ -72,14 +76,24 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 	return l
 }
 
+func (c *Config) attemptTimeout() time.Duration { return c.Timeout / 4 }
+
+// tryTimeout gives the service time to elect a leader.
+func (c *Config) tryTimeout() time.Duration { return c.Timeout / 3 }
+
+// handshakeTimeout is long, because a handshake that is given up is work that a busy peer has done
+// for nothing.
+func (c *Config) handshakeTimeout() time.Duration {
+	return min(max(c.Timeout, 10*time.Second), 30*time.Second)
+}
+
 func withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, timeout, errTimeout)
 }
 
 // do sends a request until it has an answer that a retry would not change, which may be a failure.
 func (l *link) do(ctx context.Context, call *call) (*message, error) {
-	l.users.Add(1)
-	defer l.users.Add(-1)
+	defer l.needUntil(ctx).end()
 	for attempt, refusals := 0, 0; ; attempt++ {
 		c, err := l.connect(ctx, call.ended)
 		if c != nil && call.enter != nil {
@@ -172,6 +186,8 @@ func (l *link) interruption(ctx context.Context, kind error, what string) error 
 
 // hasFiles reports whether credentials can change without a call of the application.
 func (l *link) hasFiles() bool { return l.token.hasFile() || l.dialer.files.certificate != nil }
+
+func jitter(duration time.Duration) time.Duration { return duration/2 + rand.N(duration/2) }
 
 // sleep waits until the time has passed or one of the channels is closed.
 func sleep(duration time.Duration, a, b <-chan struct{}) {

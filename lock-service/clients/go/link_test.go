@@ -18,7 +18,7 @@ func (s script) awaitMembers() {
 	eventually(s.t, func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return len(l.endpoints.all) > 1
+		return len(l.search.endpoints.all) > 1
 	})
 }
 
@@ -104,17 +104,10 @@ func TestAHungAddressDoesNotHideTheOthersOfItsName(t *testing.T) {
 	t.Parallel()
 	peer := newScriptedPeerOn(t, hungListener{listen(t, "127.0.0.1:0"), t})
 	d := newDialer(resolvingTo("127.0.0.1", "127.0.0.1"))
-	c, err := d.dial(background, peer.address, "", testTimeout, anyStage)
+	_, port, _ := net.SplitHostPort(peer.address)
+	c, err := d.dial(background, "lock.test:"+port, "", testTimeout, anyStage)
 	must(t, err)
 	c.close(ErrClosed)
-}
-
-func TestOnlyARoundInWhichNoPeerServedIsFollowedByAPause(t *testing.T) {
-	var p pace
-	equal(t, p.failed(&line{}, 2, false), 0)
-	equal(t, p.failed(&line{}, 2, false) > 0, true)
-	p.lost(&line{hasServed: true}, 2)
-	equal(t, p.failed(&line{}, 2, false), 0)
 }
 
 func TestAPeerThatServesOneCallAndClosesCausesNoBusyLoop(t *testing.T) {
@@ -124,7 +117,7 @@ func TestAPeerThatServesOneCallAndClosesCausesNoBusyLoop(t *testing.T) {
 	for range 6 {
 		s.keepAlive().answer(nil)
 	}
-	equal(t, time.Since(began) >= 5*afterWelcome, true)
+	equal(t, time.Since(began) >= 5*reconnectMin, true)
 }
 
 func TestOnlyTheFirstUnknownOutcomeIsRetriedAtOnce(t *testing.T) {
@@ -160,6 +153,12 @@ func TestThePeerAtTheAddressOfTheLeaderIsUsedOnlyIfItServesTheSameCluster(t *tes
 			other.set(func() { other.name, other.cluster, other.fault = "p3", it.cluster, it.fault })
 			lease := s.lease("a", 1)
 			s.event(fields{"event": "leader", "leader": fields{"peer": "p3", "clientAddress": other.address}})
+			eventually(t, func() bool {
+				s.warmUp()
+				var isDialed bool
+				other.set(func() { isDialed = len(other.seen) > 0 })
+				return isDialed
+			})
 			other.await(func() bool { return len(other.probes) > 1 || len(other.seen) > 0 && other.open == 0 })
 			s.lease("b", 2)
 			other.set(func() { equal(t, len(other.seen), 1) }) // the hello
@@ -245,7 +244,7 @@ func TestATryPassesFailedPeersAndKeepsTheLease(t *testing.T) {
 	for _, how := range []fault{hung, cutOff, leaderless} {
 		t.Run(string(how), func(t *testing.T) {
 			s, failed, next := newScript(t), newScriptedPeer(t), newScriptedPeer(t)
-			s.client.link.pace.floor = 0
+			*s.client.link.times = *newSearchTimes(s.client.link.config)
 			failed.set(func() { failed.name, failed.fault = "p2", how })
 			next.set(func() { next.name, next.fault, next.grants = "p3", leaderless, true })
 			s.set(func() { s.members = []fields{{"clientAddress": failed.address}, {"clientAddress": next.address}} })

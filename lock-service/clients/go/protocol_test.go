@@ -39,11 +39,25 @@ func newScriptWith(t *testing.T, ttl, timeout time.Duration) script {
 	log := make(testLog, 1000)
 	client, err := New(Config{Endpoints: []string{peer.address}, TTL: ttl, Timeout: timeout, Logger: log.logger()})
 	must(t, err)
-	// Else a busy machine makes the client open connections that the script does not expect. A client
-	// with the default TTL keeps its usual pace.
-	client.link.pace.floor = ttl
+	if ttl == longTTL {
+		beSlowToSuspect(client)
+	}
 	t.Cleanup(func() { client.Close() })
 	return script{peer, client, log}
+}
+
+// beSlowToSuspect keeps a busy machine from causing connections that a script does not expect.
+func beSlowToSuspect(client *Client) {
+	times := client.link.times
+	times.probeTimeoutMin, times.headStartMin, times.initialTimeout = times.broken, times.broken, times.broken
+}
+
+// warmUp has so many requests served that the client follows the leader.
+func (s script) warmUp() {
+	for range warmRequests {
+		_, err := s.client.link.do(background, &call{build: fixed(fields{"op": "keepAlive", "session": probeSession})})
+		must(s.t, err)
+	}
 }
 
 func (s script) start(ctx context.Context, name string, options ...Option) <-chan outcome {

@@ -1,352 +1,324 @@
 package holdfast
 
 import (
-	"context"
-	"errors"
+	"cmp"
+	"math"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 )
 
-var (
-	errSilent    = errors.New("the peer is not responding")
-	errNotNeeded = errors.New("another connection has served")
+// A client with fewer served requests may be short-lived, and knows little of its latency.
+const warmRequests = 16
+
+type verb int
+
+const (
+	doDial verb = iota
+	doProbe
+	doClose
+	doMove // Close the connection in use, if there is one, and use this one.
 )
 
-// A search chooses the line in use. A client leaves a peer because another one has served it.
+type action struct {
+	verb       verb
+	connection *peerConnection
+}
+
+// A search chooses the connection in use: a client leaves a peer because another one has served it.
+// Attempts beside that connection carry only probes.
 //
-// A line in use that is late is probed. If that is late too, or the peer sends the client away, the
-// line stays in use while attempts are opened beside it. They carry only probes, and the first line
-// that serves ends the search. The client follows the leader in the same way.
+// It has no socket, timer or clock. It is told of events, and advance returns what to do. The Java
+// and Python clients have the same machine, and all three replay the traces in ../search-traces.
 type search struct {
-	config   *Config
-	log      *logger
-	dialer   *dialer
-	token    *bearer
-	onEvent  func(*conn, *message)
-	ctx      context.Context // ends when the client is closed
-	users    atomic.Int64    // the calls, sessions and observers that need a peer
-	wake     chan struct{}   // asks for a review
-	watching atomic.Bool     // a review will come without another request
+	endpoints *endpoints
+	times     *searchTimes
+	jitter    func() float64 // from 0.75 to 1.25
 
-	mu        sync.Mutex
-	endpoints *endpoints // nil until the first connect
-	pace      pace
-	cluster   string
-	used      *line
-	attempts  []*line
-	choice    *task     // ends when another line is in use, or a peer refuses the credentials
-	lateSince time.Time // when the line in use was found late; zero if it has served since
-	openAt    time.Time
-	followAt  time.Time
-	searching bool
-	troubles  map[string]string
-	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
-	configuredFailed bool
-	distrusted       []string // the addresses at which a certificate was refused since the last welcome
-	distrust         *task    // ends with the next such refusal, once they include every configured address
+	state                      searchState
+	attempts                   []*peerConnection // open and not in use, oldest first
+	used, lastUsed, lastDialed *peerConnection
+	actions                    []action
+	leader                     leaderHint // that any peer has named last
+	served                     int64
+	probingSince               moment
+	budgetFullAt               moment
+	now, deadline              moment // of the last advance
+	wakeAt                     moment // when to call advance again, even without an event
 }
 
-// connect returns the connection in use. It fails if a peer refuses the credentials.
-func (s *search) connect(ctx context.Context, ended <-chan struct{}) (*conn, error) {
-	s.users.Add(1)
-	defer s.users.Add(-1)
-	for s.ctx.Err() == nil {
-		s.mu.Lock()
-		if s.endpoints == nil {
-			s.endpoints = newEndpoints(s.config.Endpoints)
-			go s.run()
-		}
-		used, choice := s.used, s.choice
-		s.mu.Unlock()
-		if used != nil && !isClosed(used.conn.closed) {
-			return used.conn, nil
-		}
-		signal(s.wake)
-		select {
-		case <-choice.done:
-			if choice.err != nil {
-				return nil, choice.err
-			}
-		case <-ended:
-			return nil, errSessionEnded
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-s.ctx.Done():
-		}
-	}
-	return nil, ErrClosed
+func newSearch(endpoints *endpoints, times *searchTimes, jitter func() float64) *search {
+	return &search{endpoints: endpoints, times: times, jitter: jitter, state: stateConnecting, wakeAt: never}
 }
 
-// announceLocked wakes the callers of connect.
-func (s *search) announceLocked(refusal error) {
-	s.choice.err = refusal
-	close(s.choice.done)
-	s.choice = &task{done: make(chan struct{})}
+// welcomed closes an earlier attempt at the same peer, because only the later is known to work.
+func (s *search) welcomed(p *peerConnection, peer string, named leaderHint, now moment) {
+	s.close(func(it *peerConnection) bool { return it.isWelcomed && it.peer == peer })
+	p.isConnected, p.isWelcomed, p.peer = true, true, peer
+	p.latency = (now - p.dialedAt) / roundTripsPerHandshake
+	s.leaderNamed(p, named)
 }
 
-func (s *search) hasConnected() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.cluster != ""
-}
-
-// setToken ends the connection that uses another token. The next one goes to the same peer.
-func (s *search) setToken(token string) {
-	s.token.set(token)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if l := s.used; l != nil && l.conn.token != token {
-		s.closeAttemptsLocked(func(*line) bool { return true })
-		s.endLocked(l, errTokenReplaced)
-		s.endpoints.reached(l.address)
-		s.endpoints.leader = leaderHint{l.peer(), l.address}
-		s.openAt = time.Time{}
-		signal(s.wake)
-	}
-}
-
-func (s *search) noteTrouble(subject string, why error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.troubles[subject] = why.Error()
-}
-
-// causes says what each address did, or still does, instead of serving.
-func (s *search) causes() []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	all := map[string]string{}
-	for _, l := range s.attempts {
-		if l.conn == nil {
-			all[l.address] = l.stage.unfinished().Error()
-		}
-	}
-	for subject, why := range s.troubles {
-		all[subject] = why
-	}
-	for _, l := range s.linesLocked() {
-		if s.isSilent(l) {
-			all[l.address] = errSilent.Error()
-		}
-	}
-	var causes []string
-	for subject, why := range all {
-		causes = append(causes, subject+": "+why)
-	}
-	slices.Sort(causes)
-	return causes
-}
-
-// watch is called for each request, so it takes no mutex.
-func (s *search) watch() {
-	if !s.watching.Swap(true) {
-		signal(s.wake)
-	}
-}
-
-func (s *search) run() {
-	for s.ctx.Err() == nil {
-		s.mu.Lock()
-		alarm := alarm{now: time.Now()}
-		s.reviewLocked(&alarm)
-		s.mu.Unlock()
-		pause := time.Hour
-		if !alarm.next.IsZero() {
-			pause = time.Until(alarm.next)
-		}
-		sleep(pause, s.wake, s.ctx.Done())
-	}
-}
-
-// reviewLocked does what is due, and sets the alarm for what is not.
-func (s *search) reviewLocked(alarm *alarm) {
-	s.watching.Store(false)
-	if s.used != nil && s.isBroken(s.used) && s.bestAttemptLocked() != nil {
-		s.endLocked(s.used, errSilent)
-	}
-	for s.used == nil && s.ctx.Err() == nil && s.bestAttemptLocked() != nil {
-		s.useLocked(s.bestAttemptLocked())
-	}
-	needed, searched := s.users.Load() > 0, s.searching
-	mayBeOvertaken := searched && needed && len(s.attempts) > 0
-	s.searching = s.used == nil || s.isLateLocked(needed, alarm) || s.used.leaving ||
-		mayBeOvertaken && !s.used.hasServed
-	if !s.searching {
-		s.followLocked(searched, alarm)
-	} else if needed && alarm.isDue(s.nextOpeningLocked()) {
-		var busy []string
-		for _, l := range s.linesLocked() {
-			busy = append(busy, l.address)
-		}
-		s.openLocked(s.endpoints.next(busy))
-		alarm.isDue(s.nextOpeningLocked())
-	}
-	if needed && s.used != nil && s.used.leaving { // If it falls silent, the head starts become shorter.
-		dues := s.used.dues()
-		alarm.isDue(alarm.now.Add(s.pace.patience(dues) - dues.silent(alarm.now)))
-	}
-	for _, l := range s.attempts {
-		if l.conn != nil && (needed || !l.refuses()) {
-			l.probe(alarm)
-		}
-	}
-}
-
-func (s *search) isLateLocked(needed bool, alarm *alarm) bool {
-	dues := s.used.dues()
-	if !needed || !dues.isOwing() {
-		s.lateSince = time.Time{}
+// answered reports whether the answer is service.
+func (s *search) answered(p *peerConnection, kind requestKind, isRefusal bool, now moment) bool {
+	if !p.answered(kind, isRefusal, now) {
 		return false
 	}
-	s.watching.Store(true)
-	if s.lateSince.IsZero() {
-		if !alarm.isDue(alarm.now.Add(s.pace.patience(dues) - dues.waited(alarm.now))) {
-			return false
-		}
-		s.lateSince = alarm.now
+	if p == s.used {
+		s.signalService(p, now)
+	} else {
+		p.isPreferred = true
 	}
-	s.used.probe(alarm)
-	return alarm.isDue(s.lateSince.Add(s.pace.grace(s.used)))
-}
-
-func (s *search) isSilent(l *line) bool {
-	dues := l.dues()
-	return dues.silent(time.Now()) >= s.pace.patience(dues)
-}
-
-// isBroken is true of a connection on which nothing at all arrives. That counts only once another
-// has got an answer.
-func (s *search) isBroken(l *line) bool {
-	return l.dues().silent(time.Now()) >= s.config.attemptTimeout()
-}
-
-func (s *search) linesLocked() []*line {
-	if s.used == nil {
-		return s.attempts
+	if kind == kindQuorum {
+		s.served++
+		p.servedUnderLeader++
 	}
-	return append(slices.Clip(s.attempts), s.used)
+	return true
 }
 
-// nextOpeningLocked is when every line that may yet serve has had its head start.
-func (s *search) nextOpeningLocked() time.Time {
-	// Behind a load balancer, the members' own addresses often drop packets.
-	mayCostAPeer := func(l *line) bool { return l.stage == established || s.endpoints.isConfigured(l.address) }
-	due := s.openAt
-	for _, l := range s.linesLocked() {
-		if l.hasServed || l.refuses() || l.leaving {
-			continue
-		}
-		beside := 0
-		for _, other := range s.attempts {
-			if other != l && mayCostAPeer(l) && mayCostAPeer(other) {
-				beside++
-			}
-		}
-		isDoubtful := s.leadsToPeerInUseLocked(l) || l.conn == nil && s.endpoints.isUnproven(l.address)
-		due = later(due, l.opened.Add(s.pace.headStart(l, isDoubtful, s.leadsToRunningPeerLocked(l), beside)))
+// leaderChanged is for a peer that reports a new leader or none, and so may answer a probe differently.
+func (s *search) leaderChanged(p *peerConnection, named leaderHint) {
+	p.probeAt = 0
+	s.leaderNamed(p, named)
+}
+
+// leaderNamed is for a welcome or a refusal.
+func (s *search) leaderNamed(p *peerConnection, named leaderHint) {
+	if s.leader = named; named != p.leader {
+		p.leader, p.servedUnderLeader = named, 0
 	}
+}
+
+func (s *search) sentAway(p *peerConnection, now moment) {
+	if p.drainsUntil = now + drainTime; p == s.used {
+		s.signal(onSentAway)
+	}
+}
+
+// closed is for a connection that has broken, or could not be opened.
+func (s *search) closed(p *peerConnection) {
+	if s.remove(p); p == s.used {
+		s.used = nil
+		s.signal(onLost)
+	}
+}
+
+// renew replaces the connection in use by a new one to its address, once that is welcomed.
+func (s *search) renew(now moment) {
+	if s.used != nil {
+		s.now = now
+		s.close(func(*peerConnection) bool { return true })
+		s.dial(s.used.address).isPreferred = true
+	}
+}
+
+// advance returns what is due, in order. isNeeded says whether a call, a session or an observer needs
+// a peer, and deadline when the first of them runs out of time.
+func (s *search) advance(now moment, isNeeded bool, deadline moment) []action {
+	s.now, s.deadline, s.wakeAt = now, deadline, never
+	for next := s.successor(); next != nil; next = s.successor() {
+		s.moveTo(next)
+	}
+	if !isNeeded {
+		s.signal(onIdle)
+	}
+	for isNeeded && s.hasComeOrWake(s.timeoutAt()) {
+		s.probingSince = now
+		s.signal(onTimeout)
+	}
+	if s.state.probes() {
+		s.probe(s.used)
+	} else if s.state == stateServing {
+		s.followLeader()
+	}
+	for _, p := range s.attempts {
+		if p.isWelcomed && (isNeeded || p.refusals == 0) {
+			s.probe(p)
+		}
+	}
+	for isNeeded && s.state.dials() && s.hasComeOrWake(s.dialAt()) {
+		s.dial(s.nextAddress())
+	}
+	due := s.actions
+	s.actions = nil
 	return due
 }
 
-// If one peer has failed, the other members run, but are busy with the handshakes of its clients. If
-// it sends its clients away and still answers, it runs too.
-func (s *search) leadsToRunningPeerLocked(l *line) bool {
-	if s.used != nil && s.used != l {
-		return s.used.leaving && !s.isSilent(s.used) || s.endpoints.areOfTwoMembers(l.address, s.used.address)
-	}
-	return time.Since(s.pace.lostAt) < s.config.TTL && s.endpoints.areOfTwoMembers(l.address, s.pace.lostAddress)
-}
+func (s *search) signal(signal searchSignal) { s.state = cmp.Or(transitions[s.state][signal], s.state) }
 
-func (s *search) leadsToPeerInUseLocked(l *line) bool {
-	switch {
-	case s.used == nil || s.used == l:
-		return false
-	case l.conn != nil:
-		return l.peer() == s.used.peer()
-	}
-	return l.address == s.used.address && s.isSilent(s.used)
-}
-
-// followLocked keeps an attempt beside a line that serves only if it leads to the leader. searched
-// says that a search ends now, whose handshakes are no longer needed.
-func (s *search) followLocked(searched bool, alarm *alarm) {
-	leader := s.used.leader.ClientAddress
-	if s.used.leader.Peer == s.used.peer() || leader == s.used.address || !s.endpoints.followsHintTo(leader) {
-		leader = ""
-	}
-	if searched {
-		s.leaveHandshakesLocked(s.used.address)
-	}
-	leadsThere := func(l *line) bool { return l.address == leader }
-	s.closeAttemptsLocked(func(l *line) bool { return (searched || l.conn != nil) && !leadsThere(l) })
-	if leader != "" && !slices.ContainsFunc(s.attempts, leadsThere) && alarm.isDue(s.followAt) {
-		s.openLocked(leader)
+func (s *search) signalService(p *peerConnection, now moment) {
+	if now < p.drainsUntil {
+		s.signal(onSentAway)
+	} else {
+		s.signal(onServed)
+		s.endpoints.served()
 	}
 }
 
-// leaveHandshakesLocked lets the handshakes with an address run out. If they were closed, a load
-// balancer that counts connections would prefer the peer that hangs, and send all other clients there.
-func (s *search) leaveHandshakesLocked(address string) {
-	s.attempts = slices.DeleteFunc(s.attempts, func(l *line) bool {
-		l.dropped = l.conn == nil && l.address == address
-		return l.dropped
+// hasComeOrWake reports whether the moment has come. If not, the search wakes then at the latest.
+func (s *search) hasComeOrWake(at moment) bool {
+	if at > s.now {
+		s.wakeAt = min(s.wakeAt, at)
+	}
+	return at <= s.now
+}
+
+func (s *search) isHurried() bool {
+	return s.deadline != never && s.hasComeOrWake(s.deadline-s.times.haste)
+}
+
+// successor returns the attempt that has served. A client without a working connection has no peer
+// to leave, and takes one that has not.
+func (s *search) successor() *peerConnection {
+	if next := s.first(func(it *peerConnection) bool { return it.isWelcomed && it.isPreferred }); next != nil {
+		return next
+	}
+	if s.used == nil {
+		return cmp.Or(s.first(func(it *peerConnection) bool { return it.isWelcomed && s.mayServe(it) }), s.firstWelcomed())
+	}
+	next := s.first(func(it *peerConnection) bool { return it.refusals > 0 })
+	if next == nil || !s.hasComeOrWake(s.used.silentFor(s.times.broken)) {
+		return nil
+	}
+	return next
+}
+
+func (s *search) moveTo(next *peerConnection) {
+	s.remove(next)
+	s.used, s.lastUsed = next, next
+	s.endpoints.reached(next.address)
+	s.actions = append(s.actions, action{doMove, next})
+	s.signal(onMoved)
+	if next.isPreferred || s.now < next.drainsUntil {
+		s.signalService(next, s.now)
+	}
+}
+
+func (s *search) mayServe(p *peerConnection) bool { return p.refusals == 0 && s.now >= p.drainsUntil }
+
+func (s *search) timeoutAt() moment {
+	if s.used == nil || !s.used.isOwing() || s.state == stateSearching {
+		return never
+	}
+	timeout := s.times.probeTimeout(s.used.latency, s.isHurried(), s.served >= warmRequests)
+	if s.state == stateProbing {
+		return s.probingSince + timeout*3/4 + s.used.jittered(timeout)
+	}
+	return s.used.owingFor(timeout)
+}
+
+func (s *search) probe(p *peerConnection) {
+	if !p.isProbing && s.hasComeOrWake(p.probeAt) {
+		p.sent(kindProbe, s.now)
+		s.actions = append(s.actions, action{doProbe, p})
+	}
+}
+
+// followLeader closes the attempts, except one to the leader, which is dialed once the saved hop is
+// worth a connection. Handshakes with the address in use run out: if they were closed, a load balancer
+// that counts connections would prefer the peer that hangs, and send all other clients there.
+func (s *search) followLeader() {
+	address := s.used.leader.ClientAddress
+	if s.used.isAt(s.used.leader) {
+		address = ""
+	}
+	leadsThere := func(it *peerConnection) bool { return it.address == address }
+	s.close(func(it *peerConnection) bool {
+		return !leadsThere(it) && (it.isWelcomed || it.address != s.used.address)
 	})
+	if address != "" && s.used.servedUnderLeader >= warmRequests && s.first(leadsThere) == nil && s.hasComeOrWake(s.budgetAt()) {
+		s.used.servedUnderLeader = math.MinInt64 // Once for each leader that it names.
+		s.dial(address)
+	}
 }
 
-// closeAttemptsLocked reports whether there were any.
-func (s *search) closeAttemptsLocked(which func(*line) bool) bool {
-	before := len(s.attempts)
-	s.attempts = slices.DeleteFunc(s.attempts, func(l *line) bool {
-		if which(l) {
-			l.close(errNotNeeded)
+// dialAt is when an address is free, and the budget, the backoff and every head start allow a dial.
+func (s *search) dialAt() moment {
+	at := never
+	for _, address := range s.endpoints.all {
+		at = min(at, s.freeAt(address))
+	}
+	at = max(at, s.budgetAt())
+	if last := s.lastDialed; last != nil {
+		at = max(at, last.dialedAt+last.jittered(dialBackoff(s.endpoints.rounds(), s.firstWelcomed() != nil)))
+	}
+	if s.used == nil && s.lastUsed != nil {
+		at = max(at, s.lastUsed.dialedAt+reconnectMin)
+	}
+	for _, p := range s.attempts {
+		if s.mayServe(p) {
+			at = max(at, p.dialedAt+p.jittered(s.headStart(p)))
 		}
-		return l.dropped
-	})
-	return len(s.attempts) < before
+	}
+	return at
 }
 
-// bestAttemptLocked returns the welcomed attempt that is most likely to serve, or nil.
-func (s *search) bestAttemptLocked() (best *line) {
-	for _, l := range s.attempts {
-		if l.conn != nil && (best == nil || best.refuses() || best.leaving) {
-			best = l
+// freeAt gives a peer one attempt at a time. A configured address that has not connected is no peer.
+func (s *search) freeAt(address string) (at moment) {
+	for _, p := range s.attempts {
+		if p.address == address && s.endpoints.isOfOnePeer(address) && (p.isConnected || !s.endpoints.isConfigured(address)) {
+			at = max(at, p.silentFor(s.times.broken))
 		}
 	}
-	return best
+	return at
 }
 
-func (s *search) useLocked(l *line) {
-	if !s.admitsLocked(l) { // The token may have changed since the welcome.
-		return
+func (s *search) budgetAt() moment {
+	if !s.isAnyOpen() {
+		return 0
 	}
-	if s.used != nil {
-		s.log.debug("disconnected", "address", s.used.address, "reason", errNotNeeded)
-		s.used.close(errNotNeeded)
-	}
-	s.log.debug("connected", "address", l.address, "peer", l.peer())
-	s.attempts = slices.DeleteFunc(s.attempts, func(it *line) bool { return it == l })
-	s.used, s.lateSince, s.followAt = l, time.Time{}, time.Now().Add(s.pace.beforeFollowing(l))
-	s.configuredFailed = false
-	s.endpoints.reached(l.address)
-	if l.leaving {
-		s.fruitlessLocked(l)
-	} else if l.hasServed {
-		s.succeededLocked()
-		delete(s.troubles, l.address)
-	}
-	go s.learnMembers(l.conn)
-	s.announceLocked(nil)
+	return s.budgetFullAt - (budgetDials-1)*budgetInterval
 }
 
-func (s *search) succeededLocked() {
-	s.pace.failures, s.pace.lostAt = 0, time.Time{}
-	s.openAt, s.configuredFailed = time.Time{}, false
+func (s *search) isAnyOpen() bool { return s.used != nil || len(s.attempts) > 0 }
+
+func (s *search) headStart(p *peerConnection) time.Duration {
+	isSuspect := s.state == stateSearching &&
+		(p.isWelcomed && p.peer == s.used.peer || !p.isWelcomed && p.address == s.used.address)
+	hasReachedPeer := p.isWelcomed || p.isConnected && !s.endpoints.isUnproven(p.address)
+	if hasReachedPeer && !isSuspect {
+		return s.times.longHeadStart(s.deadline - p.dialedAt)
+	}
+	return s.times.shortHeadStart(s.isHurried(), s.served >= warmRequests)
 }
 
-// fruitlessLocked delays the attempt after one that has brought nothing.
-func (s *search) fruitlessLocked(l *line) {
-	pause := s.pace.failed(l, len(s.endpoints.all), s.bestAttemptLocked() != nil)
-	s.openAt = later(s.openAt, l.opened.Add(pause))
+func (s *search) nextAddress() string {
+	free := slices.DeleteFunc(slices.Clone(s.endpoints.all), func(it string) bool { return s.freeAt(it) > s.now })
+	hint := s.leader.ClientAddress
+	if s.lastUsed.isAt(s.leader) || !s.endpoints.isUntried(hint) || s.freeAt(hint) > s.now {
+		hint = ""
+	}
+	return s.endpoints.next(free, hint)
+}
+
+func (s *search) dial(address string) *peerConnection {
+	if s.isAnyOpen() {
+		s.budgetFullAt = max(s.budgetFullAt, s.now) + budgetInterval
+	}
+	p := &peerConnection{address: address, dialedAt: s.now, jitter: s.jitter(), silentSince: never, unservedSince: never}
+	s.lastDialed, s.attempts = p, append(s.attempts, p)
+	s.endpoints.dialed(address)
+	s.actions = append(s.actions, action{doDial, p})
+	return p
+}
+
+func (s *search) close(which func(*peerConnection) bool) {
+	for p := s.first(which); p != nil; p = s.first(which) {
+		s.remove(p)
+		s.actions = append(s.actions, action{doClose, p})
+	}
+}
+
+func (s *search) remove(p *peerConnection) {
+	s.attempts = slices.DeleteFunc(s.attempts, func(it *peerConnection) bool { return it == p })
+}
+
+func (s *search) first(which func(*peerConnection) bool) *peerConnection {
+	if i := slices.IndexFunc(s.attempts, which); i >= 0 {
+		return s.attempts[i]
+	}
+	return nil
+}
+
+func (s *search) firstWelcomed() *peerConnection {
+	return s.first(func(it *peerConnection) bool { return it.isWelcomed })
 }

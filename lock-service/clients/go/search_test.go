@@ -1,317 +1,143 @@
-//go:build go1.25
-
 package holdfast
 
 import (
-	"context"
 	"fmt"
-	"math/rand/v2"
-	"net"
+	"os"
+	"path/filepath"
 	"slices"
-	"sync/atomic"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 )
 
-// A scriptedCluster grants every lock, and has one client that holds one.
-type scriptedCluster struct {
-	t      *testing.T
-	peers  []*scriptedPeer
-	client *Client
-	lease  *Lease
-	first  *scriptedPeer // which granted the lease
+// A replay runs the input lines of a trace through a search. ../search-traces/README.md has the format.
+type replay struct {
+	t           *testing.T
+	search      *search
+	connections []*peerConnection
+	state       searchState
+	isNeeded    bool
+	deadline    moment
+	lines       []string
 }
 
-// With a stride, the client knows only a balancer, which chooses each peer so many times in a row.
-func newScriptedCluster(t *testing.T, size, stride int, ttl time.Duration) *scriptedCluster {
-	c := &scriptedCluster{t: t}
-	var addresses []string
-	for i := range size {
-		p := newScriptedPeerAt(t, fmt.Sprintf("p%d.test:1", i))
-		p.name, p.grants = fmt.Sprint("p", i), true
-		c.peers, addresses = append(c.peers, p), append(addresses, p.address)
-	}
-	route := func(address string) *scriptedPeer { return c.peers[slices.Index(addresses, address)] }
-	if stride > 0 {
-		var connections atomic.Int64
-		addresses = []string{"balancer.test:1"}
-		route = func(string) *scriptedPeer { return c.peers[int(connections.Add(1)-1)/stride%size] }
-	}
-	c.client = newSimulatedClient(t, Config{Endpoints: addresses, TTL: ttl}, route)
-	var err error
-	c.lease, err = c.client.Acquire(background, "held")
+func TestTheSearchDoesWhatTheTracesSay(t *testing.T) {
+	files, err := filepath.Glob("../search-traces/*.trace")
 	must(t, err)
-	for _, p := range c.peers {
-		p.set(func() {
-			if len(p.sent("acquire")) > 0 && p.open > 0 {
-				c.first = p
-			}
-		})
-	}
-	return c
-}
-
-func (c *scriptedCluster) sum(count func(*scriptedPeer) int) (sum int) {
-	for _, p := range c.peers {
-		p.set(func() { sum += count(p) })
-	}
-	return sum
-}
-
-func (c *scriptedCluster) count(op string) int {
-	return c.sum(func(p *scriptedPeer) int { return len(p.sent(op)) })
-}
-
-func (c *scriptedCluster) open() int { return c.sum(func(p *scriptedPeer) int { return p.open }) }
-func (c *scriptedCluster) probes() int {
-	return c.sum(func(p *scriptedPeer) int { return len(p.probes) })
-}
-
-func (c *scriptedCluster) fail(how fault) {
-	for _, p := range c.peers {
-		p.fail(how)
-	}
-}
-
-func (c *scriptedCluster) start(options ...Option) <-chan error {
-	return inBackground(func() error {
-		_, err := c.client.Acquire(background, "free", options...)
-		return err
-	})
-}
-
-// chatter keeps asking for what a peer answers without a quorum.
-func (c *scriptedCluster) chatter() {
-	for l := c.client.link; l.ctx.Err() == nil; sleep(50*time.Millisecond, l.ctx.Done(), nil) {
-		if conn, err := l.connect(background, nil); err == nil {
-			conn.send(fields{"op": "cluster"}, false)
+	equal(t, len(files) > 0, true)
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		must(t, err)
+		r, expected := &replay{t: t}, strings.Split(string(content), "\n")
+		for _, line := range expected {
+			r.read(line)
 		}
+		for i, line := range r.lines {
+			if i == len(expected) || line != expected[i] {
+				t.Fatalf("%s differs in line %d, where the search has %q", file, i+1, line)
+			}
+		}
+		equal(t, len(r.lines), len(expected))
 	}
 }
 
-func TestOneFailedPeerCostsNoLeaseAndNoTry(t *testing.T) {
-	const ttl = 4 * time.Second
-	for seed := range uint64(90) {
-		random := rand.New(rand.NewPCG(seed, 0))
-		how, size := []fault{hung, cutOff, leaderless}[seed%3], 3+2*random.IntN(2)
-		stride, chatters, tries := random.IntN(2)*(1+random.IntN(3)), random.IntN(2) == 0, random.IntN(2) == 0
-		after := time.Duration(random.Int64N(ttl.Milliseconds())) * time.Millisecond
-		story := func(t *testing.T) {
-			c := newScriptedCluster(t, size, stride, ttl)
-			if chatters {
-				go c.chatter()
-			}
-			before, err := c.client.link.connect(background, nil)
-			must(t, err)
-			time.Sleep(after)
-			c.first.fail(how)
-			if tries {
-				must(t, await(t, c.start(Wait(0))))
-			}
-			time.Sleep(ttl)
-			equal(t, isClosed(before.closed), true)
-			leftOver := 0 // handshakes, which keep a balancer from preferring the hung peer
-			if how == hung {
-				c.first.set(func() { leftOver = len(c.first.sent("hello")) - 1 })
-			}
-			equal(t, c.open(), 1+leftOver)
-			time.Sleep(3 * ttl)
-			must(t, c.lease.Context().Err())
-			equal(t, c.open(), 1)
-			equal(t, c.count("hello"), 1+max(1, stride))
+func (r *replay) number(word string) int {
+	number, err := strconv.Atoi(word)
+	must(r.t, err)
+	return number
+}
+
+func (r *replay) millis(word string) time.Duration {
+	return time.Duration(r.number(word)) * time.Millisecond
+}
+
+func (r *replay) read(line string) {
+	switch words := strings.Fields(line); {
+	case line == "" || line[0] == '#':
+		r.lines = append(r.lines, line)
+	case words[0] == "client":
+		times := newSearchTimes(&Config{TTL: r.millis(words[1]), Timeout: r.millis(words[2])})
+		search := newSearch(newEndpoints(words[3:], 0), times, func() float64 { return 1 })
+		*r = replay{t: r.t, search: search, state: search.state, deadline: never, lines: append(r.lines, line)}
+	case line[0] != ' ':
+		now := r.millis(words[0])
+		for r.search.wakeAt <= now {
+			r.advance(r.search.wakeAt)
 		}
-		name := fmt.Sprintf("%s after %v, %d peers, stride %d, chatter %v, try %v", how, after, size, stride, chatters, tries)
-		t.Run(name, func(t *testing.T) { simulate(t, story) })
+		r.lines = append(r.lines, line)
+		r.apply(words[1], words[2:], now)
+		r.advance(now)
 	}
 }
 
-func TestWithoutAMajorityTheClientStaysAndItsAttemptsCarryOnlyProbes(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		c := newScriptedCluster(t, 3, 0, longTTL)
-		c.fail(leaderless)
-		c.first.event(fields{"event": "goingAway"})
-		acquiring := c.start()
-		eventually(t, func() bool { return c.count("hello") >= 6 })
-		equal(t, c.count("attach"), 1)
-		c.first.set(func() {
-			acquires := c.first.sent("acquire")
-			equal(t, acquires[len(acquires)-1].socket, acquires[0].socket)
-		})
-		eventually(t, func() bool { return c.open() <= 4 })
-
-		c.fail("")
-		must(t, await(t, acquiring))
-		eventually(t, func() bool { return c.open() == 1 })
-		must(t, c.lease.Context().Err())
-	})
-}
-
-func TestAClientMovesAsSoonAsTheElectionEndsAndRepeatsItsRequest(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		c := newScriptedCluster(t, 2, 0, longTTL)
-		next := c.peers[1-slices.Index(c.peers, c.first)]
-		next.fail(cutOff)
-		c.first.fail(hung)
-		acquiring := c.start()
-		next.await(func() bool { return len(next.probes) > 0 })
-		next.set(func() {
-			next.fault = ""
-			next.probes[0].refuse("session-expired")
-		})
-		must(t, await(t, acquiring))
-		var unanswered int64
-		c.first.set(func() { unanswered = c.first.sent("acquire")[1].RequestID })
-		next.set(func() { equal(t, next.sent("acquire")[0].RequestID, unanswered) })
-		c.first.await(func() bool { return c.first.open == 0 })
-	})
-}
-
-func TestAFalseAlarmRepeatsNothingAndClosesItsConnection(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		c := newScriptedCluster(t, 3, 0, longTTL)
-		c.fail(cutOff)
-		acquiring := c.start()
-		eventually(t, func() bool { return c.open() > 1 })
-		c.first.set(func() {
-			c.first.fault = ""
-			c.first.sent("acquire")[1].answer(fields{"token": 9})
-		})
-		must(t, await(t, acquiring))
-		eventually(t, func() bool { return c.open() == 1 })
-		equal(t, c.count("acquire"), 2)
-	})
-}
-
-func TestASlowCallAtAPeerThatServesOpensNoConnection(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newSimulatedScript(t, longTTL)
-		began := time.Now()
-		s.start(background, "a")
-		s.await(func() bool { return len(s.probes) >= 3 })
-		equal(t, time.Since(began) >= 3*patienceUsual, true)
-		s.set(func() { equal(t, len(s.sent("hello")), 1) })
-	})
-}
-
-func TestAHandshakeIsNotAbandonedForAnother(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newSimulatedScript(t, 2*time.Second)
-		s.takeOver("hello")
-		s.start(background, "a")
-		first := s.expect("hello")
-		second := s.expect("hello")
-		s.expect("hello")
-		first.answer(fields{"peer": "p1", "cluster": "one", "limits": fields{"requestsInFlightMax": 99}})
-		s.await(func() bool { return len(s.sent("acquire")) > 0 })
-		open := 0
-		s.set(func() {
-			equal(t, s.sent("acquire")[0].socket, first.socket)
-			open = s.open
-		})
-		equal(t, open >= 3, true)
-		second.answer(fields{"peer": "p2", "cluster": "one"})
-		s.await(func() bool { return s.open < open })
-	})
-}
-
-func TestAPeerThatSendsEveryClientAwayButServesCausesNoBusyLoop(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newSimulatedScript(t, longTTL)
-		lease := s.lease("a", 1)
-		s.takeOver("hello")
-		began := time.Now()
-		s.event(fields{"event": "goingAway"})
-		for range 6 {
-			hello := s.expect("hello")
-			writeFrame(hello.socket, []fields{{"id": hello.ID, "ok": true, "peer": "p1", "cluster": "one"}, {"event": "goingAway"}})
+func (r *replay) apply(event string, words []string, now moment) {
+	switch event {
+	case "need", "idle":
+		if r.isNeeded, r.deadline = event == "need", never; len(words) > 0 {
+			r.deadline = r.millis(words[0])
 		}
-		equal(t, time.Since(began) >= 3*backoffFirst, true)
-		s.set(func() { equal(t, len(s.probes) <= 12, true) })
-		must(t, lease.Context().Err())
-	})
-}
-
-func TestClosingTheClientClosesItsAttempts(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		c := newScriptedCluster(t, 3, 0, longTTL)
-		c.fail(cutOff)
-		closing := inBackground(c.client.Close)
-		eventually(t, func() bool { return c.open() > 1 && c.probes() > 1 })
-		c.first.set(func() { c.first.sent("closeSession")[0].answer(nil) })
-		must(t, await(t, closing))
-		eventually(t, func() bool { return c.open() == 0 })
-	})
-}
-
-func TestOnlyAnAnswerThatNeededAQuorumIsService(t *testing.T) {
-	for _, it := range []struct {
-		op, refusal string
-		isService   bool
-	}{
-		{"keepAlive", "", true}, {"getLock", "", true}, {"keepAlive", "session-expired", true},
-		{"cluster", "", false}, {"watch", "", false}, {"unwatch", "", false},
-		{"acquire", "no-leader", false}, {"acquire", "forbidden", false},
-	} {
-		var d dues
-		quorum, now := needsQuorum(fields{"op": it.op}), time.Now()
-		d.asked(quorum, now)
-		equal(t, d.answered(quorum, &message{OK: it.refusal == "", Error: it.refusal}, now), it.isService)
-		equal(t, d.isOwing(), quorum && !it.isService)
+	case "members":
+		r.search.endpoints.learn(words)
+	case "wait":
+	default:
+		r.applyTo(r.connections[r.number(words[0])-1], event, words[1:], now)
 	}
 }
 
-func TestAWelcomeAloneDoesNotEndTheOtherHandshakes(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newSimulatedScript(t, 2*time.Second)
-		s.takeOver("hello")
-		s.fail(cutOff)
-		s.start(background, "a")
-		first, second := s.expect("hello"), s.expect("hello")
-		first.answer(fields{"peer": "p1", "cluster": "one"})
-		s.await(func() bool { return len(s.sent("openSession")) > 0 })
-		s.set(func() { s.fault = "" })
-		second.answer(fields{"peer": "p2", "cluster": "one", "limits": fields{"requestsInFlightMax": 99}})
-		s.await(func() bool {
-			return slices.ContainsFunc(s.probes, func(it received) bool { return it.socket == second.socket })
-		})
-	})
-}
-
-func TestAnOutageDoesNotDelayTheNextFailover(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newSimulatedScript(t, longTTL)
-		s.lease("a", 1)
-		l := s.client.link
-		l.mu.Lock()
-		l.openAt = time.Now().Add(time.Hour)
-		headStart := l.pace.headStart(&line{stage: established, jitter: 1}, true, true, 0)
-		l.mu.Unlock()
-		equal(t, headStart, staggerMax)
-		s.lease("b", 2)
-		s.keepAlive()
-	})
-}
-
-func TestTheConnectTimeoutStartsAgainWhenTheConnectionIsEstablished(t *testing.T) {
-	simulate(t, func(t *testing.T) {
-		s := newSimulatedScript(t, longTTL)
-		d := s.client.link.dialer
-		connect := d.connect
-		d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
-			time.Sleep(500 * time.Millisecond)
-			return connect(ctx, network, address)
+func (r *replay) applyTo(p *peerConnection, event string, words []string, now moment) {
+	kinds := map[string]requestKind{"local": kindLocal, "quorum": kindQuorum, "probe": kindProbe}
+	leader := func(words []string) leaderHint {
+		if len(words) == 0 {
+			return leaderHint{}
 		}
-		s.takeOver("hello")
-		opened := inBackground(func() error {
-			c, err := d.dial(background, s.address, "", 1250*time.Millisecond, anyStage)
-			if err == nil {
-				c.close(ErrClosed)
-			}
-			return err
-		})
-		hello := s.expect("hello")
-		time.Sleep(2 * time.Second) // The handshake also gets twice the time that the connection took.
-		hello.answer(fields{"peer": "p1", "cluster": "one"})
-		must(t, await(t, opened))
-	})
+		return leaderHint{words[0], words[1]}
+	}
+	switch event {
+	case "connected":
+		p.isConnected = true
+	case "welcome":
+		r.search.welcomed(p, words[0], leader(words[1:]), now)
+	case "send":
+		p.sent(kinds[words[0]], now)
+	case "answer", "refuse":
+		p.heard(now)
+		if r.search.answered(p, kinds[words[0]], event == "refuse", now); len(words) > 1 {
+			r.search.leaderNamed(p, leader(words[1:]))
+		}
+	case "serve":
+		for range r.number(words[0]) {
+			p.sent(kindQuorum, now)
+			p.heard(now)
+			r.search.answered(p, kindQuorum, false, now)
+		}
+	case "leader":
+		p.heard(now)
+		r.search.leaderChanged(p, leader(words))
+	case "going-away":
+		p.heard(now)
+		r.search.sentAway(p, now)
+	case "closed":
+		r.search.closed(p)
+	default:
+		r.t.Fatalf("unknown event %q", event)
+	}
+}
+
+func (r *replay) advance(now moment) {
+	verbs := []string{doDial: "dial", doProbe: "probe", doClose: "close", doMove: "move"}
+	states := []string{stateConnecting: "CONNECTING", stateUnproven: "UNPROVEN", stateServing: "SERVING",
+		stateProbing: "PROBING", stateSearching: "SEARCHING", stateDraining: "DRAINING"}
+	for _, a := range r.search.advance(now, r.isNeeded, r.deadline) {
+		address := ""
+		if a.verb == doDial {
+			r.connections, address = append(r.connections, a.connection), " "+a.connection.address
+		}
+		number := slices.Index(r.connections, a.connection) + 1
+		r.lines = append(r.lines, fmt.Sprintf("  %d %s %d%s", now.Milliseconds(), verbs[a.verb], number, address))
+	}
+	if r.search.state != r.state {
+		r.state = r.search.state
+		r.lines = append(r.lines, fmt.Sprintf("  %d %s", now.Milliseconds(), states[r.state]))
+	}
 }

@@ -23,6 +23,7 @@ type session struct {
 	cluster string
 	ttl     time.Duration
 	ended   chan struct{}
+	need    *need
 
 	mu               sync.Mutex
 	loss             LossReason // set before ended is closed
@@ -56,6 +57,7 @@ func startSession(l *link, opened *message, cluster string, sent time.Time) *ses
 		releases:    map[grant]*release{},
 		openNumbers: map[int64]bool{},
 	}
+	s.need = l.need(s.keepAliveDeadline())
 	go s.keepAlive()
 	go s.watchClock()
 	return s
@@ -66,6 +68,12 @@ func (s *session) atRiskAfter() time.Duration  { return s.ttl * 2 / 3 }
 func (s *session) lostAfter() time.Duration    { return s.ttl - s.ttl/20 }
 func (s *session) answerWithin() time.Duration { return s.ttl / 6 }
 func (s *session) retryAfter() time.Duration   { return min(s.ttl/24, time.Second) }
+
+// keepAliveDeadline is when the next keep-alive should be answered. It gets no more than a try does,
+// however long the TTL, because waiters learn through it that their peer has failed.
+func (s *session) keepAliveDeadline() time.Time {
+	return s.renewed.Add(s.renewAfter() + min(s.renewAfter(), s.link.config.tryTimeout()))
+}
 
 // age is the time since a moment. The monotonic clock stops while the machine is suspended, so the
 // wall clock counts too, but can only make it longer.
@@ -148,8 +156,7 @@ func (s *session) watchClock() {
 }
 
 func (s *session) keepAlive() {
-	s.link.users.Add(1)
-	defer s.link.users.Add(-1)
+	defer s.need.end()
 	for s.remaining() > 0 {
 		c, err := s.link.connect(context.Background(), s.ended)
 		if err != nil {
@@ -193,6 +200,7 @@ func (s *session) keptAlive(c *conn, sent time.Time, reply *message) bool {
 	}
 	if sent.After(s.renewed) {
 		s.renewed = sent
+		s.need.extend(s.keepAliveDeadline())
 	}
 	if isClosed(s.atRisk) && age(s.renewed) < s.atRiskAfter() {
 		s.atRisk = make(chan struct{})

@@ -30,7 +30,7 @@ type standby struct {
 
 // pauseAfter is false, without a pause, if the failure is final.
 func (s *standby) pauseAfter(ctx context.Context, err error) bool {
-	pause := backoff(s.failures+1, standbyPauseFirst, standbyPauseMax)
+	pause := jitter(doubled(standbyPauseFirst, s.failures+1, standbyPauseMax))
 	if s.bounded {
 		pause = min(pause, time.Until(s.waitEnd))
 	}
@@ -51,14 +51,14 @@ func isCurable(err error) bool {
 	return errors.Is(err, ErrUnavailable) || errors.Is(err, ErrOutcomeUnknown)
 }
 
-func (s *search) nextDistrust() *task {
+func (s *connections) nextDistrust() *task {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.distrust
 }
 
 // noteTrustLocked fails the standbys if no configured address is left that may accept a connection.
-func (s *search) noteTrustLocked(address string, why error) {
+func (s *connections) noteTrustLocked(address string, why error) {
 	if !isCertificateError(why) {
 		return
 	}

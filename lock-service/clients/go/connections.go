@@ -1,0 +1,234 @@
+package holdfast
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+)
+
+// For so long errors name a refusal for overload, which is longer than the pause between two attempts.
+const overloadRemembered = 3 * time.Second
+
+var errSilent = errors.New("the peer is not responding")
+
+// connections run the search: they give it the events of the lines and a timer, and do what it says.
+type connections struct {
+	config  *Config
+	log     *logger
+	dialer  *dialer
+	token   *bearer
+	onEvent func(*conn, *message)
+	ctx     context.Context // ends when the client is closed
+	times   *searchTimes
+	origin  time.Time
+
+	mu      sync.Mutex // Whoever holds it takes no other mutex of a connection or a session.
+	search  *search    // nil until the first need
+	needs   map[*need]struct{}
+	timer   *time.Timer
+	timerAt moment
+	lines   map[*peerConnection]*line
+	used    *line
+	cluster string
+	choice  *task // ends when another line is in use, or a peer refuses the credentials
+
+	troubles map[string]string
+	// The last refusal for overload. It outlasts service, because keep-alives are served first.
+	overload   string
+	overloadAt moment
+	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
+	configuredFailed bool
+	distrusted       []string // the addresses at which a certificate was refused since the last welcome
+	distrust         *task    // ends with the next such refusal, once they include every configured address
+}
+
+// A need is a call, a session or an observer that needs a peer until it ends.
+type need struct {
+	of       *connections
+	deadline moment // guarded by of.mu
+}
+
+// need makes the client hurry as the deadline approaches, unless that is zero.
+func (s *connections) need(deadline time.Time) *need {
+	n := &need{of: s, deadline: never}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.search == nil {
+		jitter := func() float64 { return 0.75 + rand.Float64()/2 }
+		s.search = newSearch(newEndpoints(s.config.Endpoints, rand.N(1<<20)), s.times, jitter)
+	}
+	if !deadline.IsZero() {
+		n.deadline = deadline.Sub(s.origin)
+	}
+	s.needs[n] = struct{}{}
+	s.watchLocked()
+	return n
+}
+
+func (s *connections) needUntil(ctx context.Context) *need {
+	deadline, _ := ctx.Deadline()
+	return s.need(deadline)
+}
+
+func (n *need) extend(deadline time.Time) {
+	n.of.mu.Lock()
+	defer n.of.mu.Unlock()
+	n.deadline = deadline.Sub(n.of.origin)
+}
+
+func (n *need) end() {
+	n.of.mu.Lock()
+	defer n.of.mu.Unlock()
+	delete(n.of.needs, n)
+}
+
+// connect returns the connection in use to a caller with a need. It fails if a peer refuses the credentials.
+func (s *connections) connect(ctx context.Context, ended <-chan struct{}) (*conn, error) {
+	for s.ctx.Err() == nil {
+		s.mu.Lock()
+		used, choice := s.used, s.choice
+		s.mu.Unlock()
+		if used != nil && !isClosed(used.conn.closed) {
+			return used.conn, nil
+		}
+		select {
+		case <-choice.done:
+			if choice.err != nil {
+				return nil, choice.err
+			}
+		case <-ended:
+			return nil, errSessionEnded
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-s.ctx.Done():
+		}
+	}
+	return nil, ErrClosed
+}
+
+// announceLocked wakes the callers of connect.
+func (s *connections) announceLocked(refusal error) {
+	s.choice.err = refusal
+	close(s.choice.done)
+	s.choice = &task{done: make(chan struct{})}
+}
+
+func (s *connections) hasConnected() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.cluster != ""
+}
+
+// setToken ends the connection that uses another token. The next one goes to the same address.
+func (s *connections) setToken(token string) {
+	s.token.set(token)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if l := s.used; l != nil && l.conn.token != token {
+		s.search.renew(s.now())
+		s.endLocked(l, errTokenReplaced)
+		s.advanceLocked()
+	}
+}
+
+func (s *connections) noteTrouble(subject string, why error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.troubles[subject] = why.Error()
+}
+
+// causes says what each address did, or still does, instead of serving.
+func (s *connections) causes() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all, now := map[string]string{}, s.now()
+	for _, l := range s.lines {
+		if l.conn == nil {
+			all[l.address] = l.stage.unfinished().Error()
+		}
+	}
+	for subject, why := range s.troubles {
+		all[subject] = why
+	}
+	for _, l := range s.lines {
+		if now >= l.silentFor(probeTimeoutMin) {
+			all[l.address] = errSilent.Error()
+		}
+	}
+	var causes []string
+	for subject, why := range all {
+		causes = append(causes, subject+": "+why)
+	}
+	if s.overload != "" && now < s.overloadAt+overloadRemembered {
+		causes = append(causes, s.overload)
+	}
+	slices.Sort(causes)
+	return causes
+}
+
+func (s *connections) now() moment { return time.Since(s.origin) }
+
+// watchLocked follows a request or a need. At a peer that serves, that costs no timer of its own.
+func (s *connections) watchLocked() {
+	if s.search.state == stateServing {
+		s.wakeByLocked(s.now() + probeTimeoutMin)
+	} else {
+		s.wakeByLocked(0)
+	}
+}
+
+func (s *connections) wakeByLocked(at moment) {
+	if at >= s.timerAt {
+		return
+	}
+	if s.timerAt = at; s.timer != nil {
+		s.timer.Reset(at - s.now())
+		return
+	}
+	s.timer = time.AfterFunc(at-s.now(), func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.advanceLocked()
+	})
+}
+
+func (s *connections) advanceLocked() {
+	if s.timerAt = never; s.ctx.Err() != nil {
+		return
+	}
+	deadline := never
+	for n := range s.needs {
+		deadline = min(deadline, n.deadline)
+	}
+	actions := s.search.advance(s.now(), len(s.needs) > 0, deadline)
+	s.wakeByLocked(s.search.wakeAt)
+	for _, a := range actions {
+		switch l := s.lines[a.connection]; {
+		case a.verb == doDial:
+			s.dialLocked(a.connection)
+		case l == nil: // An earlier action has ended it.
+		case a.verb == doProbe:
+			go l.conn.probe()
+		case a.verb == doClose:
+			s.closeLocked(l)
+		case a.verb == doMove:
+			s.useLocked(l)
+		}
+	}
+}
+
+func (s *connections) useLocked(l *line) {
+	if s.used != nil {
+		s.log.debug("disconnected", "address", s.used.address, "reason", "another connection is used")
+		s.closeLocked(s.used)
+	}
+	s.used, s.configuredFailed = l, false
+	if s.admitsLocked(l) { // The token may have changed since the welcome.
+		s.log.debug("connected", "address", l.address, "peer", l.peer)
+		go s.learnMembers(l.conn)
+		s.announceLocked(nil)
+	}
+}
