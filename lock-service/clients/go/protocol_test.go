@@ -1,8 +1,10 @@
 package holdfast
 
 import (
+	"bufio"
 	"context"
 	"errors"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -404,6 +406,16 @@ func TestAServerThatIsNoPeerIsNamedWithTheCause(t *testing.T) {
 	_, err = client.Acquire(background, "a")
 	is(t, err, ErrUnavailable)
 	assertRefused(t, err, address+`: not a Holdfast client port; the response is "404`)
+}
+
+func TestARefusalForOverloadDoesNotBlameThePort(t *testing.T) {
+	near, far := net.Pipe()
+	go func() {
+		http.ReadRequest(bufio.NewReader(far))
+		io.WriteString(far, "HTTP/1.1 503 Cluster Overloaded\r\n\r\n")
+	}()
+	_, err := newConn(background, near, "a:1", "")
+	mentions(t, err, "the cluster is overloaded")
 }
 
 func TestBadArgumentsAreNamed(t *testing.T) {

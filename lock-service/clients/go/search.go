@@ -184,6 +184,9 @@ func (s *search) successor() *peerConnection {
 
 func (s *search) moveTo(next *peerConnection) {
 	s.remove(next)
+	for _, p := range s.attempts {
+		p.isPreferred = false
+	}
 	s.used, s.lastUsed = next, next
 	s.endpoints.reached(next.address)
 	s.actions = append(s.actions, action{doMove, next})

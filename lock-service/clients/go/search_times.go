@@ -17,8 +17,9 @@ const (
 	// For how long a peer that has sent the client away is left although it serves.
 	drainTime = 5 * time.Second
 	// Beside an open connection, a client may dial so often at once, and then once per interval.
-	budgetDials    = 16
-	budgetInterval = time.Second
+	budgetDials = 16
+	// Shorter than the longest backoff, so that a long outage leaves the budget full.
+	budgetInterval = 500 * time.Millisecond
 
 	dialBackoffFirst  = 40 * time.Millisecond
 	probeBackoffFirst = 16 * time.Millisecond

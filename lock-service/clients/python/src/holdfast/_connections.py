@@ -68,7 +68,7 @@ class Connections:
         self._timer_at = NEVER
         self._configured_failed = False
         """Until then, a learned address that refuses the credentials may be a stranger's."""
-        self._members_due = self._is_advance_queued = self._is_closed = False
+        self._is_advance_queued = self._is_closed = False
 
     @contextmanager
     def needed(self, deadline: float = math.inf) -> Iterator[Need]:
@@ -161,8 +161,9 @@ class Connections:
 
     def _use(self, connection: Connection) -> None:
         self._drop(lambda it: it is self.used, f"moving to {connection.address}")
-        self.used, self._configured_failed, self._members_due = connection, False, True
+        self.used, self._configured_failed = connection, False
         log.debug("connected to %s", connection.address)
+        self._ask_for_members(connection)
         self._announce(None)
 
     def _announce(self, refusal: Message | None) -> None:
@@ -178,7 +179,6 @@ class Connections:
                 self._dialer.expect(self._endpoints.all)
                 self._watch()
 
-        self._members_due = False
         used.send({"op": "cluster"}, urgent=True).add_done_callback(learn)
 
     def _admits(self, attempt: Connection) -> bool:
@@ -209,8 +209,6 @@ class Connections:
             self._advance_soon()
 
     def asked(self, connection: Connection) -> None:
-        if self._members_due:  # Not sooner: a peer that has answered all it was asked serves.
-            self._ask_for_members(connection)
         self._watch()
 
     def answered(self, connection: Connection, kind: Kind, reply: Message) -> None:

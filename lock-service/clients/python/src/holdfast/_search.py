@@ -77,15 +77,16 @@ class Search:
 
     def answered(self, attempt: PeerConnection, kind: Kind, is_refusal: bool, time: int) -> bool:
         """Returns whether the answer is service."""
-        is_service = attempt.answered(kind, is_refusal, time)
-        if attempt is not self._used:
-            attempt.is_preferred |= is_service
-        elif is_service or not attempt.is_owing():
+        if not attempt.answered(kind, is_refusal, time):
+            return False
+        if attempt is self._used:
             self._signal_service(attempt, time)
-        if is_service and kind is Kind.QUORUM:
+        else:
+            attempt.is_preferred = True
+        if kind is Kind.QUORUM:
             self._served += 1
             attempt.served_under_leader += 1
-        return is_service
+        return True
 
     def leader_changed(self, attempt: PeerConnection, named: LeaderHint | None) -> None:
         """The peer reports a new leader or none, so it may now answer a probe differently."""
@@ -160,6 +161,8 @@ class Search:
 
     def _move_to(self, successor: PeerConnection) -> None:
         self._attempts.remove(successor)
+        for attempt in self._attempts:
+            attempt.is_preferred = False
         self._used = self._last_used = successor
         self._endpoints.reached(successor.address)
         self._actions.append(Action(Verb.MOVE, successor))

@@ -9,7 +9,7 @@ class Signal(Enum):
     MOVED = 0
     """An attempt has become the connection in use."""
     SERVED = 1
-    """The peer has served, or has answered all that it was asked."""
+    """The peer has served."""
     TIMEOUT = 2
     """The time that the state allows for an answer has passed."""
     SENT_AWAY = 3

@@ -18,7 +18,8 @@ DRAIN = 5_000 * MILLI
 """For how long a peer that has sent the client away is left although it serves."""
 BUDGET_DIALS = 16
 """Beside an open connection, a client may dial so often at once, and then once per interval."""
-BUDGET_INTERVAL = 1_000 * MILLI
+BUDGET_INTERVAL = 500 * MILLI
+"""Shorter than the longest backoff, so that a long outage leaves the budget full."""
 DIAL_BACKOFF_FIRST = 40 * MILLI
 PROBE_BACKOFF_FIRST = 16 * MILLI
 BACKOFF_MAX = 800 * MILLI

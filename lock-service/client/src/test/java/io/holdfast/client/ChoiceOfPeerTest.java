@@ -367,6 +367,47 @@ class ChoiceOfPeerTest {
   }
 
   @Test
+  void aLongOutageDoesNotUseUpTheDialsOfTheNextFailover() {
+    for (int seed = 0; seed < 10; seed++) {
+      Script world = new Script(seed);
+      HoldfastClient client = world.client("balancer:1");
+      Watch unused = client.watch("x", change -> {});
+      world.line().answer(Request.Watch.class, new Reply.Watching(1, 0, false));
+      world.failure = peer -> Failure.HUNG;
+      world.advanceMillis(70_000);
+      world.failure = peer -> null;
+      world.advanceMillis(1_000);
+      world.held(client.lock("x"));
+      int before = world.lines.size();
+      world.peerAt = address -> world.lines.size() < before + 4 ? "peer balancer:1" : "other";
+      fail(world, "peer balancer:1", Failure.HUNG);
+      world.acquireAnswer = Script.granted("y", 5);
+
+      CompletableFuture<?> trying = client.lock("y").tryAcquireAsync(Duration.ZERO);
+      world.advanceMillis(2_600);
+
+      assertThat(trying).as("seed %d", seed).isCompleted();
+    }
+  }
+
+  @Test
+  void aLateWelcomeWithNewCredentialsDoesNotUndoAMove() {
+    HoldfastClient client = script.client("balancer:1");
+    script.held(client.lock("x"));
+    script.peerAt = address -> script.lines.size() < 2 ? "peer balancer:1" : "other";
+    fail(script, "peer balancer:1", Failure.HUNG);
+    client.renewBearerToken("new");
+    script.advanceMillis(5_000);
+    Script.Line renewal = script.lines.get(1);
+    Script.Line serving = script.lines.get(2);
+
+    script.failure = peer -> null;
+    renewal.send(renewal.last(Request.Hello.class));
+
+    assertThat(open(script)).containsExactly(serving);
+  }
+
+  @Test
   void anAddressThatANameOnceHadDoesNotLeadToAnotherCluster() {
     script.cluster = "blue";
     Lease lease = script.held(script.client("a:1").lock("x"));

@@ -116,7 +116,7 @@ final class Line implements Connector.Listener {
       return "the peer stopped responding with requests in flight";
     }
     if (greeted) {
-      return "it did not respond to the handshake";
+      return "it did not respond to the handshake; the peer is overloaded or stalled";
     }
     return connection.isConnected
         ? "the handshake timed out; the peer is overloaded or stalled, or this is not a client"

@@ -89,17 +89,19 @@ final class Search {
 
   /** Returns whether the answer is service. */
   boolean answered(PeerConnection attempt, Kind kind, boolean isRefusal, long time) {
-    boolean isService = attempt.answered(kind, isRefusal, time);
-    if (attempt != used) {
-      attempt.isPreferred |= isService;
-    } else if (isService || !attempt.isOwing()) {
-      signalService(attempt, time);
+    if (!attempt.answered(kind, isRefusal, time)) {
+      return false;
     }
-    if (isService && kind == Kind.QUORUM) {
+    if (attempt == used) {
+      signalService(attempt, time);
+    } else {
+      attempt.isPreferred = true;
+    }
+    if (kind == Kind.QUORUM) {
       served++;
       attempt.servedUnderLeader++;
     }
-    return isService;
+    return true;
   }
 
   /** The peer reports a new leader or none, so it may now answer a probe differently. */
@@ -205,6 +207,7 @@ final class Search {
 
   private void moveTo(PeerConnection next) {
     attempts.remove(next);
+    attempts.forEach(it -> it.isPreferred = false);
     used = next;
     lastUsed = next;
     endpoints.reached(next.address);

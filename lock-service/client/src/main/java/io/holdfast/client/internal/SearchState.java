@@ -21,7 +21,7 @@ enum SearchState {
   enum Signal {
     /** An attempt has become the connection in use. */
     MOVED,
-    /** The peer has served, or has answered all that it was asked. */
+    /** The peer has served. */
     SERVED,
     /** The time that the state allows for an answer has passed. */
     TIMEOUT,

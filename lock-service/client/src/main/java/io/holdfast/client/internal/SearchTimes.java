@@ -27,7 +27,8 @@ final class SearchTimes {
   /** Beside an open connection, a client may dial so often at once, and then once per interval. */
   static final int BUDGET_DIALS = 16;
 
-  static final long BUDGET_INTERVAL = 1_000 * MILLI;
+  /** Shorter than the longest backoff, so that a long outage leaves the budget full. */
+  static final long BUDGET_INTERVAL = 500 * MILLI;
 
   private static final long DIAL_BACKOFF_FIRST = 40 * MILLI;
   private static final long PROBE_BACKOFF_FIRST = 16 * MILLI;

@@ -68,7 +68,7 @@ class SearchTest {
   }
 
   @Test
-  void besideAnOpenConnectionAClientDialsSixteenTimesAndThenOnceASecond() {
+  void besideAnOpenConnectionAClientDialsSixteenTimesAndThenTwiceASecond() {
     forEachLine(
         trace -> {
           List<Long> dials = new ArrayList<>();
@@ -77,8 +77,8 @@ class SearchTest {
               long now = Long.parseLong(words.get(0));
               dials.add(now);
               for (int first = 0; first + 16 < dials.size(); first++) {
-                long seconds = (now - dials.get(first) + 1) / 1_000;
-                assertThat(seconds).as(where).isGreaterThanOrEqualTo(dials.size() - first - 16);
+                long refills = (now - dials.get(first) + 1) / 500;
+                assertThat(refills).as(where).isGreaterThanOrEqualTo(dials.size() - first - 16);
               }
             }
           };

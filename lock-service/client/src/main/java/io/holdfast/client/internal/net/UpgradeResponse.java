@@ -43,6 +43,9 @@ final class UpgradeResponse {
   private void check() throws IOException {
     String response = text.toString();
     String status = response.substring(0, response.indexOf("\r\n"));
+    if (status.endsWith(" 503 Cluster Overloaded")) {
+      throw new IOException("the cluster is overloaded, and the peer admits no new connection");
+    }
     boolean upgraded =
         status.startsWith(SWITCHING)
             && response.toLowerCase(Locale.ROOT).contains("upgrade: holdfast/1\r\n");

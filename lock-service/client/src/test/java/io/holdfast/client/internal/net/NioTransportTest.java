@@ -18,6 +18,8 @@ import io.holdfast.client.spi.Connector;
 import io.holdfast.fixtures.Identity;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -265,6 +267,14 @@ class NioTransportTest {
       }
       assertThat(reason).contains("Holdfast client port");
     }
+  }
+
+  @Test
+  void aRefusalForOverloadDoesNotBlameTheSettings() {
+    byte[] head = "HTTP/1.1 503 Cluster Overloaded\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+
+    assertThatThrownBy(() -> new UpgradeResponse().feed(ByteBuffer.wrap(head)))
+        .hasMessageStartingWith("the cluster is overloaded");
   }
 
   @Test
