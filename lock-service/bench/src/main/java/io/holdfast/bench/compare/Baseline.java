@@ -4,6 +4,7 @@ import static io.holdfast.bench.compare.Table.decimal;
 import static io.holdfast.bench.compare.Table.ratio;
 import static io.holdfast.bench.compare.Table.whole;
 
+import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
 import java.util.ArrayList;
@@ -89,6 +90,9 @@ record Baseline(Results results, Plan plan) {
     }
     checks.add(restart("longest acquire", "ms", RollingRestart::longestMillis));
     checks.add(restart("failed acquires", "count", it -> (double) it.failedAcquires()));
+    for (BurstPlan.Fleet fleet : plan.bursts().fleets()) {
+      Bursts.COSTS.forEach(cost -> checks.add(burst(fleet, cost)));
+    }
     return checks.stream().filter(check -> check.samples() > 0).toList();
   }
 
@@ -117,6 +121,17 @@ record Baseline(Results results, Plan plan) {
         "rolling restart, " + measure,
         unit,
         id -> results.restarts(id).stream().map(figure).toList());
+  }
+
+  private Check burst(BurstPlan.Fleet fleet, Bursts.Cost cost) {
+    return cost(
+        "burst of " + fleet.title() + ", " + cost.name(),
+        cost.unit(),
+        id -> {
+          Contender build = id.equals(OURS) ? Contender.HOLDFAST : Contender.BASELINE;
+          List<Burst> bursts = results.bursts(build.forBursts(fleet.tls()).id());
+          return bursts.stream().map(cost.figure()::applyAsDouble).toList();
+        });
   }
 
   private List<Double> ofRounds(String system, Load load, Function<Measured, Double> figure) {

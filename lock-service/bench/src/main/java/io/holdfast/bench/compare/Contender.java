@@ -143,6 +143,19 @@ record Contender(
         .toList();
   }
 
+  /** The systems that can take a burst. */
+  static List<Contender> inBursts(boolean tls) {
+    return Stream.of(HOLDFAST, BASELINE, parse("zookeeper"), parse("etcd"))
+        .map(it -> it.forBursts(tls))
+        .toList();
+  }
+
+  Contender forBursts(boolean tls) {
+    return tls
+        ? variant("burst-tls", "burst with TLS", "BurstsWithTls")
+        : variant("burst", "burst", "Bursts");
+  }
+
   private Contender spreadOver(int members) {
     return new Contender(
         id + "-zones-" + members,
@@ -158,7 +171,13 @@ record Contender(
   /** The systems, and the other configurations of them that some parts start. */
   static List<Contender> withVariants() {
     return Stream.concat(
-            Stream.of(ALL, SHORT_TIMEOUTS, List.of(BASELINE, FIVE_PEERS, LARGE), DELAYED),
+            Stream.of(
+                ALL,
+                SHORT_TIMEOUTS,
+                List.of(BASELINE, FIVE_PEERS, LARGE),
+                DELAYED,
+                inBursts(/* tls= */ false),
+                inBursts(/* tls= */ true)),
             IntStream.rangeClosed(ZonePlan.PEERS_MIN, ZonePlan.PEERS_MAX)
                 .mapToObj(Contender::inZones))
         .flatMap(List::stream)

@@ -18,7 +18,8 @@ enum Part {
   TIMEOUTS,
   DELAY,
   ZONES,
-  HELD_LOCKS;
+  HELD_LOCKS,
+  BURST;
 
   static Part parse(String id) {
     return Arrays.stream(values())

@@ -21,6 +21,7 @@ record Plan(
     List<Load> arrivals,
     List<Load> coldArrivals,
     ZonePlan zones,
+    BurstPlan bursts,
     Trials trials,
     Timing timing) {
 

@@ -2,6 +2,7 @@ package io.holdfast.bench.compare;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
 import io.holdfast.cli.http.HttpApi;
@@ -96,7 +97,10 @@ record Report(
   private List<String> notes(boolean ofBaseline) {
     List<String> notes = new ArrayList<>();
     List<String> baselines =
-        List.of(Contender.BASELINE.title(), Contender.DELAYED_BASELINE.title());
+        Contender.withVariants().stream()
+            .filter(it -> it.isOf(Contender.BASELINE))
+            .map(Contender::title)
+            .toList();
     results.failures().entrySet().stream()
         .filter(failure -> baselines.contains(failure.getKey()) == ofBaseline)
         .forEach(failure -> notes.add(failure.getKey() + ": " + failure.getValue()));
@@ -121,6 +125,11 @@ record Report(
         .filter(error -> !error.isEmpty())
         .findFirst()
         .ifPresent(error -> complaints.add("rolling restart, the first error: " + error));
+    results.bursts(contender.id()).stream()
+        .map(Burst::firstError)
+        .filter(error -> !error.isEmpty())
+        .findFirst()
+        .ifPresent(error -> complaints.add("the first error: " + error));
     return complaints;
   }
 
@@ -183,6 +192,7 @@ record Report(
       about.set(signal.jsonField(), outages(signal));
     }
     about.set("rollingRestarts", restarts());
+    about.set("bursts", new Bursts(results, plan.bursts()).json());
     ObjectNode verdicts = about.putObject("baselineVerdicts");
     baseline().checks().forEach(check -> verdicts.put(check.measure(), check.verdict().toString()));
     results

@@ -1,5 +1,6 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ final class Results {
   private final Map<String, Map<String, List<Measured>>> rounds = new LinkedHashMap<>();
   private final Map<Outage, List<Double>> outages = new LinkedHashMap<>();
   private final Map<String, List<RollingRestart>> restarts = new LinkedHashMap<>();
+  private final Map<String, List<Burst>> bursts = new LinkedHashMap<>();
   private final Map<String, Delay> peerDelays = new LinkedHashMap<>();
   private final Map<String, WarmUp> warmUps = new LinkedHashMap<>();
   private final List<Floor> floors = new ArrayList<>();
@@ -61,6 +63,14 @@ final class Results {
 
   List<RollingRestart> restarts(String system) {
     return restarts.getOrDefault(system, List.of());
+  }
+
+  void addBurst(String system, Burst burst) {
+    bursts.computeIfAbsent(system, name -> new ArrayList<>()).add(burst);
+  }
+
+  List<Burst> bursts(String system) {
+    return bursts.getOrDefault(system, List.of());
   }
 
   void peerDelay(String system, Delay delay) {

@@ -32,6 +32,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
           case DELAY -> this::delay;
           case ZONES -> this::zones;
           case HELD_LOCKS -> this::heldLocks;
+          case BURST -> this::bursts;
         };
     task.run();
   }
@@ -198,6 +199,18 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
       turns.attempt(Contender.LARGE, worker -> worker.hold(locks));
       for (int round = 1; round <= plan.timing().rounds(); round++) {
         turns.load(Contender.LARGE, Load.amongHeld(locks));
+      }
+    }
+  }
+
+  /** Each burst meets a new cluster, so that no trial is warmed or burdened by an earlier one. */
+  private void bursts() {
+    stopAllBut(List.of());
+    for (int trial = 1; trial <= plan.bursts().trials(); trial++) {
+      for (BurstPlan.Fleet fleet : plan.bursts().fleets()) {
+        for (Contender system : inOrderOf(trial, variants(Contender.inBursts(fleet.tls())))) {
+          turns.burst(system, fleet.hosts(), trial);
+        }
       }
     }
   }

@@ -35,6 +35,7 @@ record Tables(Results results, List<Contender> contenders, Plan plan) {
             handOver(),
             outages(),
             restarts(),
+            new Bursts(results, plan.bursts()).table(),
             delay(),
             achievedDelay(),
             rates(Contender.Work.COMMANDS, "Commands to a replicated log", "command"));

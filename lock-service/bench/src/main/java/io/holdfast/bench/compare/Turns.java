@@ -1,5 +1,6 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RollingRestart;
 import java.io.IOException;
@@ -204,6 +205,26 @@ final class Turns implements AutoCloseable {
               restart.failedAcquires(),
               restart.acquires());
         });
+  }
+
+  /** Starts a system with empty data, measures one burst, and stops it. */
+  void burst(Contender contender, int hosts, int trial) {
+    launch(contender);
+    attempt(
+        contender,
+        worker -> {
+          Burst burst = worker.burst(hosts);
+          results.addBurst(contender.id(), burst);
+          tell(
+              "trial %d: %s, %,d of %,d jobs ran, the last after %,.0f ms, %,d hosts failed",
+              trial,
+              contender.title(),
+              burst.jobsRun(),
+              hosts,
+              burst.lastMillis(),
+              burst.failedHosts());
+        });
+    stop(List.of(contender));
   }
 
   void floor() throws IOException {

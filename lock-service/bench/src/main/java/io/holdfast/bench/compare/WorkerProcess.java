@@ -1,5 +1,6 @@
 package io.holdfast.bench.compare;
 
+import io.holdfast.bench.worker.Burst;
 import io.holdfast.bench.worker.Line;
 import io.holdfast.bench.worker.Measured;
 import io.holdfast.bench.worker.RaftGroup;
@@ -90,6 +91,12 @@ final class WorkerProcess implements AutoCloseable {
   RollingRestart rollingRestart(String lockPrefix) throws IOException {
     order(Line.of("restart").with("lock", lockPrefix));
     return RollingRestart.fromLine(answer("restarted"));
+  }
+
+  /** Starts this many new clients at one instant. */
+  Burst burst(int hosts) throws IOException {
+    order(Line.of("burst").with("hosts", hosts));
+    return Burst.fromLine(answer("burst"));
   }
 
   /** Acquires locks that no load uses until this many are held. */

@@ -6,11 +6,13 @@ import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.Members;
+import io.holdfast.bench.worker.ServerCertificate;
 import io.holdfast.cli.cluster.ClusterPlan;
 import io.holdfast.cli.cluster.LocalCluster;
 import io.holdfast.cli.cluster.PeerProcess;
 import io.holdfast.cli.http.AdminClient;
 import io.holdfast.cli.http.HttpApi;
+import io.holdfast.client.ClientBuilder;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.DistributedLock;
 import io.holdfast.client.HoldfastClient;
@@ -18,11 +20,14 @@ import io.holdfast.client.Lease;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +41,27 @@ public final class Holdfast implements LockSystem {
 
   private static final Duration PEER_DELAY = Duration.ofMillis(1);
 
+  /** All hosts of a burst have one address here, which would count as one client. */
+  private static final String NO_SHARES = "limit.share-percent = 100";
+
   private final LocalCluster cluster;
+  private final Optional<ServerCertificate> tls;
   private final DelayProxy proxy = new DelayProxy();
   private final HeldLocks heldLocks = new HeldLocks();
 
   private Holdfast(Path directory, int peers, List<String> settings, List<String> jvmOptions)
       throws IOException {
+    this(directory, peers, settings, jvmOptions, Optional.empty());
+  }
+
+  private Holdfast(
+      Path directory,
+      int peers,
+      List<String> settings,
+      List<String> jvmOptions,
+      Optional<ServerCertificate> tls)
+      throws IOException {
+    this.tls = tls;
     ClusterPlan plan = ClusterPlan.onFreePorts("compare", directory, peers).with(settings);
     this.cluster =
         LocalCluster.launchedBy(Path.of(System.getProperty("holdfast.launcher")), plan, jvmOptions);
@@ -104,6 +124,29 @@ public final class Holdfast implements LockSystem {
     }
   }
 
+  /** Starts peers for the hosts of a burst. */
+  public static final class Bursts implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return new Holdfast(directory, MEMBERS, List.of(NO_SHARES), List.of()).started();
+    }
+  }
+
+  /** As {@link Bursts}, with TLS for clients. */
+  public static final class BurstsWithTls implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws Exception {
+      ServerCertificate own = ServerCertificate.create(directory);
+      List<String> settings =
+          List.of(
+              NO_SHARES,
+              "tls.enabled = true",
+              "tls.certificate-file = " + own.certificate(),
+              "tls.key-file = " + own.key());
+      return new Holdfast(directory, MEMBERS, settings, List.of(), Optional.of(own)).started();
+    }
+  }
+
   private static Holdfast delayed(Path directory, String... more)
       throws IOException, InterruptedException {
     return behindProxy(directory, MEMBERS, PEER_DELAY, List.of(more));
@@ -123,8 +166,27 @@ public final class Holdfast implements LockSystem {
 
   private Holdfast started() throws IOException, InterruptedException {
     cluster.startAll();
-    cluster.awaitReady(PATIENCE);
+    for (PeerProcess peer : cluster.alive()) {
+      AdminClient admin = admin(List.of(peer.plan().clientAddress()), PROBE_TIMEOUT);
+      peer.await("it is ready", PATIENCE, admin.at(admin.endpoints().get(0))::isReady);
+    }
     return this;
+  }
+
+  private AdminClient admin(List<String> addresses, Duration timeout) {
+    if (tls.isEmpty()) {
+      return AdminClient.plain(addresses, timeout);
+    }
+    try {
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(tls.get().open());
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      List<URI> endpoints = addresses.stream().map(it -> URI.create("https://" + it)).toList();
+      return new AdminClient(new HttpApi(endpoints, timeout, null, Optional.of(context)));
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException("the peers' certificate cannot be read", e);
+    }
   }
 
   @Override
@@ -143,9 +205,28 @@ public final class Holdfast implements LockSystem {
   }
 
   @Override
+  public void runOnNewClient(String lock, Duration wait, Job job) throws InterruptedException {
+    ClientBuilder builder =
+        HoldfastClient.builder()
+            .endpoints(cluster.plan().clientAddresses().toArray(new String[0]))
+            .listener(new ClientListener() {});
+    tls.ifPresent(it -> builder.tlsFiles(it.certificate()));
+    try (HoldfastClient client = builder.build()) {
+      client.lock(lock).run(wait, lease -> job.run());
+    }
+  }
+
+  @Override
+  public long term() throws InterruptedException {
+    AdminClient admin = admin(cluster.plan().clientAddresses(), PATIENCE);
+    Members.await("a leader", () -> admin.cluster().reply().leader() != null);
+    return admin.cluster().reply().term();
+  }
+
+  @Override
   public int leader() throws InterruptedException {
     List<String> addresses = cluster.plan().clientAddresses();
-    LeaderHint leader = AdminClient.plain(addresses, PATIENCE).cluster().reply().leader();
+    LeaderHint leader = admin(addresses, PATIENCE).cluster().reply().leader();
     return leader == null ? -1 : addresses.indexOf(leader.clientAddress());
   }
 

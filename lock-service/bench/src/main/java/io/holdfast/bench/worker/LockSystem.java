@@ -2,6 +2,7 @@ package io.holdfast.bench.worker;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
@@ -86,6 +87,26 @@ public interface LockSystem extends AutoCloseable {
   /** Starts a member that has ended, and waits until it serves and another one may stop. */
   default void restart(int member) throws Exception {
     throw new UnsupportedOperationException("no fail-over of its own");
+  }
+
+  /** The work under a lock. */
+  interface Job {
+    void run() throws InterruptedException;
+  }
+
+  /**
+   * Does what a short-lived process does: makes a client with its library's default settings,
+   * acquires the lock, runs the job, releases, and closes the client. Thread-safe.
+   *
+   * @throws Exception if a step fails, or if the lock was lost during the job
+   */
+  default void runOnNewClient(String lock, Duration wait, Job job) throws Exception {
+    throw new UnsupportedOperationException("this system does not support the burst part");
+  }
+
+  /** The cluster's term or epoch, which rises with each election. Waits for a leader. */
+  default long term() throws Exception {
+    throw new UnsupportedOperationException("this system does not support the burst part");
   }
 
   /** Acquires locks that no load uses until this many are held. */

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -14,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 public final class Worker {
   private static final int FAIL_OVER_CLIENTS = 4;
   private static final int ARRIVAL_CLIENTS = 64;
+  private static final Duration BURST_IDLE = Duration.ofSeconds(2);
+  private static final Duration BURST_WORK = Duration.ofSeconds(1);
 
   /** How long the clients run before the leader fails. */
   private static final long FAIL_OVER_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -62,6 +65,7 @@ public final class Worker {
       case "restart" -> rollingRestart(order.text("lock"));
       case "handover" -> HandOvers.measure(system, order).toLine();
       case "failover" -> failOver(order.text("signal"), order.text("lock"));
+      case "burst" -> burst(order.integer("hosts"));
       case "hold" -> {
         system.hold(order.integer("locks"));
         yield Line.of("held");
@@ -103,6 +107,12 @@ public final class Worker {
         return zones.whileTheNearFollowerFails(load, perSecond, seconds).toLine();
       }
       return load.measure(perSecond, () -> TimeUnit.SECONDS.sleep(seconds)).measured().toLine();
+    }
+  }
+
+  private Line burst(int hosts) throws Exception {
+    try (BurstLoad load = new BurstLoad(system)) {
+      return load.measure(hosts, BURST_IDLE, BURST_WORK).toLine();
     }
   }
 

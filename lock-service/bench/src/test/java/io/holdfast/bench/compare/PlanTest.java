@@ -3,6 +3,7 @@ package io.holdfast.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -74,6 +75,33 @@ class PlanTest {
         .hasMessageContaining("needs holdfast, zookeeper or etcd");
     assertThat(plan("--parts", "zones", "--systems", "redis-memory,etcd").parts())
         .containsExactly(Part.ZONES);
+  }
+
+  @Test
+  void aGivenListReplacesItsDefault() {
+    assertThat(plan().pairs()).map(Load::toString).containsExactly("1x1", "16x16", "64x64", "16x1");
+    assertThat(plan("--columns", "2x1").pairs()).containsExactly(new Load.Pairs(2, 1));
+  }
+
+  @Test
+  void burstsRunOnlyOnRequest() {
+    assertThat(plan().parts()).doesNotContain(Part.BURST);
+    assertThat(plan("--full").parts()).hasSize(Part.values().length - 1).doesNotContain(Part.BURST);
+    assertThat(plan("--full", "--bursts", "1").parts()).containsExactly(Part.values());
+    assertThat(plan("--baseline", "other", "--bursts", "5").parts())
+        .contains(Part.BURST, Part.COLD);
+    assertThat(plan("--parts", "burst", "--burst-hosts", "0", "--burst-tls-hosts", "7").bursts())
+        .isEqualTo(new BurstPlan(List.of(new BurstPlan.Fleet(7, true)), 5));
+  }
+
+  @Test
+  void wrongBurstsAreRefusedByName() {
+    assertThatThrownBy(() -> plan("--burst-hosts", "-1"))
+        .hasMessageContaining("--burst-hosts must");
+    assertThatThrownBy(() -> plan("--parts", "cold", "--bursts", "1"))
+        .hasMessageContaining("need burst in --parts");
+    assertThatThrownBy(() -> plan("--parts", "burst", "--systems", "hazelcast"))
+        .hasMessageContaining("burst needs holdfast, zookeeper or etcd");
   }
 
   @Test

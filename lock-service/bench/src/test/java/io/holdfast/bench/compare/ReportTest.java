@@ -33,6 +33,7 @@ class ReportTest {
               List.of(Load.arrivals("1000")),
               List.of(Load.coldArrivals("20")),
               PlanTest.plan().zones(),
+              PlanTest.plan().bursts(),
               new Plan.Trials(1, 1, 1, 1),
               new Plan.Timing(2, 1, 0, 1, 1, 60)));
 

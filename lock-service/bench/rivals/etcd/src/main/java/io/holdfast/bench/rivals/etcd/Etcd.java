@@ -1,15 +1,25 @@
 package io.holdfast.bench.rivals.etcd;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.Lease;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.support.CloseableClient;
+import io.etcd.jetcd.support.Observers;
 import io.holdfast.bench.driver.DriverClient;
 import io.holdfast.bench.worker.DelayProxy;
 import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
 import io.holdfast.bench.worker.Members;
+import io.holdfast.bench.worker.ServerCertificate;
 import io.holdfast.chaos.rivals.etcd.EtcdDriver;
+import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,17 +31,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLException;
 
 /**
  * Members, and its lock service (v3lock) by jetcd.
  *
  * @param ports for each member, one for clients and one for peers
  * @param delays between the members, if they are in zones
+ * @param tls for clients
  */
 public record Etcd(
-    Members members, List<Integer> ports, boolean shortTimeouts, Optional<DelayProxy> delays)
+    Members members,
+    List<Integer> ports,
+    boolean shortTimeouts,
+    Optional<DelayProxy> delays,
+    Optional<ServerCertificate> tls)
     implements MemberProcesses {
   private static final Duration LEASE = Duration.ofSeconds(15);
+
+  /** etcd's leases have no default TTL, so a host uses Holdfast's. */
+  private static final long HOST_LEASE_SECONDS = 10;
+
   private static final long PROBE_SECONDS = 2;
 
   /** Starts it with etcd's defaults. */
@@ -57,11 +77,38 @@ public record Etcd(
     }
   }
 
+  /** Starts it with etcd's defaults, which limit no client. */
+  public static final class Bursts implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return new Etcd.Factory().start(directory);
+    }
+  }
+
+  /** As {@link Bursts}, with TLS for clients. */
+  public static final class BurstsWithTls implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws Exception {
+      Optional<ServerCertificate> tls = Optional.of(ServerCertificate.create(directory));
+      return Etcd.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty(), tls);
+    }
+  }
+
   private static Etcd start(
       Path directory, int size, boolean shortTimeouts, Optional<DelayProxy> delays)
       throws IOException, InterruptedException {
+    return start(directory, size, shortTimeouts, delays, Optional.empty());
+  }
+
+  private static Etcd start(
+      Path directory,
+      int size,
+      boolean shortTimeouts,
+      Optional<DelayProxy> delays,
+      Optional<ServerCertificate> tls)
+      throws IOException, InterruptedException {
     Etcd system =
-        new Etcd(new Members(directory), Members.freePorts(size * 2), shortTimeouts, delays);
+        new Etcd(new Members(directory), Members.freePorts(size * 2), shortTimeouts, delays, tls);
     for (int member = 0; member < size; member++) {
       if (delays.isPresent()) {
         delays.get().forward(member, system.peerPort(member), Duration.ZERO);
@@ -82,25 +129,38 @@ public record Etcd(
         IntStream.range(0, size())
             .mapToObj(it -> "m" + it + "=" + peerUrl(it))
             .collect(Collectors.joining(","));
-    members.start(
-        member,
-        List.of(
-            "etcd",
-            "--name=m" + member,
-            "--data-dir=" + members.folder(member).resolve("data"),
-            "--listen-client-urls=" + clientUrl(member),
-            "--advertise-client-urls=" + clientUrl(member),
-            "--listen-peer-urls=http://" + listenHost + ":" + peerPort(member),
-            "--initial-advertise-peer-urls=" + peerUrl(member),
-            "--initial-cluster=" + peers,
-            // The defaults are 100 and 1000. Elections start after one to two timeouts.
-            "--heartbeat-interval=" + (shortTimeouts ? 50 : 100),
-            "--election-timeout=" + (shortTimeouts ? 300 : 1000),
-            "--logger=zap"));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "etcd",
+                "--name=m" + member,
+                "--data-dir=" + members.folder(member).resolve("data"),
+                "--listen-client-urls=" + clientUrl(member),
+                "--advertise-client-urls=" + clientUrl(member),
+                "--listen-peer-urls=http://" + listenHost + ":" + peerPort(member),
+                "--initial-advertise-peer-urls=" + peerUrl(member),
+                "--initial-cluster=" + peers,
+                // The defaults are 100 and 1000. Elections start after one to two timeouts.
+                "--heartbeat-interval=" + (shortTimeouts ? 50 : 100),
+                "--election-timeout=" + (shortTimeouts ? 300 : 1000),
+                "--logger=zap"));
+    tls.ifPresent(
+        it -> command.addAll(List.of("--cert-file=" + it.certificate(), "--key-file=" + it.key())));
+    members.start(member, command);
   }
 
   private String clientUrl(int member) {
-    return "http://" + Members.HOST + ":" + ports.get(member * 2);
+    return (tls.isPresent() ? "https://" : "http://") + Members.HOST + ":" + ports.get(member * 2);
+  }
+
+  private Client connect(IntStream used) throws SSLException {
+    ClientBuilder builder =
+        Client.builder().endpoints(used.mapToObj(this::clientUrl).toArray(String[]::new));
+    if (tls.isPresent()) {
+      File trusted = tls.get().certificate().toFile();
+      builder.authority(ServerCertificate.NAME).sslContext(it -> it.trustManager(trusted));
+    }
+    return builder.build();
   }
 
   private String peerUrl(int member) {
@@ -127,7 +187,7 @@ public record Etcd(
   }
 
   private StatusResponse statusOf(int member) throws Exception {
-    try (Client client = Client.builder().endpoints(clientUrl(member)).build()) {
+    try (Client client = connect(IntStream.of(member))) {
       return client
           .getMaintenanceClient()
           .statusMember(clientUrl(member))
@@ -147,6 +207,31 @@ public record Etcd(
     List<Integer> used =
         delays.isPresent() ? List.of(leader()) : IntStream.range(0, size()).boxed().toList();
     return new EtcdClients(Math.min(count, CONNECTIONS_MAX), used);
+  }
+
+  /** Revoking the lease releases the lock, and fails if the lease has expired. */
+  @Override
+  public void runOnNewClient(String lock, Duration wait, Job job) throws Exception {
+    long deadline = System.nanoTime() + wait.toNanos();
+    try (Client client = connect(IntStream.range(0, size()))) {
+      Lease leases = client.getLeaseClient();
+      long id = leases.grant(HOST_LEASE_SECONDS).get(wait.toNanos(), NANOSECONDS).getID();
+      CloseableClient renewal = leases.keepAlive(id, Observers.observer(renewed -> {}));
+      try (renewal) {
+        client
+            .getLockClient()
+            .lock(ByteSequence.from(lock, StandardCharsets.UTF_8), id)
+            .get(deadline - System.nanoTime(), NANOSECONDS);
+        job.run();
+        leases.revoke(id).get(wait.toNanos(), NANOSECONDS);
+      }
+    }
+  }
+
+  @Override
+  public long term() throws Exception {
+    awaitServing();
+    return statusOf(0).getRaftTerm();
   }
 
   @Override

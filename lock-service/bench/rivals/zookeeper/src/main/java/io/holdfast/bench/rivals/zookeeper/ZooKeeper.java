@@ -6,6 +6,7 @@ import io.holdfast.bench.worker.LockClient;
 import io.holdfast.bench.worker.LockSystem;
 import io.holdfast.bench.worker.MemberProcesses;
 import io.holdfast.bench.worker.Members;
+import io.holdfast.bench.worker.ServerCertificate;
 import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.rivals.zookeeper.CuratorDriver;
 import io.holdfast.chaos.rivals.zookeeper.CuratorSession;
@@ -18,20 +19,35 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.ExponentialBackoffRetry;
+import org.apache.zookeeper.ClientCnxnSocketNetty;
 import org.apache.zookeeper.Version;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /**
  * Servers, and Curator's InterProcessMutex.
  *
- * @param ports for each server, one for clients, one for followers and one for elections
+ * @param ports for each server, one for clients, one for followers, one for elections, and one for
+ *     clients with TLS
  * @param delays between the servers, if they are in zones
+ * @param tls for the hosts of a burst
  */
 public record ZooKeeper(
-    Members members, List<Integer> ports, boolean shortTimeouts, Optional<DelayProxy> delays)
+    Members members,
+    List<Integer> ports,
+    boolean shortTimeouts,
+    Optional<DelayProxy> delays,
+    Optional<ServerCertificate> tls)
     implements MemberProcesses {
-  private static final int PORTS_EACH = 3;
+  private static final int PORTS_EACH = 4;
   private static final int PROBE_MILLIS = 2_000;
   private static final ClientOptions CLIENT =
       new ClientOptions("bench", Duration.ofSeconds(15), Duration.ofSeconds(60));
@@ -72,11 +88,38 @@ public record ZooKeeper(
     }
   }
 
+  /** Starts it as {@link Factory} does, which limits no address's connections. */
+  public static final class Bursts implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws IOException, InterruptedException {
+      return new ZooKeeper.Factory().start(directory);
+    }
+  }
+
+  /** As {@link Bursts}, with TLS for the hosts. */
+  public static final class BurstsWithTls implements LockSystem.Factory {
+    @Override
+    public LockSystem start(Path directory) throws Exception {
+      Optional<ServerCertificate> tls = Optional.of(ServerCertificate.create(directory));
+      return ZooKeeper.start(directory, MEMBERS, /* shortTimeouts= */ false, Optional.empty(), tls);
+    }
+  }
+
   private static ZooKeeper start(
       Path directory, int size, boolean shortTimeouts, Optional<DelayProxy> delays)
       throws IOException, InterruptedException {
+    return start(directory, size, shortTimeouts, delays, Optional.empty());
+  }
+
+  private static ZooKeeper start(
+      Path directory,
+      int size,
+      boolean shortTimeouts,
+      Optional<DelayProxy> delays,
+      Optional<ServerCertificate> tls)
+      throws IOException, InterruptedException {
     List<Integer> ports = Members.freePorts(size * PORTS_EACH);
-    ZooKeeper system = new ZooKeeper(new Members(directory), ports, shortTimeouts, delays);
+    ZooKeeper system = new ZooKeeper(new Members(directory), ports, shortTimeouts, delays, tls);
     for (int member = 0; member < size; member++) {
       if (delays.isPresent()) {
         delays.get().forward(member, ports.get(member * PORTS_EACH + 1), LEADER_LISTENS);
@@ -104,6 +147,14 @@ public record ZooKeeper(
     lines.add("clientPortAddress=" + Members.HOST);
     lines.add("maxClientCnxns=0");
     lines.add("admin.enableServer=false");
+    if (tls.isPresent()) {
+      lines.add("secureClientPort=" + hostPort(member));
+      lines.add("secureClientPortAddress=" + Members.HOST);
+      lines.add("serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory");
+      lines.add("ssl.keyStore.location=" + tls.get().store());
+      lines.add("ssl.keyStore.password=" + ServerCertificate.PASSWORD);
+      lines.add("ssl.clientAuth=none");
+    }
     for (int other = 0; other < size(); other++) {
       lines.add(
           "server.%d=%s:%d:%d"
@@ -124,6 +175,11 @@ public record ZooKeeper(
     return ports.get(member * PORTS_EACH);
   }
 
+  /** The port that the hosts of a burst use. */
+  private int hostPort(int member) {
+    return tls.isPresent() ? ports.get(member * PORTS_EACH + 3) : clientPort(member);
+  }
+
   private void launch(int member) throws IOException {
     members.start(
         member,
@@ -136,6 +192,10 @@ public record ZooKeeper(
 
   /** {@code leader} or {@code follower}; empty while the server has found no quorum. */
   private String modeOf(int member) throws IOException {
+    return reported(member, "Mode: ");
+  }
+
+  private String reported(int member, String label) throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(Members.address(clientPort(member)), PROBE_MILLIS);
       socket.setSoTimeout(PROBE_MILLIS);
@@ -143,8 +203,8 @@ public record ZooKeeper(
       String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
       return answer
           .lines()
-          .filter(line -> line.startsWith("Mode: "))
-          .map(line -> line.substring("Mode: ".length()).strip())
+          .filter(line -> line.startsWith(label))
+          .map(line -> line.substring(label.length()).strip())
           .findFirst()
           .orElse("");
     }
@@ -167,6 +227,48 @@ public record ZooKeeper(
       sessions.add(CuratorSession.open(servers, CLIENT));
     }
     return new CuratorClients(sessions);
+  }
+
+  /** Curator has no default for retries, so a host uses the policy of its manual. */
+  @Override
+  public void runOnNewClient(String lock, Duration wait, Job job) throws Exception {
+    ZKClientConfig config = new ZKClientConfig();
+    if (tls.isPresent()) {
+      config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+      config.setProperty(
+          ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
+      config.setProperty("zookeeper.ssl.trustStore.location", tls.get().certificate().toString());
+    }
+    String servers =
+        IntStream.range(0, size())
+            .mapToObj(member -> Members.HOST + ":" + hostPort(member))
+            .collect(Collectors.joining(","));
+    try (CuratorFramework curator =
+        CuratorFrameworkFactory.builder()
+            .connectString(servers)
+            .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
+            .zkClientConfig(config)
+            .ensembleTracker(tls.isEmpty()) // It would move the client to the ports without TLS.
+            .build()) {
+      curator.start();
+      InterProcessMutex mutex = new InterProcessMutex(curator, "/" + lock);
+      if (!mutex.acquire(wait.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new TimeoutException("no grant within " + wait.toSeconds() + " s");
+      }
+      long session = curator.getZookeeperClient().getZooKeeper().getSessionId();
+      job.run();
+      mutex.release();
+      if (curator.getZookeeperClient().getZooKeeper().getSessionId() != session) {
+        throw new IOException("the session was lost while the lock was held");
+      }
+    }
+  }
+
+  /** The upper half of a transaction's id is the epoch. */
+  @Override
+  public long term() throws IOException, InterruptedException {
+    Members.await("a leader", () -> leader() >= 0);
+    return Long.decode(reported(leader(), "Zxid: ")) >>> Integer.SIZE;
   }
 
   @Override

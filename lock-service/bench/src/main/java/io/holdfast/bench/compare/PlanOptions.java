@@ -1,0 +1,199 @@
+package io.holdfast.bench.compare;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of {@code compare} that say what is measured. */
+final class PlanOptions {
+  private static final int KILLS = 30;
+  private static final List<String> ARRIVALS = List.of("100", "1000");
+  private static final int STOPS = Statistics.SAMPLES_MIN;
+  private static final int RESTARTS = Statistics.SAMPLES_MIN;
+
+  @Mixin private final TimingOptions timing = new TimingOptions();
+  @Mixin private final ZoneOptions zones = new ZoneOptions();
+  @Mixin private final BurstOptions bursts = new BurstOptions();
+
+  @Option(
+      names = "--parts",
+      paramLabel = "PART",
+      split = ",",
+      description = {
+        "What to measure (default: throughput, and the arrivals, failovers, restarts, zones"
+            + " and bursts whose options are given; with --baseline, also cold and all of these but zones and burst).",
+        "Known: ${sys:holdfast.parts}."
+      })
+  private @Nullable List<String> parts;
+
+  @Option(
+      names = "--full",
+      description = {
+        "Measure all parts, but burst only if one of its options is given.",
+        "Replicated logs run only if --systems names them."
+      })
+  private boolean full;
+
+  @Option(
+      names = "--columns",
+      paramLabel = "CLIENTSxLOCKS",
+      split = ",",
+      defaultValue = "1x1,16x16,64x64,16x1",
+      description = "Loads to measure (default: ${DEFAULT-VALUE}).")
+  private List<String> columns = new ArrayList<>();
+
+  @Option(
+      names = "--in-flight",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1,16,128",
+      description = "Commands in flight in replicated logs (default: ${DEFAULT-VALUE}).")
+  private List<String> inFlight = new ArrayList<>();
+
+  @Option(
+      names = "--starts",
+      paramLabel = "N",
+      defaultValue = "3",
+      description =
+          "New clusters for each load of 'cold' and 'cold-arrivals' (default: ${DEFAULT-VALUE}).")
+  private int starts;
+
+  @Option(names = "--failovers", paramLabel = "N", description = "Sets both --kills and --stops.")
+  private @Nullable Integer failOvers;
+
+  @Option(
+      names = "--kills",
+      paramLabel = "N",
+      description = "Failovers after SIGKILL of the leader (default: " + KILLS + ").")
+  private @Nullable Integer kills;
+
+  @Option(
+      names = "--stops",
+      paramLabel = "N",
+      description = "Failovers after SIGSTOP of the leader (default: " + STOPS + ").")
+  private @Nullable Integer stops;
+
+  @Option(
+      names = "--restarts",
+      paramLabel = "N",
+      description = "Graceful rolling restarts (default: " + RESTARTS + ").")
+  private @Nullable Integer restarts;
+
+  @Option(
+      names = "--arrivals",
+      paramLabel = "N",
+      split = ",",
+      description = "Acquires per second on a warm cluster (default: 100,1000).")
+  private @Nullable List<String> arrivals;
+
+  @Option(
+      names = "--cold-arrivals",
+      paramLabel = "N",
+      split = ",",
+      description = "Acquires per second on a new cluster (default: 20).")
+  private @Nullable List<String> coldArrivals;
+
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1,4,16,64,256,1024",
+      description = "Points of the parts 'clients' and 'peers' (default: ${DEFAULT-VALUE}).")
+  private List<Integer> clients = new ArrayList<>();
+
+  @Option(
+      names = "--held-locks",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "1000,10000,100000,1000000",
+      description = "Points of the part 'held-locks' (default: ${DEFAULT-VALUE}).")
+  private List<Integer> heldLocks = new ArrayList<>();
+
+  boolean isFull() {
+    return full;
+  }
+
+  Plan plan(SystemOptions systems, OptionCheck check) {
+    check.requireAtLeast(0, "--starts", starts);
+    check.requireAtLeast(0, "--failovers", Objects.requireNonNullElse(failOvers, 0));
+    clients.forEach(count -> check.requireAtLeast(1, "--clients", count));
+    heldLocks.forEach(count -> check.requireAtLeast(1, "--held-locks", count));
+    Set<Part> chosen = chosenParts(systems.hasBaseline(), check);
+    if (!full && chosen.contains(Part.ZONES)) {
+      systems.requireOneOf(Contender.inZones(ZonePlan.PEERS_MIN), Part.ZONES, check);
+    }
+    if (chosen.contains(Part.BURST)) {
+      systems.requireOneOf(Contender.inBursts(/* tls= */ false), Part.BURST, check);
+    }
+    // Without --full, --parts or --baseline, an optional part runs only if its option is given.
+    boolean runsOptional = full || parts != null || systems.hasBaseline();
+    List<Load> pairs = check.parsed(columns, Load.Pairs::parse, "--columns");
+    List<Load> warm =
+        check.parsed(Objects.requireNonNullElse(arrivals, ARRIVALS), Load::arrivals, "--arrivals");
+    List<Load> cold =
+        check.parsed(
+            Objects.requireNonNullElse(coldArrivals, List.of("20")),
+            Load::coldArrivals,
+            "--cold-arrivals");
+    return new Plan(
+        chosen,
+        pairs,
+        check.parsed(inFlight, Load.Commands::parse, "--in-flight"),
+        clients,
+        heldLocks.stream().distinct().sorted().toList(),
+        runsOptional || arrivals != null ? warm : List.of(),
+        runsOptional || coldArrivals != null ? cold : List.of(),
+        zones.plan(warm, pairs, check),
+        bursts.plan(check),
+        new Plan.Trials(
+            starts,
+            trials("--kills", kills != null ? kills : failOvers, runsOptional ? KILLS : 0, check),
+            trials("--stops", stops != null ? stops : failOvers, runsOptional ? STOPS : 0, check),
+            trials("--restarts", restarts, runsOptional ? RESTARTS : 0, check)),
+        timing.timing(check));
+  }
+
+  private Set<Part> chosenParts(boolean hasBaseline, OptionCheck check) {
+    Set<Part> chosen = EnumSet.noneOf(Part.class);
+    if (parts != null) {
+      if (full) {
+        throw check.refusal("--full and --parts are mutually exclusive");
+      }
+      chosen.addAll(check.parsed(parts, Part::parse, "--parts"));
+      if (zones.isGiven() && !chosen.contains(Part.ZONES)) {
+        throw check.refusal("--peers and --delays need zones in --parts");
+      }
+      if (bursts.isGiven() && !chosen.contains(Part.BURST)) {
+        throw check.refusal("--bursts, --burst-hosts and --burst-tls-hosts need burst in --parts");
+      }
+      return chosen;
+    }
+    chosen.addAll(
+        full
+            ? EnumSet.complementOf(EnumSet.of(Part.BURST))
+            : EnumSet.of(
+                Part.COLD_ARRIVALS, Part.THROUGHPUT, Part.ARRIVALS, Part.FAILOVER, Part.RESTART));
+    if (hasBaseline) {
+      chosen.add(Part.COLD);
+    }
+    if (zones.isGiven()) {
+      chosen.add(Part.ZONES);
+    }
+    if (bursts.isGiven()) {
+      chosen.add(Part.BURST);
+    }
+    return chosen;
+  }
+
+  private static int trials(
+      String option, @Nullable Integer given, int standard, OptionCheck check) {
+    int trials = Objects.requireNonNullElse(given, standard);
+    check.requireAtLeast(0, option, trials);
+    return trials;
+  }
+}
