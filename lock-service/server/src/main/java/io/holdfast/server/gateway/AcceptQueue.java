@@ -29,17 +29,17 @@ final class AcceptQueue<C> {
 
   /** Removes the oldest connection of the next eligible client; null if there is none. */
   @Nullable Entry<C> takeNext(Predicate<String> isEligible) {
-    for (Queue<Entry<C>> ofClient : byClient.values()) {
-      Entry<C> next = ofClient.element();
-      if (isEligible.test(next.client())) {
-        remove(next.connection());
-        if (byClient.remove(next.client()) != null) {
-          byClient.put(next.client(), ofClient);
-        }
-        return next;
-      }
+    String client = byClient.keySet().stream().filter(isEligible).findFirst().orElse(null);
+    if (client == null) {
+      return null;
     }
-    return null;
+    Queue<Entry<C>> ofClient = Objects.requireNonNull(byClient.remove(client));
+    Entry<C> next = ofClient.remove();
+    all.remove(next.connection());
+    if (!ofClient.isEmpty()) {
+      byClient.put(client, ofClient);
+    }
+    return next;
   }
 
   @Nullable Entry<C> oldest() {

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * <p>Runs on the acceptor's thread.
  */
 final class NewConnections {
-  static final int PER_ITERATION = 8;
+  static final int PER_ITERATION = 32;
 
   /** Enough to fill a commit, and few enough to finish before a client suspects its peer. */
   static final int UNFINISHED_MAX = 64;

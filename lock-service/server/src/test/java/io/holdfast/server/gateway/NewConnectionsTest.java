@@ -128,9 +128,9 @@ class NewConnectionsTest {
       Socket socket = keep(harness.socket());
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       sockets.add(socket);
-      // The kernel's backlog must not hide connections from the count.
-      while (accounted(harness) < NewConnections.UNFINISHED_MAX + sockets.size() - 10) {
-        Thread.yield();
+      if (sockets.size() % 50 == 0) { // The kernel's backlog must not hide connections.
+        Waits.await("the peer to accept")
+            .until(() -> accounted(harness) >= NewConnections.UNFINISHED_MAX + sockets.size());
       }
     }
     return sockets;
