@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,6 +38,7 @@ final class ClientSocket extends NioSocketChannel {
   private final ClientBytes.Part unfinished;
   private final LoopShares shares;
   private final String client;
+  private OpenConnections.@Nullable Connection entry;
   private int lastRead;
   private long notUnderstood;
 
@@ -84,6 +86,15 @@ final class ClientSocket extends NioSocketChannel {
               unfinished.end();
             });
     pipeline().addFirst(new Turn());
+  }
+
+  /** Its entry in {@link OpenConnections}, once that has accepted it. */
+  OpenConnections.Connection entry() {
+    return Objects.requireNonNull(entry);
+  }
+
+  void setEntry(OpenConnections.Connection entry) {
+    this.entry = entry;
   }
 
   /** From the first handler, because others would first say goodbye and wait for an answer. */

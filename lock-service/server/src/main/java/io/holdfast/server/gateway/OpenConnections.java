@@ -5,6 +5,7 @@ import io.holdfast.api.Reply;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +31,11 @@ final class OpenConnections {
   static final int SPARE = 64;
 
   private final GatewaySettings.Bounds bounds;
-  private final Map<Ends, Connection> open = new HashMap<>();
+  private final Set<Connection> open = new HashSet<>();
+
+  /** Vert.x shows only the ends of a connection. The one admitted last has them. */
+  private final Map<Ends, Connection> byEnds = new HashMap<>();
+
   private final Set<Connection> idle = new LinkedHashSet<>();
   private int inUse;
 
@@ -38,7 +43,7 @@ final class OpenConnections {
     this.bounds = bounds;
   }
 
-  /** Both ends of a connection, which no two have in common. */
+  /** Both ends of a connection. A NAT may reuse them before the peer has noticed a reset. */
   private record Ends(String host, int port, String localHost, int localPort) {
     static Ends of(InetSocketAddress remote, InetSocketAddress local) {
       return new Ends(
@@ -56,10 +61,12 @@ final class OpenConnections {
   /** One connection; its fields are guarded by the table. */
   static final class Connection {
     private final ClientSocket channel;
+    private final Ends ends;
     private @Nullable ClientShare user;
 
-    private Connection(ClientSocket channel) {
+    private Connection(ClientSocket channel, Ends ends) {
       this.channel = channel;
+      this.ends = ends;
     }
 
     ClientSocket socket() {
@@ -88,11 +95,11 @@ final class OpenConnections {
         longestIdle = idle.iterator().next();
         idle.remove(longestIdle);
       }
-      Connection connection = new Connection(channel);
-      Ends ends = Ends.of(remote, local);
-      open.put(ends, connection);
+      Connection connection = new Connection(channel, Ends.of(remote, local));
+      channel.setEntry(connection);
+      open.add(connection);
       idle.add(connection);
-      channel.closeFuture().addListener(unused -> closed(ends, connection));
+      channel.closeFuture().addListener(unused -> closed(connection));
     }
     if (longestIdle != null) {
       evict.accept(longestIdle.channel);
@@ -102,21 +109,16 @@ final class OpenConnections {
 
   /** Its idle time begins again, so that connections which still wait are evicted before it. */
   synchronized void admitted(ClientSocket socket) {
-    Connection connection = open.get(Ends.of(socket.remoteAddress(), socket.localAddress()));
-    if (connection != null && idle.remove(connection)) {
+    Connection connection = socket.entry();
+    byEnds.put(connection.ends, connection);
+    if (idle.remove(connection)) {
       idle.add(connection);
     }
   }
 
   /** Closes a connection that was accepted and never set up. */
   void drop(ClientSocket neverSetUp) {
-    Ends ends = Ends.of(neverSetUp.remoteAddress(), neverSetUp.localAddress());
-    synchronized (this) {
-      Connection connection = open.get(ends);
-      if (connection != null) {
-        closed(ends, connection);
-      }
-    }
+    closed(neverSetUp.entry());
     neverSetUp.unsafe().closeForcibly();
   }
 
@@ -130,7 +132,7 @@ final class OpenConnections {
 
   /** The connection between these ends, or null if it was closed meanwhile. */
   synchronized @Nullable Connection find(SocketAddress remote, SocketAddress local) {
-    return open.get(Ends.of(remote, local));
+    return byEnds.get(Ends.of(remote, local));
   }
 
   /** The connection is busy: do not close it to make room for another one. */
@@ -180,8 +182,9 @@ final class OpenConnections {
     return open.size();
   }
 
-  private synchronized void closed(Ends ends, Connection connection) {
-    open.remove(ends, connection);
+  private synchronized void closed(Connection connection) {
+    open.remove(connection);
+    byEnds.remove(connection.ends, connection);
     idle.remove(connection);
     free(connection);
   }
