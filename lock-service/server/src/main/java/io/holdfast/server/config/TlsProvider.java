@@ -2,10 +2,10 @@ package io.holdfast.server.config;
 
 /** Which implementation of TLS serves the client port. */
 public enum TlsProvider {
-  /** BoringSSL where it serves the same clients as the JDK would. */
+  /** Like {@link #BORINGSSL}, unless client certificates or the JDK's TLS are configured. */
   AUTO,
 
-  /** BoringSSL wherever it loads and can use the key. */
+  /** BoringSSL wherever it loads and can use the key; the JDK for a ClientHello that it refuses. */
   BORINGSSL,
 
   JDK

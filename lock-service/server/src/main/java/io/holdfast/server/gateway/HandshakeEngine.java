@@ -16,6 +16,7 @@ import io.vertx.core.spi.tls.SslContextFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -81,8 +82,9 @@ final class HandshakeEngine extends JdkSSLEngineOptions {
 
     @Override
     public SslContext create() throws SSLException {
+      SslContext jdk = super.create();
       if (keys == null || !BoringSsl.hasAdopted(keys)) {
-        return new Context(super.create());
+        return new Context(jdk, jdk);
       }
       SslContextBuilder builder =
           BoringSsl.server(keys).trustManager(trust).clientAuth(Objects.requireNonNull(clientAuth));
@@ -97,13 +99,16 @@ final class HandshakeEngine extends JdkSSLEngineOptions {
       SslContext context = builder.build();
       // Netty's cache would keep thousands of sessions of clients that never return.
       ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
-      return new Context(context);
+      return new Context(context, jdk);
     }
   }
 
   private final class Context extends DelegatingSslContext {
-    Context(SslContext provider) {
+    private final SslContext jdk;
+
+    Context(SslContext provider, SslContext jdk) {
       super(provider);
+      this.jdk = jdk;
     }
 
     @Override
@@ -111,18 +116,23 @@ final class HandshakeEngine extends JdkSSLEngineOptions {
 
     @Override
     protected SslHandler newHandler(ByteBufAllocator buffers, boolean startTls, Executor unused) {
-      return handler(newEngine(buffers), startTls);
+      return handler(newEngine(buffers), () -> jdk.newEngine(buffers), startTls);
     }
 
     @Override
     protected SslHandler newHandler(
         ByteBufAllocator buffers, String host, int port, boolean startTls, Executor unused) {
-      return handler(newEngine(buffers, host, port), startTls);
+      return handler(
+          newEngine(buffers, host, port), () -> jdk.newEngine(buffers, host, port), startTls);
     }
 
-    private SslHandler handler(SSLEngine engine, boolean startTls) {
+    private SslHandler handler(SSLEngine engine, Supplier<SSLEngine> fallback, boolean startTls) {
       return engine instanceof ReferenceCountedOpenSslEngine
-          ? new NativeHandshakeHandler(engine, startTls, handshakes)
+          ? new NativeHandshakeHandler(
+              engine,
+              startTls,
+              handshakes,
+              () -> new HandshakeHandler(fallback.get(), startTls, handshakes))
           : new HandshakeHandler(engine, startTls, handshakes);
     }
   }

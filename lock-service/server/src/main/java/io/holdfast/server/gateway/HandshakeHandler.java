@@ -18,6 +18,7 @@ class HandshakeHandler extends SslHandler {
 
   private final Handshakes handshakes;
   private final Tasks tasks;
+  private long deadlineNanos;
 
   HandshakeHandler(SSLEngine engine, boolean startTls, Handshakes handshakes) {
     this(engine, startTls, handshakes, new Tasks());
@@ -36,7 +37,8 @@ class HandshakeHandler extends SslHandler {
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(getHandshakeTimeoutMillis());
     setHandshakeTimeoutMillis(0);
     super.handlerAdded(context);
-    closeIfOverdue(socket, System.nanoTime() + timeoutNanos);
+    deadlineNanos = System.nanoTime() + timeoutNanos;
+    closeIfOverdue(socket);
   }
 
   /** Runs a part of the handshake as if the engine had delegated it. */
@@ -44,11 +46,16 @@ class HandshakeHandler extends SslHandler {
     tasks.execute(task);
   }
 
-  private void closeIfOverdue(ClientSocket socket, long deadlineNanos) {
+  /** Until the handshake times out. */
+  final long leftNanos() {
+    return deadlineNanos + tasks.queuedNanos() - System.nanoTime();
+  }
+
+  private void closeIfOverdue(ClientSocket socket) {
     if (handshakeFuture().isDone()) {
       return;
     }
-    long leftNanos = deadlineNanos + tasks.queuedNanos() - System.nanoTime();
+    long leftNanos = leftNanos();
     if (leftNanos <= 0) {
       socket.cutOff();
       return;
@@ -57,7 +64,7 @@ class HandshakeHandler extends SslHandler {
         socket
             .eventLoop()
             .schedule(
-                () -> closeIfOverdue(socket, deadlineNanos),
+                () -> closeIfOverdue(socket),
                 Math.max(leftNanos, CHECK_NANOS_MIN),
                 TimeUnit.NANOSECONDS);
     Future<?> unused = handshakeFuture().addListener(done -> timer.cancel(false));

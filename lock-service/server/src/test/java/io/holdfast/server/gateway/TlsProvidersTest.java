@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -103,16 +104,49 @@ class TlsProvidersTest {
     issue("forged", "forged-ca", 1, "clientAuth");
     for (var wanted : List.of(ClientCertificates.OPTIONAL, ClientCertificates.REQUIRED)) {
       try (GatewayHarness harness = open(provider, wanted)) {
-        for (String version : VERSIONS) {
-          assertThat(isServed(harness, "valid", only(version))).isTrue();
-          assertThat(isServed(harness, null, only(version)))
+        String onlyOfJdk = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
+        var clients = List.of(only("TLSv1.2"), only("TLSv1.3"), offering(onlyOfJdk));
+        for (Consumer<SSLSocket> client : clients) {
+          assertThat(isServed(harness, "valid", client)).isTrue();
+          assertThat(isServed(harness, null, client))
               .isEqualTo(wanted == ClientCertificates.OPTIONAL);
           for (String invalid : List.of("expired", "for-servers", "forged")) {
-            assertThat(isServed(harness, invalid, only(version)))
-                .as("%s, %s, %s", wanted, version, invalid)
+            assertThat(isServed(harness, invalid, client))
+                .as("%s, client %d, %s", wanted, clients.indexOf(client), invalid)
                 .isFalse();
           }
         }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"AUTO", "JDK"})
+  void clientsThatOfferNothingOfBoringSslAreServed(TlsProvider provider) throws Exception {
+    selfSigned("server", "rsa:2048");
+    try (GatewayHarness harness = open(provider, ClientCertificates.NONE)) {
+      for (String suites :
+          List.of(
+              "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256",
+              "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384",
+              // BoringSSL has the first, but not for this key.
+              "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256")) {
+        assertThat(isServed(harness, null, offering(suites))).as(suites).isTrue();
+      }
+      String client = "s_client -connect 127.0.0.1:" + harness.gateway.port();
+      assertThat(openssl(client + " -tls1_3 -groups X448")).isZero();
+      // A ClientHello of several records, too long for one read of the socket.
+      String large = " -max_send_frag 512 -alpn " + "unknown,".repeat(600) + "h2";
+      assertThat(openssl(client + large + " -groups X448")).isZero();
+      assertThat(openssl(client + large)).isZero();
+
+      SSLParameters parameters =
+          new SSLParameters(new String[] {"TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256"});
+      parameters.setApplicationProtocols(new String[] {"h2"});
+      try (SSLSocket socket = connect(harness, null)) {
+        socket.setSSLParameters(parameters);
+        int settingsFrame = 4; // The server begins HTTP/2 with it.
+        assertThat(socket.getInputStream().readNBytes(4)[3]).isEqualTo((byte) settingsFrame);
       }
     }
   }
@@ -152,7 +186,7 @@ class TlsProvidersTest {
     }
   }
 
-  /** Only the JDK's provider agrees to a key exchange with X448. */
+  /** Only the JDK's provider refuses a client that offers no known application protocol. */
   private void assertServedBy(GatewayHarness harness, String provider) throws Exception {
     assertThat(log.list)
         .map(ILoggingEvent::getFormattedMessage)
@@ -163,8 +197,8 @@ class TlsProvidersTest {
     for (String version : VERSIONS) {
       assertThat(isServed(harness, null, only(version))).as(version).isTrue();
     }
-    String client = "s_client -tls1_3 -groups X448 -connect 127.0.0.1:";
-    assertThat(openssl(client + harness.gateway.port()) == 0).isEqualTo(provider.startsWith("JDK"));
+    String client = "s_client -alpn unknown -connect 127.0.0.1:";
+    assertThat(openssl(client + harness.gateway.port()) != 0).isEqualTo(provider.startsWith("JDK"));
   }
 
   private GatewayHarness open(TlsProvider provider, ClientCertificates wanted) throws Exception {
@@ -180,6 +214,10 @@ class TlsProvidersTest {
 
   private static Consumer<SSLSocket> only(String version) {
     return socket -> socket.setEnabledProtocols(new String[] {version});
+  }
+
+  private static Consumer<SSLSocket> offering(String suites) {
+    return only("TLSv1.2").andThen(socket -> socket.setEnabledCipherSuites(suites.split(" ")));
   }
 
   private boolean isServed(GatewayHarness harness, @Nullable String as, Consumer<SSLSocket> setUp)
