@@ -76,6 +76,11 @@ public interface PeerPort {
   /** The state of the peer. */
   PeerState state();
 
+  /** Whether this peer leads or knows who does, even if it is too far behind to be ready. */
+  default boolean knowsLeader() {
+    return state().ready();
+  }
+
   /** Why another peer must not stop yet although this one is ready; empty once it may. */
   default Optional<String> rolloutObstacle() {
     return Optional.empty();

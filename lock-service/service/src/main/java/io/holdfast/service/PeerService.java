@@ -69,6 +69,7 @@ public final class PeerService implements EventLoop {
   private boolean wasMember;
   private long measuredNanos;
   private volatile PeerState state = PeerState.STARTING;
+  private volatile boolean knowsLeader;
   private volatile List<String> clientAddresses = List.of();
   private volatile LimitsInForce limits = LimitsInForce.DEFAULTS;
   private final RecentMinutes recent = new RecentMinutes();
@@ -151,6 +152,11 @@ public final class PeerService implements EventLoop {
   /** The state of the peer. Any thread. */
   public PeerState state() {
     return state;
+  }
+
+  /** See {@link PeerPort#knowsLeader}. Any thread. */
+  public boolean knowsLeader() {
+    return knowsLeader;
   }
 
   /**
@@ -374,6 +380,7 @@ public final class PeerService implements EventLoop {
     }
     connections.flush();
     state = admission.state();
+    knowsLeader = context.leader() != null;
     if (context.nowNanos() - measuredNanos >= MEASURE_EVERY_NANOS) {
       measuredNanos = context.nowNanos();
       measure();

@@ -1,9 +1,12 @@
 package io.holdfast.server.gateway;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +24,25 @@ final class AcceptQueue<C> {
   /** The first client is next. */
   private final Map<String, Queue<Entry<C>>> byClient = new LinkedHashMap<>();
 
+  private boolean wasOutOfTurn;
+
   void add(C connection, String client, long nowNanos) {
     Entry<C> entry = new Entry<>(connection, client, nowNanos);
     all.put(connection, entry);
     byClient.computeIfAbsent(client, unused -> new ArrayDeque<>(1)).add(entry);
   }
 
-  /** Removes the oldest connection of the next eligible client; null if there is none. */
-  @Nullable Entry<C> takeNext(Predicate<String> isEligible) {
-    String client = byClient.keySet().stream().filter(isEligible).findFirst().orElse(null);
+  /**
+   * Removes the oldest connection of the next eligible client; null if there is none.
+   *
+   * @param preferred a few clients that also get every second turn. The one with the fewest
+   *     connections takes it, so that a burst from one of them does not delay the others.
+   */
+  @Nullable Entry<C> takeNext(List<String> preferred, Predicate<String> isEligible) {
+    Optional<String> early = wasOutOfTurn ? Optional.empty() : leastWaiting(preferred, isEligible);
+    wasOutOfTurn = early.isPresent();
+    String client =
+        early.or(() -> byClient.keySet().stream().filter(isEligible).findFirst()).orElse(null);
     if (client == null) {
       return null;
     }
@@ -40,6 +53,16 @@ final class AcceptQueue<C> {
       byClient.put(client, ofClient);
     }
     return next;
+  }
+
+  private Optional<String> leastWaiting(List<String> clients, Predicate<String> isEligible) {
+    return clients.stream()
+        .map(byClient::get)
+        .filter(ofClient -> ofClient != null && isEligible.test(ofClient.element().client()))
+        .min(
+            Comparator.<Queue<Entry<C>>>comparingInt(Queue::size)
+                .thenComparingLong(ofClient -> ofClient.element().acceptedNanos()))
+        .map(ofClient -> ofClient.element().client());
   }
 
   @Nullable Entry<C> oldest() {

@@ -74,6 +74,7 @@ public final class Gateway implements AutoCloseable {
             peer,
             connections,
             admission,
+            new Monitors(),
             new Handshakes(settings.eventLoops()),
             settings.gatekeeper(),
             new GatewayMetrics(connections, admission),

@@ -13,6 +13,7 @@ record GatewayParts(
     PeerPort peer,
     OpenConnections connections,
     Admission admission,
+    Monitors monitors,
     Handshakes handshakes,
     Gatekeeper gatekeeper,
     GatewayMetrics metrics,

@@ -18,12 +18,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Takes HTTP requests: finds the route, knows the client, reads the body, asks the peer. */
 final class HttpHandler {
   private static final byte[] NO_BODY = {};
+  private static final Set<Endpoint> MONITORING =
+      Set.of(Endpoint.HEALTH_LIVE, Endpoint.HEALTH_READY, Endpoint.METRICS);
 
   private final GatewayParts parts;
   private final Vertx vertx;
@@ -59,6 +62,9 @@ final class HttpHandler {
     if (!endpoint.open()) {
       call.enter();
       ClusterHeader.check(call);
+    }
+    if (MONITORING.contains(endpoint)) {
+      parts.monitors().add(call.address());
     }
     switch (endpoint) {
       case STREAM -> streams.open(call);

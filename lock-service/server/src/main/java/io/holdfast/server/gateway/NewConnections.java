@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  *
  * <p>An event loop gets a few new connections per iteration, and each iteration serves all its
  * established ones. None is admitted while many handshakes and session openings are unfinished.
- * Only the peer's own work counts, so a slow or silent client delays nobody.
+ * Only the peer's own work counts, so a slow or silent client delays nobody. {@link Monitors} go
+ * first, so that a burst does not make the peer look dead.
  *
  * <p>Runs on the acceptor's thread.
  */
@@ -30,7 +31,7 @@ final class NewConnections {
 
   /**
    * Above that bound, one connection is admitted per interval, so that health checks are answered
-   * while openings wait for a leader.
+   * while openings are stuck.
    */
   static final long TRICKLE_NANOS = 10_000_000;
 
@@ -98,8 +99,10 @@ final class NewConnections {
   private void admit() {
     long now = System.nanoTime();
     refuseOverdue(now);
-    while (hasCapacity() && (!isBehind() || now - admittedNanos >= TRICKLE_NANOS)) {
-      var next = waiting.takeNext(client -> shares.hasTimeToSpare(client, now));
+    while (hasCapacity() && (!isBehind(parts) || now - admittedNanos >= TRICKLE_NANOS)) {
+      var next =
+          waiting.takeNext(
+              parts.monitors().addresses(), client -> shares.hasTimeToSpare(client, now));
       if (next == null) {
         break;
       }
@@ -125,8 +128,10 @@ final class NewConnections {
     return inIteration < PER_ITERATION * parts.settings().eventLoops();
   }
 
-  private boolean isBehind() {
-    return parts.handshakes().waiting() + parts.admission().openings() >= UNFINISHED_MAX;
+  static boolean isBehind(GatewayParts parts) {
+    // Without a leader, openings wait for an election and not for processor time.
+    int openings = parts.peer().knowsLeader() ? parts.admission().openings() : 0;
+    return parts.handshakes().waiting() + openings >= UNFINISHED_MAX;
   }
 
   private void recheck() {

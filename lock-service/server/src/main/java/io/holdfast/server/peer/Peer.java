@@ -274,6 +274,11 @@ public final class Peer implements PeerPort, AutoCloseable {
   }
 
   @Override
+  public boolean knowsLeader() {
+    return service.knowsLeader();
+  }
+
+  @Override
   public Optional<String> rolloutObstacle() {
     return rollout.obstacle();
   }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class AcceptQueueTest {
   private final AcceptQueue<String> queue = new AcceptQueue<>();
+  private final List<String> preferred = new ArrayList<>();
 
   @Test
   void addressesTakeTurnsAndTheOldestConnectionOfEachGoesFirst() {
@@ -20,7 +21,9 @@ class AcceptQueueTest {
   @Test
   void anAddressThatIsNotEligibleKeepsItsPlace() {
     add("a1", "b1", "b2");
+    preferred.add("a");
     assertThat(takeAll("b"::equals)).containsExactly("b1", "b2");
+    preferred.clear();
     add("c1");
     assertThat(takeAll(client -> true)).containsExactly("a1", "c1");
   }
@@ -34,6 +37,21 @@ class AcceptQueueTest {
     assertThat(takeAll(client -> true)).containsExactly("a2", "b1");
   }
 
+  @Test
+  void aPreferredAddressOvertakesTheOthers() {
+    add("a1", "b1", "c1", "m1");
+    preferred.addAll(List.of("absent", "m"));
+    assertThat(takeAll(client -> true)).containsExactly("m1", "a1", "b1", "c1");
+  }
+
+  @Test
+  void aBurstOfAPreferredAddressLeavesTurnsToAllOthers() {
+    add("a1", "b1", "c1", "n1", "n2", "n3", "n4", "m1");
+    preferred.addAll(List.of("n", "m"));
+    assertThat(takeAll(client -> true))
+        .containsExactly("m1", "a1", "n1", "b1", "n2", "c1", "n3", "n4");
+  }
+
   private void add(String... connections) {
     for (String connection : connections) {
       queue.add(connection, connection.substring(0, 1), 0);
@@ -42,7 +60,9 @@ class AcceptQueueTest {
 
   private List<String> takeAll(Predicate<String> isEligible) {
     List<String> taken = new ArrayList<>();
-    for (var next = queue.takeNext(isEligible); next != null; next = queue.takeNext(isEligible)) {
+    for (var next = queue.takeNext(preferred, isEligible);
+        next != null;
+        next = queue.takeNext(preferred, isEligible)) {
       taken.add(next.connection());
     }
     return taken;

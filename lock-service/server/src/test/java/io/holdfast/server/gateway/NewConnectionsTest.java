@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Op;
 import io.holdfast.fixtures.Waits;
+import io.holdfast.service.PeerState;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A peer with too many unfinished openings admits one connection per interval. So the length of the
@@ -105,6 +109,69 @@ class NewConnectionsTest {
     assertThat(harness.gateway.metrics().openings()).isEqualTo(1);
     second.close();
     Waits.await("no opening").until(() -> harness.gateway.metrics().openings() == 0);
+  }
+
+  @Test
+  void openingsHoldNobodyBackWhileThereIsNoLeader() {
+    GatewaySettings built = settings.build();
+    FakePeer peer = keep(new FakePeer());
+    OpenConnections connections = new OpenConnections(built.bounds());
+    Admission admission = new Admission(built.bounds());
+    GatewayParts parts =
+        new GatewayParts(
+            built,
+            peer,
+            connections,
+            admission,
+            new Monitors(),
+            keep(new Handshakes(1)),
+            built.gatekeeper(),
+            new GatewayMetrics(connections, admission),
+            new ClientLog(),
+            new AuditLog());
+    for (int i = 0; i < NewConnections.UNFINISHED_MAX; i++) {
+      admission.openingBegan();
+    }
+    assertThat(NewConnections.isBehind(parts)).isTrue();
+    peer.health(new PeerState(true, false, "has no leader"));
+    assertThat(NewConnections.isBehind(parts)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/health/live", "/health/ready", "/metrics"})
+  void anAddressThatMonitorsThePeerOvertakesABurst(String path) throws Exception {
+    GatewayHarness harness = harness();
+    response(get(harness, "127.0.0.2", path));
+    fallBehind(harness);
+    int hosts = 2 * DELAYING;
+    for (int host = 1; host <= hosts; host++) {
+      get(harness, "127.0.1." + host, "/v1/locks/burst");
+    }
+    get(harness, "127.0.0.2", "/v1/locks/monitor");
+    Waits.await("the peer to accept")
+        .until(() -> accounted(harness) >= NewConnections.UNFINISHED_MAX + hosts + 2);
+    int waiting = harness.gateway.metrics().connectionsWaiting();
+
+    int overtaken = hosts;
+    while (!"monitor".equals(harness.peer.takeAsked().request().lock())) {
+      overtaken--;
+    }
+    // An event loop reads its admitted connections in any order.
+    assertThat(overtaken).isGreaterThanOrEqualTo(waiting - 3 * NewConnections.PER_ITERATION);
+  }
+
+  private Socket get(GatewayHarness harness, String from, String path) throws IOException {
+    Socket socket =
+        keep(
+            new Socket(
+                InetAddress.getLoopbackAddress(),
+                harness.gateway.port(),
+                InetAddress.getByName(from),
+                0));
+    socket.setSoTimeout(GatewayHarness.PATIENCE_MILLIS);
+    String request = "GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return socket;
   }
 
   private GatewayHarness harness() throws GatewayException {
