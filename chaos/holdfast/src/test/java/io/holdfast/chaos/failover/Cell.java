@@ -43,6 +43,9 @@ final class Cell {
 
   private static final long READ_INTERVAL_MILLIS = 500;
 
+  /** After so many requests, a client moves to the leader. */
+  private static final int READS_TO_FOLLOW = 16;
+
   private final String name;
   private final SetUp setUp;
   private final Driver driver;
@@ -109,20 +112,26 @@ final class Cell {
               .put("ttlMillis", DEFAULT_TTL.toMillis())
               .put("requestTimeoutMillis", DEFAULT_TTL.toMillis())
               .put("defaultSession", true);
-      endpoints.forEach(open.putArray("endpoints")::add);
+      // A new client stays at its first peer, so an idle one is given only the leader's address.
+      (habit.holds() ? endpoints : endpoints.subList(0, 1))
+          .forEach(open.putArray("endpoints")::add);
       caFile.ifPresent(file -> open.put("caFile", file.toString()));
       pending.add(send(open).answer().thenCompose(opened -> begin(habit)));
     }
   }
 
   private CompletableFuture<?> begin(Habit habit) {
-    if (!habit.holds()) {
-      return send(about("read", habit).put("lock", name)).answer();
+    List<CompletableFuture<?>> answers = new ArrayList<>();
+    for (int read = 0; read < (habit.holds() ? READS_TO_FOLLOW : 1); read++) {
+      answers.add(send(about("read", habit).put("lock", name)).answer());
     }
-    String lock = clientOf(habit);
-    Call acquire = acquire(habit, lock, -1);
-    leases.add(new Held(lock, acquire.id()));
-    return acquire.answer();
+    if (habit.holds()) {
+      String lock = clientOf(habit);
+      Call acquire = acquire(habit, lock, -1);
+      leases.add(new Held(lock, acquire.id()));
+      answers.add(acquire.answer());
+    }
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
   }
 
   /** Schedules the tries and the reads of a fault that starts now. */
