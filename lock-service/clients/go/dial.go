@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -65,10 +66,11 @@ type resolvedName struct {
 	addresses []string  // of the last lookup that succeeded
 	confirmed time.Time // when that ended; zero if one has failed since
 	lookup    *task
+	turn      int // Each dial begins at another address.
 }
 
-// resolve returns the addresses of a host in random order, and whether they are only remembered.
-// ctx ends the lookup, timeout only the wait.
+// resolve returns the addresses of a host, and whether they are only remembered. ctx and timeout end
+// only the wait.
 func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) ([]string, bool, error) {
 	if isLiteral(host) {
 		return []string{host}, false, nil
@@ -76,24 +78,27 @@ func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration
 	d.mu.Lock()
 	name := d.names[host]
 	if name == nil {
-		name = new(resolvedName)
+		name = &resolvedName{turn: rand.N(1 << 20)}
 		d.names[host] = name
 	}
 	if len(name.addresses) > 0 {
 		timeout = min(timeout, staggerMax)
 	}
-	name.lookup = name.lookup.start(func() error { return d.refresh(ctx, host, name) })
+	name.lookup = name.lookup.start(func() error { return d.refresh(context.WithoutCancel(ctx), host, name) })
 	lookup := name.lookup
 	d.mu.Unlock()
 
 	sleep(timeout, lookup.done, ctx.Done())
 	d.mu.Lock()
 	addresses, areFormer := slices.Clone(name.addresses), time.Since(name.confirmed) > lookupCurrent
+	name.turn++
+	turn := name.turn
 	d.mu.Unlock()
 	switch {
 	case len(addresses) > 0:
-		rand.Shuffle(len(addresses), func(i, j int) { addresses[i], addresses[j] = addresses[j], addresses[i] })
-		return addresses, areFormer, nil
+		slices.Sort(addresses)
+		first := turn % len(addresses)
+		return slices.Concat(addresses[first:], addresses[:first]), areFormer, nil
 	case isClosed(lookup.done) && lookup.err != nil:
 		return nil, false, lookup.err
 	}
@@ -116,8 +121,9 @@ func (d *dialer) refresh(ctx context.Context, host string, name *resolvedName) e
 	return err
 }
 
-// dial returns the first connection to one of the host's addresses that a peer welcomes. The error
-// is a *RefusedError if a peer refuses the credentials.
+// dial returns the first connection to one of the host's addresses that a peer welcomes. It tries no
+// further address during a handshake, which the search decides. The error is a *RefusedError if a peer
+// refuses the credentials.
 func (d *dialer) dial(ctx context.Context, address, token string, timeout time.Duration, reached func(stage)) (*conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
@@ -140,6 +146,23 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 		defer cancel()
 		return d.connect(ctx, "tcp", net.JoinHostPort(ip, port))
 	}
+	var handshakes atomic.Int32
+	open := func(ip string) (*conn, error) {
+		var begun int32
+		c, err := connectTo(ctx, connect, config, address, ip, token, timeout, func(now stage) {
+			begun = 1
+			handshakes.Add(1)
+			reached(now)
+		})
+		handshakes.Add(-begun)
+		if err == nil {
+			c.atFormerAddress = areFormer
+		}
+		return c, err
+	}
+	if len(ips) == 1 {
+		return open(ips[0])
+	}
 	type result struct {
 		conn *conn
 		err  error
@@ -149,9 +172,9 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	stagger := min(staggerMax, timeout/time.Duration(len(ips)))
 	for running := 0; running > 0 || len(ips) > 0; {
 		var next <-chan time.Time
-		if len(ips) > 0 {
+		if len(ips) > 0 && handshakes.Load() == 0 {
 			go func(ip string) {
-				c, err := connectTo(ctx, connect, config, address, ip, token, timeout, reached)
+				c, err := open(ip)
 				select {
 				case results <- result{c, err}:
 				case <-returned:
@@ -166,10 +189,12 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 		case <-next:
 		case r := <-results:
 			if running--; r.err == nil {
-				r.conn.atFormerAddress = areFormer
 				return r.conn, nil
 			} else if refusal := (*RefusedError)(nil); !errors.As(err, &refusal) {
 				err = r.err
+			}
+			if !time.Now().Before(deadline) {
+				ips = nil
 			}
 		}
 	}

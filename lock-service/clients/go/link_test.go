@@ -64,7 +64,7 @@ func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
 	s.lease("a", 1) // No further lookup is answered.
 }
 
-func TestTheAddressesOfANameAreShuffledAndOutlastAFailedLookupButNotTheName(t *testing.T) {
+func TestTheAddressesOfANameTakeTurnsAndOutlastAFailedLookupButNotTheName(t *testing.T) {
 	d := newDialer(resolvingTo("127.0.0.1", "127.0.0.2"))
 	resolve := func() ([]string, error) {
 		addresses, _, err := d.resolve(background, "lock.test", testTimeout)
@@ -103,11 +103,12 @@ func (l hungListener) Accept() (net.Conn, error) {
 func TestAHungAddressDoesNotHideTheOthersOfItsName(t *testing.T) {
 	t.Parallel()
 	peer := newScriptedPeerOn(t, hungListener{listen(t, "127.0.0.1:0"), t})
-	d := newDialer(resolvingTo("127.0.0.1", "127.0.0.1"))
-	_, port, _ := net.SplitHostPort(peer.address)
-	c, err := d.dial(background, "lock.test:"+port, "", testTimeout, anyStage)
+	client, err := New(Config{Endpoints: []string{peer.address}, TTL: longTTL, Timeout: longTTL})
 	must(t, err)
-	c.close(ErrClosed)
+	t.Cleanup(func() { client.Close() })
+	s := script{scriptedPeer: peer, client: client}
+	s.named("lock.test", resolvingTo("127.0.0.1", "127.0.0.1"))
+	s.lease("a", 1)
 }
 
 func TestAPeerThatServesOneCallAndClosesCausesNoBusyLoop(t *testing.T) {
