@@ -154,7 +154,7 @@ func (c *conn) greet() error {
 		return fmt.Errorf("%w; check the port and the TLS settings", err)
 	}
 	if response.Status == "503 Cluster Overloaded" {
-		return errors.New("the cluster is overloaded, and the peer admits no new connection")
+		return errNotAdmitted
 	}
 	if response.StatusCode != http.StatusSwitchingProtocols || response.Header.Get("Upgrade") != "holdfast/1" {
 		return fmt.Errorf("not a Holdfast client port; the response is %q", response.Status)

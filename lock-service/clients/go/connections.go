@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -12,7 +13,10 @@ import (
 // For so long errors name a refusal for overload, which is longer than the pause between two attempts.
 const overloadRemembered = 3 * time.Second
 
-var errSilent = errors.New("the peer is not responding")
+var (
+	errSilent      = errors.New("the peer is not responding")
+	errNotAdmitted = errors.New("the cluster is overloaded, and the peer admits no new connection")
+)
 
 // connections run the search: they give it the events of the lines and a timer, and do what it says.
 type connections struct {
@@ -23,13 +27,14 @@ type connections struct {
 	onEvent func(*conn, *message)
 	ctx     context.Context // ends when the client is closed
 	times   *searchTimes
-	origin  time.Time
 
 	mu      sync.Mutex // Whoever holds it takes no other mutex of a connection or a session.
 	search  *search    // nil until the first need
 	needs   map[*need]struct{}
 	timer   *time.Timer
 	timerAt moment
+	origin  time.Time // of the search's clock, which stops while a timer is overdue
+	lastNow moment
 	lines   map[*peerConnection]*line
 	used    *line
 	cluster string
@@ -37,8 +42,9 @@ type connections struct {
 
 	troubles map[string]string
 	// The last refusal for overload. It outlasts service, because keep-alives are served first.
-	overload   string
-	overloadAt moment
+	overload    string
+	overloadAt  moment
+	notAdmitted int // how often a peer has had no capacity for a connection
 	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
 	configuredFailed bool
 	distrusted       []string // the addresses at which a certificate was refused since the last welcome
@@ -48,20 +54,17 @@ type connections struct {
 // A need is a call, a session or an observer that needs a peer until it ends.
 type need struct {
 	of       *connections
-	deadline moment // guarded by of.mu
+	deadline time.Time // guarded by of.mu
 }
 
 // need makes the client hurry as the deadline approaches, unless that is zero.
 func (s *connections) need(deadline time.Time) *need {
-	n := &need{of: s, deadline: never}
+	n := &need{s, deadline}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.search == nil {
 		jitter := func() float64 { return 0.75 + rand.Float64()/2 }
 		s.search = newSearch(newEndpoints(s.config.Endpoints, rand.N(1<<20)), s.times, jitter)
-	}
-	if !deadline.IsZero() {
-		n.deadline = deadline.Sub(s.origin)
 	}
 	s.needs[n] = struct{}{}
 	s.watchLocked()
@@ -76,7 +79,7 @@ func (s *connections) needUntil(ctx context.Context) *need {
 func (n *need) extend(deadline time.Time) {
 	n.of.mu.Lock()
 	defer n.of.mu.Unlock()
-	n.deadline = deadline.Sub(n.of.origin)
+	n.deadline = deadline
 }
 
 func (n *need) end() {
@@ -134,6 +137,19 @@ func (s *connections) setToken(token string) {
 	}
 }
 
+// overloadSince returns a function that reports whether, from now on, a peer has had no capacity for a
+// connection, or this process has waited for the CPU for a tenth of the timeout.
+func (s *connections) overloadSince() func() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	notAdmitted, origin := s.notAdmitted, s.origin
+	return func() bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.notAdmitted > notAdmitted || s.origin.Sub(origin) > s.config.Timeout/10
+	}
+}
+
 func (s *connections) noteTrouble(subject string, why error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -169,7 +185,10 @@ func (s *connections) causes() []string {
 	return causes
 }
 
-func (s *connections) now() moment { return time.Since(s.origin) }
+func (s *connections) now() moment {
+	s.lastNow = max(s.lastNow, time.Since(s.origin))
+	return s.lastNow
+}
 
 // watchLocked follows a request or a need. At a peer that serves, that costs no timer of its own.
 func (s *connections) watchLocked() {
@@ -188,11 +207,19 @@ func (s *connections) wakeByLocked(at moment) {
 		s.timer.Reset(at - s.now())
 		return
 	}
-	s.timer = time.AfterFunc(at-s.now(), func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.advanceLocked()
-	})
+	s.timer = time.AfterFunc(at-s.now(), s.wake)
+}
+
+// wake does not hold the time in which the process waited for the CPU against a peer. Go runs timers
+// before the goroutines that have input, so a busy process would dial instead of reading its answers.
+func (s *connections) wake() {
+	runtime.Gosched()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if due, now := max(s.timerAt, s.lastNow), time.Since(s.origin); due < now {
+		s.origin, s.lastNow = s.origin.Add(now-due), due
+	}
+	s.advanceLocked()
 }
 
 func (s *connections) advanceLocked() {
@@ -201,7 +228,9 @@ func (s *connections) advanceLocked() {
 	}
 	deadline := never
 	for n := range s.needs {
-		deadline = min(deadline, n.deadline)
+		if !n.deadline.IsZero() {
+			deadline = min(deadline, n.deadline.Sub(s.origin))
+		}
 	}
 	actions := s.search.advance(s.now(), len(s.needs) > 0, deadline)
 	s.wakeByLocked(s.search.wakeAt)

@@ -3,10 +3,12 @@
 package holdfast
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"net/http"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -286,6 +288,65 @@ func TestTheErrorNamesOverloadAlthoughProbesAreServed(t *testing.T) {
 		s.expect("acquire").answer(fields{"ok": false, "error": "overloaded", "definite": true, "retry": true})
 		mentions(t, await(t, acquiring).err, ": overloaded: ")
 		s.set(func() { equal(t, len(s.probes) > 0, true) })
+	})
+}
+
+func TestAWaitOutlastsTheTimeoutOnlyIfTheClusterIsOverloaded(t *testing.T) {
+	for status, isGranted := range map[string]bool{"503 Cluster Overloaded": true, "503 Service Unavailable": false} {
+		simulate(t, func(t *testing.T) {
+			peer := newScriptedPeerAt(t, "p1.test:1")
+			peer.grants = true
+			client := newSimulatedClient(t, Config{Endpoints: []string{peer.address}}, func(string) *scriptedPeer { return peer })
+			d, admitsFrom := client.link.dialer, time.Now().Add(25*time.Second)
+			connect := d.connect
+			d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
+				if time.Now().After(admitsFrom) {
+					return connect(ctx, network, address)
+				}
+				near, far := net.Pipe()
+				go func() {
+					http.ReadRequest(bufio.NewReader(far))
+					fmt.Fprintf(far, "HTTP/1.1 %s\r\n\r\n", status)
+				}()
+				return near, nil
+			}
+			_, err := client.Acquire(background, "a", Wait(time.Minute))
+			equal(t, err == nil, isGranted)
+		})
+	}
+}
+
+func TestANameGetsOneHandshakeAtATimeAndItsAddressesTakeTurns(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		d := newDialer(resolvingTo("10.0.0.1", "10.0.0.2", "10.0.0.3"))
+		dialed := make(chan string, 9)
+		d.connect = func(_ context.Context, _, address string) (net.Conn, error) {
+			dialed <- address
+			near, _ := net.Pipe()
+			return near, nil
+		}
+		for range 3 {
+			_, err := d.dial(background, "lock.test:1", "", 10*time.Second, anyStage)
+			mentions(t, err, "the handshake timed out")
+		}
+		equal(t, len(dialed), 3)
+		equal(t, len(distinct([]string{<-dialed, <-dialed, <-dialed})), 3)
+	})
+}
+
+func TestALookupOutlivesTheDialThatFailedAtTheFormerAddress(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		d := newDialer(resolvingTo("10.0.0.1"))
+		d.resolve(background, "lock.test", time.Second)
+		d.lookUp = func(ctx context.Context, _ string) ([]string, error) {
+			sleep(time.Second, ctx.Done(), nil)
+			return []string{"10.0.0.2"}, ctx.Err()
+		}
+		ctx, cancel := context.WithCancel(background)
+		d.resolve(ctx, "lock.test", time.Second)
+		cancel()
+		<-d.names["lock.test"].lookup.done
+		equal(t, d.names["lock.test"].addresses[0], "10.0.0.2")
 	})
 }
 

@@ -192,6 +192,9 @@ func (s *connections) endLocked(l *line, why error) {
 		s.log.debug("disconnected", "address", l.address, "reason", why)
 	}
 	s.troubles[l.address] = why.Error()
+	if why == errNotAdmitted {
+		s.notAdmitted++
+	}
 	s.noteTrustLocked(l.address, why)
 	s.search.closed(l.peerConnection)
 	s.wakeByLocked(0)

@@ -10,6 +10,9 @@ import (
 // A client with fewer served requests may be short-lived, and knows little of its latency.
 const warmRequests = 16
 
+// A client that no peer has welcomed yet has so many attempts at most, or one per address.
+const firstAttemptsMax = 4
+
 type verb int
 
 const (
@@ -236,6 +239,9 @@ func (s *search) followLeader() {
 
 // dialAt is when an address is free, and the budget, the backoff and every head start allow a dial.
 func (s *search) dialAt() moment {
+	if s.lastUsed == nil && len(s.attempts) >= max(firstAttemptsMax, len(s.endpoints.all)) {
+		return never
+	}
 	at := never
 	for _, address := range s.endpoints.all {
 		at = min(at, s.freeAt(address))

@@ -50,7 +50,7 @@ func newSearchTimes(config *Config) *searchTimes {
 		probeTimeoutMin:        probeTimeoutMin,
 		probeTimeoutHurriedMax: min(broken/5, config.TTL/12),
 		headStartMin:           staggerMax,
-		headStartMax:           max(initial, min(config.TTL/4, broken)),
+		headStartMax:           max(initial, min(2500*time.Millisecond, config.TTL/4, broken)),
 	}
 }
 

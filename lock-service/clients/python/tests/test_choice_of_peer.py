@@ -356,6 +356,22 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
         self.play(story)
 
+    def test_a_wait_outlasts_the_timeout_while_the_cluster_is_overloaded(self):
+        async def story(world):
+            write, until = Line.write, world.engine.loop.time() + 25
+
+            def refuse(line, data):
+                if world.engine.loop.time() < until:
+                    line.deliver(b"HTTP/1.1 503 Cluster Overloaded\r\n\r\n", LATENCY)
+                else:
+                    write(line, data)
+
+            with mock.patch.object(Line, "write", refuse):
+                await world.acquire("x", wait=60)
+            self.assertGreaterEqual(world.engine.loop.time(), until)
+
+        self.play(story)
+
     def test_a_timeout_says_how_far_a_connection_got(self):
         async def story(world):
             async def never_connect(*_):

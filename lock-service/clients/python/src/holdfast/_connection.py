@@ -77,6 +77,7 @@ class Connection(asyncio.Protocol):
         self.closed: asyncio.Future[str] = self._loop.create_future()
         self.error: BaseException | None = None
         """With which the socket has failed."""
+        self.not_admitted = False
         self.last_word: Message = {}
         """With which the peer has refused the whole connection."""
         self.leader_named: asyncio.Future[None] = self._loop.create_future()
@@ -216,6 +217,7 @@ class Connection(asyncio.Protocol):
         lines = head.decode("latin-1").split("\r\n")
         if lines[0].endswith(" 503 Cluster Overloaded"):
             self.last_word = {"error": "overloaded", "message": "it admits no new connection"}
+            self.not_admitted = True
             self.close("the peer refused the connection")
             return False
         if " 101 " not in lines[0] or "upgrade: holdfast/1" not in map(str.lower, lines):

@@ -50,6 +50,8 @@ class Connections:
         """The next choice of a connection, or a refusal of the credentials while there is none."""
         self.distrust: asyncio.Future[str] = loop.create_future()
         """The next refusal of a certificate, once every configured address has ended in one."""
+        self.not_admitted = 0
+        """How often a peer has had no capacity for a connection."""
         self._distrusted: set[str] = set()
         self._loop = loop
         self._credentials = credentials
@@ -248,6 +250,7 @@ class Connections:
         if connection.state not in self._open:
             return
         was_used = connection is self.used
+        self.not_admitted += connection.not_admitted
         self._forget(connection)
         self._troubles.answered(connection.address, connection.last_word, False, now_nanos())
         self._troubles.note(connection.address, why)

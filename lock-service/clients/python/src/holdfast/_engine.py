@@ -59,7 +59,7 @@ class Engine:
         while holds is None:
             try:
                 with self.link.connections.needed(deadline):
-                    session = await self._live_session(deadline, terms.stands_by)
+                    session = await self._admitted_session(deadline, terms.stands_by)
                     wait_end = min(start + wait, unnamed_until) if wait else None
                     holds = await Acquisition(session, asked, wait_end, cycles).run(deadline)
             except WaitUnnamedError as unnamed:
@@ -93,6 +93,17 @@ class Engine:
                     f"elected, but resigned: cannot publish: {error}"
                 ) from None
             raise
+
+    async def _admitted_session(self, deadline: float, stands_by: bool) -> Session:
+        """A wait also covers a cluster that is overloaded."""
+        while True:
+            not_admitted = self.link.connections.not_admitted
+            try:
+                return await self._live_session(deadline, stands_by)
+            except UnavailableError:
+                is_overloaded = self.link.connections.not_admitted > not_admitted
+                if not is_overloaded or time.monotonic() >= deadline:
+                    raise
 
     async def _live_session(self, deadline: float, stands_by: bool) -> Session:
         deadline = min(deadline, time.monotonic() + self._settings.timeout)

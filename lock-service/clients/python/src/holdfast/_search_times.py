@@ -10,6 +10,7 @@ PROBE_TIMEOUT_MIN = 100 * MILLI
 """Short enough to reach another peer before an election with the default timeouts ends."""
 HEAD_START_SHORT = 250 * MILLI
 """The delay between two connection attempts that RFC 8305 recommends."""
+HEAD_START_MAX = 2_500 * MILLI
 INITIAL_TIMEOUT = 1_000 * MILLI
 """The initial timeout of RFC 6298, for a client that knows little about its cluster."""
 RECONNECT_MIN = 10 * MILLI
@@ -38,7 +39,9 @@ class SearchTimes:
         self._initial_timeout = max(
             HEAD_START_SHORT, min(INITIAL_TIMEOUT, ttl // 8, self.broken // 2)
         )
-        self._head_start_max = max(self._initial_timeout, min(ttl // 4, self.broken))
+        self._head_start_max = max(
+            self._initial_timeout, min(HEAD_START_MAX, ttl // 4, self.broken)
+        )
 
     def probe_timeout(self, latency: int, hurried: bool, warm: bool) -> int:
         """How long the peer in use may owe an answer before it is probed."""

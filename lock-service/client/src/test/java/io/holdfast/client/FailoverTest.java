@@ -128,6 +128,27 @@ class FailoverTest {
     assertThatThrownBy(trying::join).hasMessageContaining("overloaded: retry later");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWaitOutlastsTheRequestTimeoutOnlyIfTheClusterIsOverloaded(boolean isOverloaded) {
+    script.answersGreetings = false;
+    CompletableFuture<Lease> acquiring = acquire();
+    for (int second = 0; second < 30; second++) {
+      script.advanceMillis(1_000);
+      if (isOverloaded) {
+        script.runtime.execute(script.line().listener::notAdmitted);
+      }
+      script.line().breakOff();
+    }
+
+    script.answersGreetings = true;
+    script.acquireAnswer = granted("x", 1);
+    script.advanceMillis(5_000);
+
+    assertThat(acquiring).isDone();
+    assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!isOverloaded);
+  }
+
   @Test
   void onlyTheFirstUnknownOutcomeIsRetriedAtOnce() {
     CompletableFuture<Lease> unused = acquire();

@@ -184,6 +184,8 @@ public final class Acquisition implements PendingAcquire {
   }
 
   private final class Opened implements Completion<SessionCore> {
+    private final long notAdmittedBefore = session.notAdmitted();
+
     @Override
     public void succeeded(SessionCore opened) {
       if (hasCaller()) {
@@ -197,7 +199,11 @@ public final class Acquisition implements PendingAcquire {
 
     @Override
     public void failed(CallFailure failure) {
-      if (failure.kind() == CallFailure.Kind.SESSION_LOST) {
+      // A wait also covers a cluster that is overloaded.
+      boolean isOverloaded =
+          failure.kind() == CallFailure.Kind.UNAVAILABLE
+              && session.notAdmitted() > notAdmittedBefore;
+      if (failure.kind() == CallFailure.Kind.SESSION_LOST || isOverloaded) {
         askElsewhere(failure);
       } else {
         finish(failure);

@@ -81,6 +81,9 @@ final class Line implements Connector.Listener {
   /** Whether either side has refused the other's certificate. */
   boolean certificateRefused;
 
+  /** Whether the peer had no capacity for it. */
+  boolean notAdmitted;
+
   Line(PeerConnection connection, ClientRuntime runtime, CoreSettings settings, Owner owner) {
     this.address = connection.address;
     this.connection = connection;
@@ -103,6 +106,11 @@ final class Line implements Connector.Listener {
   @Override
   public void certificateRefused() {
     certificateRefused = true;
+  }
+
+  @Override
+  public void notAdmitted() {
+    notAdmitted = true;
   }
 
   @Override

@@ -51,6 +51,7 @@ final class Link implements Connections.User, OpenCalls.Carrier {
   private final Connections connections;
   private final Deadlines deadlines;
   private @Nullable Cancellable lookForMembers;
+  private long notAdmitted;
 
   /** The identity of the cluster that the sessions and watches belong to, or null. */
   private @Nullable String cluster;
@@ -92,6 +93,11 @@ final class Link implements Connections.User, OpenCalls.Carrier {
   int level() {
     Line line = readyLine();
     return line == null ? 0 : line.level();
+  }
+
+  /** How often a peer has had no capacity for a connection. */
+  long notAdmitted() {
+    return notAdmitted;
   }
 
   /** Why no peer serves, in brackets after a space; empty if one does. */
@@ -283,6 +289,7 @@ final class Link implements Connections.User, OpenCalls.Carrier {
   @Override
   public void disconnected(Line line, String reason) {
     listener.disconnected(line.address, reason);
+    notAdmitted += line.notAdmitted ? 1 : 0;
     if (!isReady() && certificateRefusals.areConclusiveAfter(line)) {
       owner.stopStandbys(
           CallFailure.unavailable("a certificate is refused at every endpoint" + trouble()));

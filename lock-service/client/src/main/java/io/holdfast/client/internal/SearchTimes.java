@@ -15,6 +15,8 @@ final class SearchTimes {
   /** The delay between two connection attempts that RFC 8305 recommends. */
   private static final long HEAD_START_SHORT = 250 * MILLI;
 
+  private static final long HEAD_START_MAX = 2_500 * MILLI;
+
   /** The initial timeout of RFC 6298, for a client that knows little about its cluster. */
   private static final long INITIAL_TIMEOUT = 1_000 * MILLI;
 
@@ -56,7 +58,7 @@ final class SearchTimes {
     probeTimeoutHurriedMax = Math.min(broken / 5, ttl / 12);
     initialTimeout =
         Math.max(HEAD_START_SHORT, Math.min(INITIAL_TIMEOUT, Math.min(ttl / 8, broken / 2)));
-    headStartMax = Math.max(initialTimeout, Math.min(ttl / 4, broken));
+    headStartMax = Math.max(initialTimeout, Math.min(HEAD_START_MAX, Math.min(ttl / 4, broken)));
   }
 
   /** How long the peer in use may owe an answer before it is probed. */

@@ -442,6 +442,11 @@ public final class SessionCore {
     return link.enabledLevel();
   }
 
+  /** How often a peer has had no capacity for a connection. */
+  long notAdmitted() {
+    return link.notAdmitted();
+  }
+
   /** Why the service cannot be reached, as part of a sentence; empty if it can. */
   String trouble() {
     return link.trouble();

@@ -48,6 +48,9 @@ public interface Connector {
     /** Either side has refused the other's certificate; {@link #closed} follows. */
     default void certificateRefused() {}
 
+    /** The peer has no capacity for a new connection; {@link #closed} follows. */
+    default void notAdmitted() {}
+
     /** Requests may be sent from now on. */
     void connected();
 

@@ -17,6 +17,11 @@ public record AnswerListener(Connector.Listener client, String address, Answers 
   }
 
   @Override
+  public void notAdmitted() {
+    client.notAdmitted();
+  }
+
+  @Override
   public void connected() {
     client.connected();
   }

@@ -274,6 +274,8 @@ final class NioConnection implements Connector.Connection {
   private void fail(String prefix, Exception broken) {
     if (!closed && TlsSession.isRefusalOfCertificate(broken)) {
       listener.certificateRefused();
+    } else if (!closed && broken instanceof UpgradeResponse.NotAdmitted) {
+      listener.notAdmitted();
     }
     fail(prefix + broken.getMessage());
   }

@@ -9,6 +9,15 @@ final class UpgradeResponse {
   private static final int BYTES_MAX = 8 << 10;
   private static final String SWITCHING = "HTTP/1.1 101";
 
+  /** The peer has no capacity for a new connection. */
+  static final class NotAdmitted extends IOException {
+    private static final long serialVersionUID = 1;
+
+    NotAdmitted() {
+      super("the cluster is overloaded, and the peer admits no new connection");
+    }
+  }
+
   private final StringBuilder text = new StringBuilder();
 
   /**
@@ -44,7 +53,7 @@ final class UpgradeResponse {
     String response = text.toString();
     String status = response.substring(0, response.indexOf("\r\n"));
     if (status.endsWith(" 503 Cluster Overloaded")) {
-      throw new IOException("the cluster is overloaded, and the peer admits no new connection");
+      throw new NotAdmitted();
     }
     boolean upgraded =
         status.startsWith(SWITCHING)

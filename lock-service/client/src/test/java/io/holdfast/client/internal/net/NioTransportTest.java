@@ -18,8 +18,6 @@ import io.holdfast.client.spi.Connector;
 import io.holdfast.fixtures.Identity;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -270,11 +268,36 @@ class NioTransportTest {
   }
 
   @Test
-  void aRefusalForOverloadDoesNotBlameTheSettings() {
-    byte[] head = "HTTP/1.1 503 Cluster Overloaded\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+  void aRefusalForOverloadIsReportedAsSuch() throws Exception {
+    BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    Connector.Listener listener =
+        new Connector.Listener() {
+          @Override
+          public void connected() {}
 
-    assertThatThrownBy(() -> new UpgradeResponse().feed(ByteBuffer.wrap(head)))
-        .hasMessageStartingWith("the cluster is overloaded");
+          @Override
+          public void received(List<ServerMessage> messages) {}
+
+          @Override
+          public void notAdmitted() {
+            calls.add("not admitted");
+          }
+
+          @Override
+          public void closed(String reason) {
+            calls.add(reason);
+          }
+        };
+    String answer = "HTTP/1.1 503 Cluster Overloaded\r\n\r\n";
+    NioRuntime runtime = NioRuntime.start("holdfast-client");
+    try (LoopbackPeer peer = new LoopbackPeer(ServerSocketFactory.getDefault(), answer)) {
+      runtime.execute(() -> new NioConnector(runtime, null).connect(peer.address(), listener));
+
+      assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo("not admitted");
+      assertThat(calls.poll(30, TimeUnit.SECONDS)).contains("the cluster is overloaded");
+    } finally {
+      runtime.close();
+    }
   }
 
   @Test
