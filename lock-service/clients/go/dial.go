@@ -49,6 +49,7 @@ func isLiteral(host string) bool {
 // A dialer opens connections. A name lookup has a timeout of its own and outlives the attempt that
 // began it, so a slow name server delays only the first connection.
 type dialer struct {
+	ctx     context.Context // ends the lookups
 	tls     *tls.Config
 	files   credentials
 	lookUp  func(ctx context.Context, host string) ([]string, error)
@@ -59,7 +60,7 @@ type dialer struct {
 }
 
 func newDialer(lookUp func(context.Context, string) ([]string, error)) *dialer {
-	return &dialer{lookUp: lookUp, connect: new(net.Dialer).DialContext, names: map[string]*resolvedName{}}
+	return &dialer{ctx: context.Background(), lookUp: lookUp, connect: new(net.Dialer).DialContext, names: map[string]*resolvedName{}}
 }
 
 type resolvedName struct {
@@ -84,7 +85,7 @@ func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration
 	if len(name.addresses) > 0 {
 		timeout = min(timeout, staggerMax)
 	}
-	name.lookup = name.lookup.start(func() error { return d.refresh(context.WithoutCancel(ctx), host, name) })
+	name.lookup = name.lookup.start(func() error { return d.refresh(d.ctx, host, name) })
 	lookup := name.lookup
 	d.mu.Unlock()
 

@@ -72,6 +72,7 @@ func newLink(config *Config, log *logger, files credentials, onEvent func(*conn,
 	l.dialer = newDialer(net.DefaultResolver.LookupHost)
 	l.dialer.tls, l.dialer.files = config.TLS, files
 	l.ctx, l.stop = context.WithCancel(context.Background())
+	l.dialer.ctx = l.ctx
 	l.step = max(200*time.Millisecond, min(config.TTL/8, config.Timeout/4, 2*time.Second))
 	return l
 }

@@ -10,8 +10,8 @@ import (
 // A client with fewer served requests may be short-lived, and knows little of its latency.
 const warmRequests = 16
 
-// A client that no peer has welcomed yet has so many attempts at most, or one per address.
-const firstAttemptsMax = 4
+// A client that no peer has welcomed yet has so many handshakes, or one per address.
+const firstHandshakesMax = 4
 
 type verb int
 
@@ -239,7 +239,13 @@ func (s *search) followLeader() {
 
 // dialAt is when an address is free, and the budget, the backoff and every head start allow a dial.
 func (s *search) dialAt() moment {
-	if s.lastUsed == nil && len(s.attempts) >= max(firstAttemptsMax, len(s.endpoints.all)) {
+	handshakes := 0
+	for _, p := range s.attempts {
+		if p.isConnected {
+			handshakes++
+		}
+	}
+	if s.lastUsed == nil && handshakes >= max(firstHandshakesMax, len(s.endpoints.all)) {
 		return never
 	}
 	at := never

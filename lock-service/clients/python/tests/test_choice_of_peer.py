@@ -372,6 +372,21 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
         self.play(story)
 
+    def test_the_addresses_of_a_name_take_turns(self):
+        async def story(world):
+            resolver = _dial.Resolver(world.engine.loop)
+            targets = [(2, (f"10.0.0.{it}", 1)) for it in range(3)]
+            resolver._known["lock.test:1"] = targets
+            looked_up = world.engine.loop.create_future()
+            looked_up.set_result(None)
+            with mock.patch.object(resolver, "_look_up", lambda _: looked_up):
+                firsts = [(await real_resolve(resolver, "lock.test:1"))[0] for _ in range(30)]
+            self.assertCountEqual(firsts[:3], targets)
+            self.assertEqual(firsts, firsts[:3] * 10)
+
+        real_resolve = _dial.Resolver.resolve
+        self.play(story)
+
     def test_a_timeout_says_how_far_a_connection_got(self):
         async def story(world):
             async def never_connect(*_):

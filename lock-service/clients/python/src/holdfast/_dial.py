@@ -89,12 +89,15 @@ class Resolver:
         self._loop = loop
         self._known: dict[str, list[Target]] = {}
         self._found_at: dict[str, float] = {}
+        self._turns: dict[str, int] = {}
+        """Each dial begins at another address of a name, so that a dead one hides no other."""
         self._lookups: dict[str, asyncio.Future[Exception | None]] = {}
 
     def prepare(self, addresses: set[str]) -> None:
         """Begins the lookups of new addresses together, and forgets all other addresses."""
         self._known = {it: self._known[it] for it in addresses & self._known.keys()}
         self._found_at = {it: self._found_at[it] for it in addresses & self._found_at.keys()}
+        self._turns = {it: self._turns[it] for it in addresses & self._turns.keys()}
         for address in addresses - self._known.keys():
             self._look_up(address)
 
@@ -104,7 +107,9 @@ class Resolver:
         seconds = REFRESH_SECONDS_MAX if address in self._known else math.inf
         await first(lookup, until=time.monotonic() + seconds)
         if targets := self._known.get(address):
-            return random.sample(targets, len(targets))  # so that a dead one hides no other
+            turn = self._turns[address] = self._turns.get(address, random.randrange(1 << 20)) + 1
+            ordered, start = sorted(targets), turn % len(targets)
+            return ordered[start:] + ordered[:start]
         raise (lookup.done() and lookup.result()) or TimeoutError("the name lookup timed out")
 
     def is_current(self, address: str) -> bool:

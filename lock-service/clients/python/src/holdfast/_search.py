@@ -26,8 +26,8 @@ from ._search_times import (
 
 WARM_REQUESTS = 16
 """A client with fewer served requests may be short-lived, and knows little of its latency."""
-FIRST_ATTEMPTS_MAX = 4
-"""A client that no peer has welcomed yet has so many attempts at most, or one per address."""
+FIRST_HANDSHAKES_MAX = 4
+"""A client that no peer has welcomed yet has so many handshakes, or one per address."""
 
 
 class Verb(Enum):
@@ -228,8 +228,8 @@ class Search:
 
     def _dial_at(self) -> int:
         """When an address is free, and the budget, the backoff and every head start allow it."""
-        most = max(FIRST_ATTEMPTS_MAX, len(self._endpoints.all))
-        if self._last_used is None and len(self._attempts) >= most:
+        most = max(FIRST_HANDSHAKES_MAX, len(self._endpoints.all))
+        if self._last_used is None and sum(it.is_connected for it in self._attempts) >= most:
             return NEVER
         at = min(map(self._free_at, self._endpoints.all))
         at = max(at, self._budget_at())

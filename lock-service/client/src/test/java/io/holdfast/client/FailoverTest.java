@@ -150,6 +150,20 @@ class FailoverTest {
   }
 
   @Test
+  void aWaitThatBeginsAfterTheRefusalForOverloadGoesOnToo() {
+    script.answersGreetings = false;
+    CompletableFuture<Lease> unused = acquire();
+    script.runtime.execute(script.line().listener::notAdmitted);
+    script.line().breakOff();
+    script.advanceMillis(7_000);
+
+    CompletableFuture<Lease> later = client.lock("y").acquireAsync();
+    script.advanceMillis(3_000);
+
+    assertThat(later).isNotDone();
+  }
+
+  @Test
   void onlyTheFirstUnknownOutcomeIsRetriedAtOnce() {
     CompletableFuture<Lease> unused = acquire();
 

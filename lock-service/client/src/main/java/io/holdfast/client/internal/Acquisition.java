@@ -184,8 +184,6 @@ public final class Acquisition implements PendingAcquire {
   }
 
   private final class Opened implements Completion<SessionCore> {
-    private final long notAdmittedBefore = session.notAdmitted();
-
     @Override
     public void succeeded(SessionCore opened) {
       if (hasCaller()) {
@@ -201,8 +199,7 @@ public final class Acquisition implements PendingAcquire {
     public void failed(CallFailure failure) {
       // A wait also covers a cluster that is overloaded.
       boolean isOverloaded =
-          failure.kind() == CallFailure.Kind.UNAVAILABLE
-              && session.notAdmitted() > notAdmittedBefore;
+          failure.kind() == CallFailure.Kind.UNAVAILABLE && session.wasNotAdmitted();
       if (failure.kind() == CallFailure.Kind.SESSION_LOST || isOverloaded) {
         askElsewhere(failure);
       } else {

@@ -24,8 +24,8 @@ final class Search {
   /** A client with fewer served requests may be short-lived, and knows little of its latency. */
   private static final int WARM_REQUESTS = 16;
 
-  /** A client that no peer has welcomed yet has so many attempts at most, or one per address. */
-  private static final int FIRST_ATTEMPTS_MAX = 4;
+  /** A client that no peer has welcomed yet has so many handshakes, or one per address. */
+  private static final int FIRST_HANDSHAKES_MAX = 4;
 
   enum Verb {
     DIAL,
@@ -287,8 +287,8 @@ final class Search {
 
   /** When an address is free, and the budget, the backoff and every head start allow a dial. */
   private long dialAt() {
-    if (lastUsed == null
-        && attempts.size() >= Math.max(FIRST_ATTEMPTS_MAX, endpoints.all().size())) {
+    long handshakes = attempts.stream().filter(it -> it.isConnected).count();
+    if (lastUsed == null && handshakes >= Math.max(FIRST_HANDSHAKES_MAX, endpoints.all().size())) {
       return NEVER;
     }
     long at = endpoints.all().stream().mapToLong(this::freeAt).min().orElseThrow();

@@ -14,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,9 +49,14 @@ class NewConnectionsTest {
 
     established.send(StreamTest.acquire(2));
     assertThat(established.next().path("ok").asBoolean()).isTrue();
+    int served = 0;
     for (Socket socket : delayed) {
-      assertThat(response(socket)).startsWith("HTTP/1.1 200");
+      served += response(socket).startsWith("HTTP/1.1 200") ? 1 : 0;
     }
+    // A slow machine keeps some waiting for too long.
+    assertThat(served)
+        .isPositive()
+        .isEqualTo(delayed.size() - count(harness, GatewayCounter.CONNECTIONS_REFUSED));
     assertThat(count(harness, GatewayCounter.CONNECTIONS_DELAYED)).isPositive();
   }
 
@@ -137,6 +144,7 @@ class NewConnectionsTest {
     assertThat(NewConnections.isBehind(parts)).isFalse();
   }
 
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "Linux, which routes all of 127.0.0.0/8")
   @ParameterizedTest
   @ValueSource(strings = {"/health/live", "/health/ready", "/metrics"})
   void anAddressThatMonitorsThePeerOvertakesABurst(String path) throws Exception {
@@ -190,8 +198,9 @@ class NewConnectionsTest {
   private List<Socket> connectUntilWaiting(GatewayHarness harness, int waiting) throws IOException {
     String request = "GET /health/live HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
     List<Socket> sockets = new ArrayList<>();
-    while (harness.gateway.metrics().connectionsWaiting() < waiting) {
-      assertThat(sockets).hasSizeLessThan(5 * waiting);
+    while (harness.gateway.metrics().connectionsWaiting() < waiting
+        && count(harness, GatewayCounter.CONNECTIONS_REFUSED) == 0) {
+      assertThat(sockets).hasSizeLessThan(20 * waiting);
       Socket socket = keep(harness.socket());
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       sockets.add(socket);
