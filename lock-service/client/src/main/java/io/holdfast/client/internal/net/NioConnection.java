@@ -211,7 +211,7 @@ final class NioConnection implements Connector.Connection {
         runtime.execute(() -> receivedSealed(sealed));
       }
     } catch (IOException | ProtocolException broken) {
-      runtime.execute(() -> fail("cannot receive: " + broken.getMessage()));
+      runtime.execute(() -> fail("cannot receive: ", broken));
     }
   }
 
