@@ -31,6 +31,7 @@ final class Upkeep implements AutoCloseable {
   private final Shortages shortages;
   private final Peer peer;
   private final JobCapacityWarning jobCapacity = new JobCapacityWarning();
+  private final StallWarning stalls = new StallWarning();
   private Optional<String> shortage = Optional.empty();
   private long loggedLevel = -1;
 
@@ -70,6 +71,7 @@ final class Upkeep implements AutoCloseable {
     }
     logFeatureLevel();
     jobCapacity.at(peer.metrics().gauge(PeerGauge.JOBS_CAPACITY_PERCENT)).ifPresent(LOG::warn);
+    peer.metrics().stall().flatMap(it -> stalls.about(it, System.nanoTime())).ifPresent(LOG::warn);
     secrets.reloadIfChanged();
   }
 

@@ -7,6 +7,7 @@ import io.holdfast.locks.CommandCodec;
 import io.holdfast.locks.CommandResult;
 import io.holdfast.locks.LockStateMachine;
 import io.holdfast.locks.MachineCounts;
+import io.holdfast.locks.MultiLockStall;
 import io.holdfast.raft.Member;
 import io.holdfast.raft.PeerId;
 import io.holdfast.raft.core.Role;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class PeerContext {
   /** Finding the oldest contended hold visits every lock with a queue, so not at each turn. */
   private static final long CONTENTION_SCAN_NANOS = 1_000_000_000L;
+
+  /** A shorter wait behind a multi-lock needs no explanation. */
+  private static final long STALL_MILLIS = 2_000;
 
   private final PeerId self;
   private final PeerServiceSettings settings;
@@ -160,11 +164,18 @@ final class PeerContext {
       metrics.set(
           PeerGauge.CONTENDED_HOLD_MILLIS,
           oldest.isPresent() ? millisSince(oldest.getAsLong()) : 0);
+      metrics.setStall(ready ? longStall() : null);
     }
     if (jobSweep != null && jobSweep.advance(machine, wallMillis())) {
       metrics.setJobTrouble(jobSweep.found());
       jobSweep = null;
     }
+  }
+
+  private @Nullable MultiLockStall longStall() {
+    return MultiLockStall.oldestIn(machine)
+        .filter(it -> millisSince(it.queuedAt()) >= STALL_MILLIS)
+        .orElse(null);
   }
 
   /** How long ago an entry was applied, at least, as far as this peer remembers. */

@@ -1,9 +1,12 @@
 package io.holdfast.service;
 
+import io.holdfast.locks.MultiLockStall;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counters and gauges of one peer. Written by the event loop alone, read by any thread without
@@ -14,6 +17,7 @@ public final class PeerMetrics {
   private final Map<PeerGauge, AtomicLong> gauges = new EnumMap<>(PeerGauge.class);
   private final Map<PeerTimer, TimeHistogram> timers = new EnumMap<>(PeerTimer.class);
   private volatile List<JobTrouble> jobTrouble = new JobSweep().found();
+  private volatile @Nullable MultiLockStall stall;
 
   /** All zero, as for a peer that was never started. */
   public PeerMetrics() {
@@ -43,6 +47,15 @@ public final class PeerMetrics {
   /** One entry for each kind of trouble, as of the last complete pass over the jobs. */
   public List<JobTrouble> jobTrouble() {
     return jobTrouble;
+  }
+
+  /** At the leader, the oldest stall behind a multi-lock, once it has lasted some seconds. */
+  public Optional<MultiLockStall> stall() {
+    return Optional.ofNullable(stall);
+  }
+
+  void setStall(@Nullable MultiLockStall found) {
+    stall = found;
   }
 
   void setJobTrouble(List<JobTrouble> found) {
