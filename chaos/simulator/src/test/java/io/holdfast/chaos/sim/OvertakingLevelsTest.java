@@ -25,7 +25,12 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class OvertakingLevelsTest {
-  private static final int PROGRAMS = Integer.getInteger("holdfast.overtaking.programs", 500);
+  private static final int PINNED = 500;
+
+  /** The property adds programs to the pinned ones. */
+  private static final int PROGRAMS =
+      Math.max(PINNED, Integer.getInteger("holdfast.overtaking.programs", PINNED));
+
   private static final long PAUSE_MILLIS = PeerServiceSettings.Times.DEFAULT.overtakePauseMillis();
   private static final Path REPORT = Path.of("target", "overtaking-levels.txt");
 
@@ -73,6 +78,13 @@ class OvertakingLevelsTest {
     return trials.stream().filter(condition).toList();
   }
 
+  private static List<Integer> pinnedSeeds(Predicate<Trial> condition) {
+    return trials.subList(0, PINNED).stream()
+        .filter(condition)
+        .map(it -> Math.toIntExact(it.program.seed()))
+        .toList();
+  }
+
   @BeforeAll
   static void runAndReport() throws IOException {
     trials = LongStream.rangeClosed(1, PROGRAMS).mapToObj(Trial::of).toList();
@@ -114,11 +126,42 @@ class OvertakingLevelsTest {
         .allMatch(it -> works(it.eight));
   }
 
-  /** The others need it early, which the programs of level 6 rule out. */
+  /** They need to overtake early, which the programs of level 6 rule out. See decision 33. */
   @Test
-  void moreThanAThirdOfTheProgramsThatNeedOvertakingWork() {
-    List<Trial> needy = where(it -> !works(it.six) && works(it.seven));
-    assertThat(needy).filteredOn(it -> works(it.eight)).hasSizeGreaterThan(needy.size() / 3);
+  void exactlyTheKnownProgramsOfLevelSevenFail() {
+    assertThat(pinnedSeeds(it -> works(it.seven))).hasSize(307);
+    assertThat(pinnedSeeds(it -> works(it.seven) && !works(it.eight)))
+        .containsExactly(
+            13, 14, 19, 21, 27, 97, 101, 180, 182, 183, 204, 220, 226, 230, 234, 267, 281, 293, 308,
+            320, 346, 357, 366, 367, 382, 386, 412, 439, 441, 478, 491, 499);
+    assertThat(where(it -> it.program.seed() <= PINNED && works(it.seven) && !works(it.eight)))
+        .noneMatch(it -> works(it.six));
+  }
+
+  @Test
+  void exactlyTheKnownProgramsBeginToWork() {
+    assertThat(pinnedSeeds(it -> !works(it.seven) && works(it.eight)))
+        .containsExactly(32, 244, 271, 300, 305, 328, 373, 422, 481);
+  }
+
+  /**
+   * A waiter declares nesting only if it holds something. In seed 439, a thread that holds nothing
+   * asks for the free lock b behind a multi-lock. At level 7 it passes at once. Now it would pass
+   * 750 ms before its limit, but the multi-lock is granted 4 ms earlier and holds b for longer than
+   * that. This is the order of arrival, so the request fails as at level 6.
+   */
+  @Test
+  void aWaiterThatHoldsNothingKeepsItsPlaceInTheQueue() {
+    Trial trial = trials.get(439 - 1);
+    List<Acquire> outermost =
+        trial.program.workers().stream()
+            .flatMap(it -> it.rounds().stream())
+            .map(round -> round.get(0))
+            .toList();
+
+    assertThat(trial.program.client()).isEqualTo(Client.WAITER);
+    assertThat(trial.lostSince(trial.seven)).singleElement().isIn(outermost);
+    assertThat(granted(trial.eight)).isEqualTo(granted(trial.six));
   }
 
   @Test
