@@ -13,7 +13,8 @@ public final class CommonNemeses {
     return List.of(
         new ProcessNemesis(
             "kill",
-            "Kills one peer, the leader or a minority with SIGKILL and restarts it.",
+            "Kills one peer, the leader, a minority or, in the shape all-peers, every peer with"
+                + " SIGKILL, and restarts them.",
             ProcessNemesis.KILL,
             List.of(Kind.ONE, Kind.LEADER, Kind.LEADER, Kind.MINORITY)),
         new ProcessNemesis(
@@ -29,8 +30,8 @@ public final class CommonNemeses {
             List.of(Kind.ALL)),
         new ProcessNemesis(
             "pause",
-            "Pauses one peer, the leader or a minority with SIGSTOP: a resumed leader must "
-                + "not act on its old term.",
+            "Pauses one peer, the leader, a minority or, in the shape all-peers, every peer with"
+                + " SIGSTOP: a resumed leader must not act on its old term.",
             ProcessNemesis.PAUSE,
             List.of(Kind.ONE, Kind.LEADER, Kind.LEADER, Kind.MINORITY)),
         new ProcessNemesis(
