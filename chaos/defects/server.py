@@ -20,29 +20,29 @@ from typing import Any
 
 Message = dict[str, Any]
 
-# docs/evidence.md describes them.
+# Each comment says what the server does with that defect.
 DEFECTS = [
     "none",
-    "forgets-holds",
-    "forgets-tokens",
-    "forgets-idle-tokens",
-    "late-fsync",
-    "ignores-write-errors",
-    "expires-early",
-    "ignores-renewals",
-    "frees-on-disconnect",
-    "never-expires",
-    "wall-clock-expiry",
-    "wall-clock-tokens",
-    "split-brain",
-    "check-then-set",
-    "former-holder-releases",
-    "revives-on-renewal",
-    "revives-on-restart",
-    "stale-reads",
-    "reader-releases-all",
-    "counts-holders",
-    "newest-waiter-first",
+    "forgets-holds",  # restarts without its holds
+    "forgets-tokens",  # restarts without the tokens of free locks
+    "forgets-idle-tokens",  # drops the token of a lock that was free for 15 s
+    "late-fsync",  # acknowledges at once, and fsyncs once a second
+    "ignores-write-errors",  # acknowledges writes that failed
+    "expires-early",  # ends a lease at 80% of its TTL
+    "ignores-renewals",  # acknowledges a renewal without extending the lease
+    "frees-on-disconnect",  # ends a lease when its connection closes
+    "never-expires",  # does not restart the timers of leases after a restart
+    "wall-clock-expiry",  # times leases by the wall clock
+    "wall-clock-tokens",  # uses the wall clock as the token
+    "split-brain",  # grants on both sides of a partition
+    "check-then-set",  # grants 1 ms after it found the lock free
+    "former-holder-releases",  # does not check who releases
+    "revives-on-renewal",  # renews a lease that has expired
+    "revives-on-restart",  # does not log that a lease has expired
+    "stale-reads",  # serves reads from a follower's copy
+    "reader-releases-all",  # ends all shared holds when one is released
+    "counts-holders",  # counts a semaphore's holders instead of their permits
+    "newest-waiter-first",  # serves the last waiter first
 ]
 SWEEP_SECONDS = 0.05
 COPY_SECONDS = 0.25

@@ -7,7 +7,8 @@ EXTENDS Naturals
 CONSTANTS
   ClockMax, LivesMax,  \* bounds of the search
   Rate,                \* 2^20 a second in the program
-  Raise,               \* 2^32
+  Raise,               \* 2^32, added only to a backup that is already as high as the clock. The
+                       \* maximum of the two would give two restores one token for 68 minutes.
   ByTheClock           \* FALSE: only the backup is looked at, as it was
 
 VARIABLES

@@ -27,12 +27,12 @@ record Page(Path file, String text) {
     for (String folder :
         List.of(
             "",
+            "checker/proofs",
             "docs",
             "docs/decisions",
             "docs/examples",
             "docs/generated",
             "docs/integrations",
-            "docs/proofs",
             "docs/spec",
             "docs/tutorials")) {
       try (Stream<Path> files = Files.list(ROOT.resolve(folder))) {

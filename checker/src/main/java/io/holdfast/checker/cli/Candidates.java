@@ -27,6 +27,11 @@ import java.util.stream.Collectors;
  * Checks a history by the models that its names admit. The verdict is that of the first model that
  * understands its values, with two exceptions that are ambiguous: it is invalid and another model
  * finds it valid, or it is valid and another model rejects results that the first one ignores.
+ *
+ * <p>If a process acquires a lock that it holds, the reentrant model is admitted too; it comes
+ * first with Hazelcast's {@code fence}. With tokens, a {@code ttl} that is only in requests also
+ * admits {@code fenced-lock}. One of 0 or less there does not suggest a lease, nor does any {@code
+ * ttl} in a history that has {@code expire} but neither tokens nor {@code keepAlive}.
  */
 final class Candidates {
   /** A hard search by a less likely model must not hold up a verdict for the whole time limit. */

@@ -19,6 +19,50 @@ import java.util.Set;
  * Finds the meanings that the results of one operation can have. A meaning is ruled out by the type
  * of the results, or if at least twice as many contradict it as support it. Otherwise it stays, and
  * those that contradict it are violations. So a few wrong results never leave the rest unchecked.
+ *
+ * <p>Rising numbers may follow from each other by chance. If a later read checks the update, such a
+ * result contradicts a count whenever the updates cannot have made it. Rising numbers have the type
+ * of revisions if more than 8 results before a read follow from no other result, and these are more
+ * than an eighth of the updates. Increments that return 1, 3 and 5 are not checked either, because
+ * two of three contradict a count; {@code --result increment=value} makes them a violation.
+ *
+ * <p>A {@code cas} without a result has succeeded. One that returns only 0 and 1 may return a
+ * status or the value that it found, unless the object often held other values just before.
+ *
+ * <p>A result that never varies proves nothing: a {@code delete} that always returns {@code true}
+ * may only acknowledge the request, and an {@code increment} by 1 that always returns 1 may repeat
+ * its input. Such results get a note, and {@code --result} has them checked.
+ *
+ * <p>A read's result may be a {@code status} too:
+ *
+ * <ul>
+ *   <li>A read or {@code dequeue} in a record without an {@code outcome} returns a word such as
+ *       {@code failed} or {@code timeout} that was also written. {@code --result read=value} or an
+ *       {@code outcome} field decides.
+ *   <li>A read returns a word such as {@code not_found} that nobody wrote. As a {@code status}, it
+ *       means that there was no value.
+ * </ul>
+ *
+ * <p>A meaning is also ruled out if another checks all results without a contradiction. An echo
+ * supports no other meaning. If no meaning fits, words are statuses and other results are not
+ * checked. A result that a meaning cannot compare at all, such as a text among counts, is
+ * unchecked. So is a previous value that nobody wrote, if it may be the initial value or stand for
+ * none.
+ *
+ * <p>Each meaning needs results of a certain type:
+ *
+ * <ul>
+ *   <li>{@code status} needs status words, 1 and 0, or a lock's tokens.
+ *   <li>{@code echo} needs the inputs, or words for a failure.
+ *   <li>{@code value} needs anything from a read, booleans from a set, or integers that vary from a
+ *       counter. A count contradicts it if the updates cannot have made it by then, and it does not
+ *       follow from another result.
+ *   <li>{@code previous} needs values that vary; numbers must include the initial value. A value
+ *       contradicts it if no other operation wrote it, and it is no word such as {@code nil}.
+ *   <li>{@code existed} needs booleans, or 1 and 0, that are not all true.
+ *   <li>{@code ignored} needs numbers that may be revisions, error codes, remaining permits or
+ *       holds, or booleans that may say whether a key was new.
+ * </ul>
  */
 final class Shapes {
   private final Answers answers;

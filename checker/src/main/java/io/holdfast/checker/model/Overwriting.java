@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A deterministic model of cells that operations overwrite, such as registers or the elements of a
  * set. The search then does not try the orders of writes that nobody observed. {@code
- * docs/proofs/registers.md} has the rules.
+ * checker/proofs/registers.md} has the rules.
  *
  * @param <S> type of the model's states
  */

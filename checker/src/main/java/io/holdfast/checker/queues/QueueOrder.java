@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the history of a first-in, first-out queue in O(n log n), if no element was enqueued
- * twice. {@code docs/proofs/queue-fast-path.md} proves it.
+ * twice. {@code checker/proofs/queue-fast-path.md} proves it.
  *
  * <p>Elements enter and leave in the same order. Each has a deadline: it has left before its own
  * dequeue returns, before a dequeue returns that got an element which was enqueued later, and

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides a history of reads and writes in O(n log n), if no value that was read has two writes
- * (Gibbons and Korach, "Testing Shared Memories", 1997). {@code docs/proofs/registers.md} proves
+ * (Gibbons and Korach, "Testing Shared Memories", 1997). {@code checker/proofs/registers.md} proves
  * it.
  *
  * <p>A write and the reads of its value form a cluster, and are adjacent in every linearization.

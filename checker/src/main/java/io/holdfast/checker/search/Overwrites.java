@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which operations of a problem can observe, hide or depend on which others. A write is
  * <i>unnamed</i> if no operation that might see it mentions its value. {@code
- * docs/proofs/registers.md} proves what the search concludes from this.
+ * checker/proofs/registers.md} proves what the search concludes from this.
  *
  * @param <S> type of the model's states
  */

@@ -1,6 +1,6 @@
 /**
  * Decides histories of locks with many unanswered requests. The arguments for its shortcuts are in
- * {@code docs/proofs/lock-sweep.md}.
+ * {@code checker/proofs/lock-sweep.md}.
  */
 @NullMarked
 package io.holdfast.checker.sweep;

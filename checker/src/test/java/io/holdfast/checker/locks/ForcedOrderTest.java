@@ -24,9 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The proof of the fast path (docs/proofs/lock-fast-path.md), tried out: every history of up to so
- * many operations, with all their intervals, processes and answers. {@code -Dholdfast.exhaustive=4}
- * tries those of four operations too, eight million, in a minute.
+ * The proof of the fast path (checker/proofs/lock-fast-path.md), tried out: every history of up to
+ * so many operations, with all their intervals, processes and answers. {@code
+ * -Dholdfast.exhaustive=4} tries those of four operations too, eight million, in a minute.
  */
 class ForcedOrderTest {
   private static final int OPERATIONS_MAX = Integer.getInteger("holdfast.exhaustive", 3);

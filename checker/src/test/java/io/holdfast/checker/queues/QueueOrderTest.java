@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * The proof of the fast path (docs/proofs/queue-fast-path.md), tried out: every history of up to so
- * many operations in which no element is enqueued twice, with all their intervals and answers,
+ * The proof of the fast path (checker/proofs/queue-fast-path.md), tried out: every history of up to
+ * so many operations in which no element is enqueued twice, with all their intervals and answers,
  * against every order of the second definition. {@code -Dholdfast.exhaustive=5} tries those of five
  * operations too.
  */

@@ -30,6 +30,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Injects the planned faults, verifies and heals them. Each lane of the plan has its own thread.
+ *
+ * <p>If faults overlap, each reserves the machines, links or member list that it changes, and:
+ *
+ * <ul>
+ *   <li>A fault that is overdue is dropped, unless no fault of its kind has run yet. The report
+ *       says how many were dropped.
+ *   <li>One fault can hide the effect of another, so the harness tries for 60 s to verify it.
+ *   <li>If a fault fails and leaves the cluster without one of its peers, no further faults start.
+ *   <li>{@code availability} requires progress only during a single fault that spares a majority,
+ *       or while kills, pauses and power faults together hit only a minority.
+ * </ul>
  */
 public final class FaultDriver implements AutoCloseable {
 

@@ -21,6 +21,19 @@ import java.util.function.Supplier;
  * The server processes that ended although the harness did not end them. Each is a violation,
  * unless a fault that may end servers hit that peer, the system ends by design, or a fault does not
  * say which servers it ends. Thread-safe.
+ *
+ * <p>A {@code Nemesis} hits the peers that it reserves or passes to {@code Targets.endanger}, and
+ * otherwise all. In a container whose server is not process 1, the process that listens on the port
+ * is polled every 2 s, which needs {@code sh}; on a host, every 1 to 5 s and before each kill.
+ * Several exits between two polls count as one. A {@code start} that fails is an exit if the
+ * command ended by a signal, or has worked before in the run.
+ *
+ * <p>Polling cannot tell a server that daemonizes from one that crashes as it starts and that
+ * systemd restarts. So once per start, before the peer is ready, its process may be replaced by one
+ * of another session. That is a violation only if the record of new processes shows an exit. This
+ * record takes a sample every 20 ms for about 10 s. It misses a server that lives for less than
+ * that step, one whose supervisor starts a wrapper that does not {@code exec} it, and what happens
+ * in a container before the record begins.
  */
 final class ServerExits {
   /** The check that its findings name. */

@@ -14,6 +14,25 @@ import java.util.stream.DoubleStream;
  * Draws the faults of one lane with their shapes. A round has a spaced fault of each kind, and each
  * other shape. The first round is always complete, further ones use the time that is left, and the
  * rest of the time becomes gaps.
+ *
+ * <p>These rules hold for a run with shapes:
+ *
+ * <ul>
+ *   <li>Each fault, except the second of a pair, waits until the cluster has recovered.
+ *   <li>With {@code --overlap} and {@code --shapes}, only the first schedule has shapes.
+ *   <li>{@code new-leader} and {@code all-peers} need two peers. If no new leader is known, as
+ *       without the probe {@code leader}, the second fault hits any other peer, and the report
+ *       calls that {@code other-peer}.
+ *   <li>A kill or pause of several peers hits them at the same time in a pair and under {@code
+ *       all-peers}. So do {@code kill-all} and {@code pause-all}, except with {@code spaced} alone.
+ *       Otherwise the peers are hit one after the other.
+ *   <li>In a pair, a fault such as {@code kill-majority} or {@code pause-all} hits its usual number
+ *       of peers, so it never begins a {@code new-leader} pair.
+ *   <li>On existing machines, a kill gets {@code all-peers} only if the run has the fault {@code
+ *       kill-all}, or if {@code --shapes} selects that shape.
+ *   <li>A short fault is extended by up to 2 s until its effect is seen. If it is not, the fault
+ *       does not count, and is no failure.
+ * </ul>
  */
 final class ShapedPlan {
   /** What the plan sets aside for an election, which the first fault of such a pair awaits. */

@@ -26,7 +26,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks in a history for operations that tried a promise across a fault, and passed the checks. */
+/**
+ * Looks in a history for operations that tried a promise across a fault, and passed the checks.
+ *
+ * <p>Each promise needs this evidence:
+ *
+ * <ul>
+ *   <li>{@code exclusion}: A rival was refused before and after the fault, while the holder relied
+ *       on the lock.
+ *   <li>{@code shared}, {@code semaphores}: The same happened with a shared hold, or with all
+ *       permits of a semaphore.
+ *   <li>{@code leases}: A lease with the ordinary TTL was renewed or expired during the fault, and
+ *       its rival did not get the lock early.
+ *   <li>{@code tokens}: The same lock was granted before and after the fault.
+ *   <li>{@code reads}: A lock that was granted before the fault was read after it.
+ *   <li>{@code fairness}: A queue of the workload {@code fifo} waited during the fault, and was
+ *       then served.
+ *   <li>{@code periods}: A period succeeded before the fault, and a host was told <em>done</em>
+ *       after it. Only runs of the workload {@code once-per-period} list this promise.
+ * </ul>
+ */
 final class Trials {
   private static final long NANOS_PER_MILLI = 1_000_000;
 

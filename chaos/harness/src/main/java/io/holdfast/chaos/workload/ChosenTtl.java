@@ -26,6 +26,18 @@ import java.util.stream.Collectors;
  * was lost, and after the faults, by {@link #confirm}.
  *
  * <p>Its state belongs to the workloads' loop.
+ *
+ * <p>The harness trusts such a TTL only as far as a trial saw it kept:
+ *
+ * <ul>
+ *   <li>Contended holds and {@code long-holds} use the TTL only after a trial hold has outlasted
+ *       {@code --ttl}.
+ *   <li>If a rival gets such a lock early or overtakes a waiter, the harness repeats the hold after
+ *       the faults, with a paused holder if it can pause clients. The loss is a violation if the
+ *       trial's lease becomes older than the lost one was, by a quarter and at least 1 s, or just
+ *       by 1 s if it lasts for its whole TTL. Otherwise that lock is not checked.
+ *   <li>A lease that ends within {@code --ttl} of its last renewal is always a violation.
+ * </ul>
  */
 public final class ChosenTtl {
   /** The mark that names a lock whose lease was lost at an age that no trial saw a lease reach. */

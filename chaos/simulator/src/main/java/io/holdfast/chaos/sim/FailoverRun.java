@@ -12,7 +12,29 @@ import io.holdfast.raft.sim.SimWorld;
 import java.util.List;
 import java.util.Map;
 
-/** One run of the attack {@code failover}: a healthy cluster, one outage, and the peer's return. */
+/**
+ * One run of the attack {@code failover}: a healthy cluster, one outage, and the peer's return.
+ *
+ * <p>The seed draws:
+ *
+ * <ul>
+ *   <li>Cluster: 3 or 5 peers and 2 to 4 Java clients, with disks and links up to the limits of the
+ *       promise.
+ *   <li>TTL: 5 s in half of the runs, and otherwise up to 10 s.
+ *   <li>Failed peer: The leader in two thirds of the runs, otherwise a follower.
+ *   <li>Fault: {@code kill}, {@code sigterm}, {@code pause}, {@code disk-hang}, {@code partition}
+ *       (from the peers, or from the clients too), or {@code oneway} (inbound or outbound). In half
+ *       of the partitions the peer sends no client away, so that the client must leave by itself.
+ *   <li>Addresses: All members, or one balancer. Behind it, the members' addresses are reachable or
+ *       drop packets.
+ *   <li>Balancer: Round robin, random, or least connections with a retry of refused connections.
+ *       Its health check takes 2 to 30 s.
+ *   <li>Handshakes: None, or 10 or 100 ms each, one at a time at each peer.
+ *   <li>Habits of each client: Some of these: it holds a lock, tries free locks, idles until a late
+ *       try, waits, watches, makes stale or linearizable reads, and calls {@code cluster()}. One
+ *       client in five starts during the fault.
+ * </ul>
+ */
 final class FailoverRun {
   private static final long BOOTSTRAP_MILLIS_MAX = 5_000;
 

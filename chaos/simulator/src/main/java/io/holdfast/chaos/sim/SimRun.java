@@ -16,6 +16,52 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of the simulation: the life of a cluster, and of those that replace it. It has no static
  * state, so runs are independent.
+ *
+ * <p>It has these steps:
+ *
+ * <ol>
+ *   <li>Setup. The seed selects 1, 3 or 5 peers, 2 to 8 clients, timeouts, limits (often tiny),
+ *       disk and link speeds, and the faults.
+ *   <li>Safety phase, usually 4 to 16 virtual seconds. Clients work under faults. About one run in
+ *       six is <em>quiet</em>: it has only one or two faults, each followed by ten seconds without
+ *       another, and production replication limits. No run is quiet with {@code --faults} or {@code
+ *       --fault-millis}.
+ *   <li>Liveness phase. A majority is healed; in half of the runs the rest stays down or
+ *       partitioned. Membership changes must complete or revert, all calls end, and the healthy
+ *       peers converge.
+ *   <li>Checking. The checker verifies each lock's history and published values.
+ *   <li>Succession, with {@code restore}. One to three clusters follow at the same addresses, from
+ *       the first or latest backup or empty disks, and repeat steps 2 to 4. Four Java clients keep
+ *       running across these clusters. In half of the cases, the next cluster starts only after
+ *       their leases have expired.
+ * </ol>
+ *
+ * <p>The default attack has these clients:
+ *
+ * <ul>
+ *   <li>Recorded threads: Use locks, semaphores and reads; their histories go to the checker.
+ *   <li>Timed threads: Use {@code maxHold}, {@code endAfter}, {@code keepFor}, bounded waits, lock
+ *       sets and nested locks.
+ *   <li>Caching threads, in half of the runs: Take four locks repeatedly, mostly with {@code
+ *       cached()}, exclusive and shared, with tries, cancellations and nesting.
+ *   <li>Working threads, in half of the runs: Use {@code run}, {@code call} and {@code callAsync}
+ *       on two nested locks, often with unbounded waits.
+ *   <li>Schedulers, in 40% of the runs: Start two jobs once per period: on time, early or up to
+ *       three periods late, as tries or standbys, with and without {@code standBy()} and a limit on
+ *       attempts. Runs succeed, fail, are given back or outlast their period. A job is also run by
+ *       hand, and reset.
+ *   <li>An administrator: Resizes a semaphore.
+ *   <li>A request generator: Draws valid and invalid requests, and resends any of them later. It
+ *       works before, during and after an upgrade, except at feature level 0. It neither caches nor
+ *       watches.
+ *   <li>Probes: Renew at the last moment, read from every supposed leader, and watch from any
+ *       index.
+ * </ul>
+ *
+ * <p>In a run with schedulers, each wall clock is off by up to a quarter of a period. One host's
+ * and one peer's may be far off, the peer's until the faults end. The faults {@code client-crash},
+ * {@code client-cut}, {@code client-suspend} and {@code revoke} are also aimed at the runs of jobs
+ * and at their releases.
  */
 public final class SimRun {
   /** Simulated clients warn of what faults cause. The field keeps the logger, and so its level. */

@@ -5,7 +5,15 @@ import java.nio.file.Paths;
 
 /**
  * Measures a cluster of three peer processes on this machine with many sessions or many locks. A
- * program, not a test; docs/performance.md has the commands.
+ * program, not a test. The second measurement below needs about 12 GB of memory.
+ *
+ * <pre>
+ * mvn -q -pl lock-service/bench -am -DskipTests package
+ * CP="lock-service/bench/target/holdfast-bench.jar:lock-service/bench/target/lib/*"
+ * java -cp "$CP" io.holdfast.bench.scale.ScaleBench sessions /var/tmp/scale-sessions 100000 1000
+ * java -Dscale.peer-options="-Xmx4g -XX:-UseSerialGC -XX:+UseG1GC" \
+ *   -cp "$CP" io.holdfast.bench.scale.ScaleBench locks /var/tmp/scale-locks 1000000 1000
+ * </pre>
  *
  * <p>Arguments: {@code sessions DIRECTORY [SESSIONS [CONNECTIONS]]} or {@code locks DIRECTORY
  * [LOCKS [SESSIONS]]}. The directory takes the peers' data and must not exist; leave it on the disk

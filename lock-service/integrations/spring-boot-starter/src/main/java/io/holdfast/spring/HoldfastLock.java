@@ -44,6 +44,31 @@ import java.lang.annotation.Target;
  *   <li>With {@link WhenBusy#SKIP}, if a request is granted after its session was lost, all
  *       instances skip the job for up to one session TTL, as after a crash of the holder.
  * </ul>
+ *
+ * <p>With other advice, and in transactions:
+ *
+ * <ul>
+ *   <li>The method, and all advice under the lock, find the {@code CurrentLease} on whichever
+ *       thread they are called. If other advice of the same method is ordered before security, the
+ *       lock encloses both, and a warning at startup says so.
+ *   <li>Retries other than Spring's {@code Retryable} share one lease. After a time limit or a
+ *       cancellation has abandoned an attempt, the next one waits up to {@code waitFor} for it to
+ *       end, and then fails with {@code IllegalStateException}.
+ *   <li>An aspect that itself proceeds on several threads at once runs the method in parallel,
+ *       under the one lease. Subscriptions to a reactive method's publisher take turns like
+ *       retries, so give them a sufficient {@code waitFor}. They run on Reactor's {@code
+ *       boundedElastic} scheduler, and every type of Spring's {@code ReactiveAdapterRegistry} is
+ *       guarded like {@code Mono} and {@code Flux}.
+ *   <li>Advice may answer the caller before the method has begun, as a time limit does while the
+ *       call is queued in a bulkhead. If the lock has been released by then, the method does not
+ *       run, and the skip is logged as a warning.
+ *   <li>Later calls in a transaction that holds a lock re-enter it. Make them sequentially, because
+ *       an overlapping call waits until it times out.
+ *   <li>Reactive transactions keep the lock too, if the guarded method itself is transactional.
+ *   <li>When a lock is lost, the method's own transaction, its caller's, and any that begin inside
+ *       the method on its thread are rolled back, provided that their transaction manager is a
+ *       bean.
+ * </ul>
  */
 @Documented
 @Target(ElementType.METHOD)

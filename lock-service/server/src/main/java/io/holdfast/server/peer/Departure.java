@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps of a planned stop during which the peer still serves. They share one time limit with
  * the rest of the stop. One thread takes the steps, and the event loop calls {@link #turn}.
+ *
+ * <p>SIGTERM and Ctrl-C run the same hook. The peer transfers leadership, redirects its clients and
+ * serves their streams while they move. It then rejects new requests, finishes accepted ones, stops
+ * the loop, and closes its files and then the client port. A request that it cannot finish in time
+ * gets a definite error or an unknown outcome. A leader that finds no successor stops as soon as it
+ * has applied its log.
  */
 final class Departure {
   /** The rest of the time limit is left for the requests in flight. */

@@ -4,7 +4,15 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/** The kinds of faults, by the names that {@code --faults} takes. */
+/**
+ * The kinds of faults, by the names that {@code --faults} takes.
+ *
+ * <p>If the seed chooses, these faults appear only in a share of the runs: {@code credentials} and
+ * {@code bad-link} in 20%; {@code sigterm}, {@code long-turns}, {@code client-close}, {@code
+ * client-suspend} and {@code corner-cases} in 10%; {@code full-disk} and {@code restore} in 8%;
+ * {@code healing} in 7%; {@code long-life} in 5%; {@code large-state} and {@code long-outage} in
+ * about 2%; {@code full-segment} in 1%.
+ */
 public enum Fault {
   /** One or several peers end as by kill -9 and start again. */
   KILL,
