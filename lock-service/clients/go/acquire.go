@@ -215,15 +215,11 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 	for again := false; ; {
 		wasUnnamed := t.withoutWaiter
 		var leases []*Lease
-		wasOverloaded := c.link.overloadSince()
 		s, err := c.liveSession(ctx, t.standsBy)
-		if errors.Is(err, ErrUnavailable) && ctx.Err() == nil && wasOverloaded() {
-			continue // A wait also covers a cluster that is overloaded.
-		}
 		if err == nil {
 			leases, err = (&acquisition{terms: t, client: c, session: s}).run(ctx)
 		}
-		if err != nil && t.standsBy && retries.pauseAfter(ctx, err) {
+		if err != nil && retries.pauseAfter(ctx, err) {
 			again = again || errors.Is(err, ErrOutcomeUnknown)
 			continue
 		}

@@ -214,7 +214,7 @@ func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error)
 	ctx, cancel := withTimeout(ctx, c.config.Timeout)
 	defer cancel()
 	defer c.link.needUntil(ctx).end()
-	distrust := new(task)
+	origin, distrust := c.link.clockOrigin(), new(task)
 	if standsBy {
 		distrust = c.link.nextDistrust()
 	}
@@ -227,6 +227,7 @@ func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error)
 		case <-distrust.done:
 			return nil, distrust.err
 		case <-ctx.Done():
+			c.link.noteStarvation(origin)
 			return nil, c.link.interrupted(ctx, false)
 		}
 	}
@@ -279,7 +280,7 @@ func (c *core) openSession() error {
 	defer c.mu.Unlock()
 	if !c.closed {
 		// A retry finds the session of the first attempt, so its life counts from that attempt.
-		c.session = startSession(c.link, reply, open.conn.welcome.Cluster, open.firstSent)
+		c.session = startSession(c.link, reply, open.conn, open.firstSent)
 	}
 	return nil
 }

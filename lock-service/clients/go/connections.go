@@ -10,8 +10,13 @@ import (
 	"time"
 )
 
-// For so long errors name a refusal for overload, which is longer than the pause between two attempts.
-const overloadRemembered = 3 * time.Second
+const (
+	// For so long errors name a sign of overload, which is longer than the pause between two attempts.
+	overloadRemembered = 3 * time.Second
+	// An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can give
+	// no other sign. A peer that hangs does neither, and wrong settings fail at once.
+	handshakeQueued = 7 * time.Second
+)
 
 var (
 	errSilent      = errors.New("the peer is not responding")
@@ -41,14 +46,13 @@ type connections struct {
 	choice  *task // ends when another line is in use, or a peer refuses the credentials
 
 	troubles map[string]string
-	// The last refusal for overload. It outlasts service, because keep-alives are served first.
-	overload    string
-	overloadAt  moment
-	notAdmitted int // how often a peer has had no capacity for a connection
+	// The last sign of overload. It outlasts service, because keep-alives are served first.
+	overload   string
+	overloadAt moment
 	// Until a configured address has failed too, a learned one that refuses may be a stranger's.
 	configuredFailed bool
-	distrusted       []string // the addresses at which a certificate was refused since the last welcome
-	distrust         *task    // ends with the next such refusal, once they include every configured address
+	distrusted       map[string]int // how often a certificate was refused at each address since the last welcome
+	distrust         *task          // ends with the next such refusal, once they include every configured address
 }
 
 // A need is a call, a session or an observer that needs a peer until it ends.
@@ -137,16 +141,31 @@ func (s *connections) setToken(token string) {
 	}
 }
 
-// overloadSince returns a function that reports whether, from now on, a peer has had no capacity for a
-// connection, or this process has waited for the CPU for a tenth of the timeout.
-func (s *connections) overloadSince() func() bool {
+func (s *connections) noteOverloadLocked(subject, sign string) {
+	s.overload, s.overloadAt = subject+": overloaded: "+sign, s.now()
+}
+
+// isOverloaded reports whether there was a sign of overload within the last timeout.
+func (s *connections) isOverloaded() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	notAdmitted, origin := s.notAdmitted, s.origin
-	return func() bool {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return s.notAdmitted > notAdmitted || s.origin.Sub(origin) > s.config.Timeout/10
+	return s.overload != "" && s.now() < s.overloadAt+s.config.Timeout
+}
+
+// clockOrigin moves forward by the time for which this process waits for the CPU.
+func (s *connections) clockOrigin() time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.origin
+}
+
+// noteStarvation counts it as overload if this process has waited for the CPU for a tenth of the
+// timeout, because it may then not have read what the peers have sent.
+func (s *connections) noteStarvation(earlierOrigin time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.origin.Sub(earlierOrigin) > s.config.Timeout/10 {
+		s.noteOverloadLocked("this process", "it waits for the CPU")
 	}
 }
 

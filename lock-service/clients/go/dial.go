@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -9,7 +10,6 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -17,8 +17,8 @@ const (
 	lookupTimeout = time.Minute
 	// For so long the result of a lookup is current, which lets a slow name server confirm an address.
 	lookupCurrent = 5 * time.Second
-	// The head start of one address of a name over the next (RFC 8305, section 5).
-	staggerMax = 250 * time.Millisecond
+	// How long a dial waits for a lookup if the name's last addresses are known.
+	refreshMax = 250 * time.Millisecond
 )
 
 // A stage says how far a dial has come.
@@ -38,8 +38,10 @@ func (s stage) unfinished() error {
 	case connecting:
 		return errors.New("the connection timed out; check the port and the TLS settings")
 	}
-	return errors.New("the handshake timed out; the peer is overloaded or stalled, or the port or the TLS settings are wrong")
+	return errHandshakeTimeout
 }
+
+var errHandshakeTimeout = errors.New("the handshake timed out; the peer is overloaded or stalled, or the port or the TLS settings are wrong")
 
 func isLiteral(host string) bool {
 	_, err := netip.ParseAddr(host)
@@ -67,14 +69,14 @@ type resolvedName struct {
 	addresses []string  // of the last lookup that succeeded
 	confirmed time.Time // when that ended; zero if one has failed since
 	lookup    *task
-	turn      int // Each dial begins at another address.
+	turn      int // Each dial goes to another address.
 }
 
-// resolve returns the addresses of a host, and whether they are only remembered. ctx and timeout end
-// only the wait.
-func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) ([]string, bool, error) {
+// resolve returns the address of a host whose turn it is, and whether that is only remembered. ctx and
+// timeout end only the wait.
+func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) (string, bool, error) {
 	if isLiteral(host) {
-		return []string{host}, false, nil
+		return host, false, nil
 	}
 	d.mu.Lock()
 	name := d.names[host]
@@ -83,7 +85,7 @@ func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration
 		d.names[host] = name
 	}
 	if len(name.addresses) > 0 {
-		timeout = min(timeout, staggerMax)
+		timeout = min(timeout, refreshMax)
 	}
 	name.lookup = name.lookup.start(func() error { return d.refresh(d.ctx, host, name) })
 	lookup := name.lookup
@@ -91,19 +93,26 @@ func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration
 
 	sleep(timeout, lookup.done, ctx.Done())
 	d.mu.Lock()
-	addresses, areFormer := slices.Clone(name.addresses), time.Since(name.confirmed) > lookupCurrent
-	name.turn++
-	turn := name.turn
-	d.mu.Unlock()
+	defer d.mu.Unlock()
 	switch {
-	case len(addresses) > 0:
-		slices.Sort(addresses)
-		first := turn % len(addresses)
-		return slices.Concat(addresses[first:], addresses[:first]), areFormer, nil
+	case len(name.addresses) > 0:
+		name.turn++
+		return name.addresses[name.turn%len(name.addresses)], time.Since(name.confirmed) > lookupCurrent, nil
 	case isClosed(lookup.done) && lookup.err != nil:
-		return nil, false, lookup.err
+		return "", false, lookup.err
 	}
-	return nil, false, resolving.unfinished()
+	return "", false, resolving.unfinished()
+}
+
+// turnsOf is the number of dials that reach every IP address of an address.
+func (d *dialer) turnsOf(address string) int {
+	host, _, _ := net.SplitHostPort(address)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if name := d.names[host]; name != nil {
+		return max(1, len(name.addresses))
+	}
+	return 1
 }
 
 func (d *dialer) refresh(ctx context.Context, host string, name *resolvedName) error {
@@ -117,111 +126,52 @@ func (d *dialer) refresh(ctx context.Context, host string, name *resolvedName) e
 	}
 	// The addresses of a deleted name may be given to a stranger.
 	if failed := (*net.DNSError)(nil); err == nil || errors.As(err, &failed) && failed.IsNotFound {
-		name.addresses = addresses
+		name.addresses = slices.Clone(addresses)
+		slices.Sort(name.addresses)
 	}
 	return err
 }
 
-// dial returns the first connection to one of the host's addresses that a peer welcomes. It tries no
-// further address during a handshake, which the search decides. The error is a *RefusedError if a peer
+// dial connects to one IP address of the host, and greets. The error is a *RefusedError if the peer
 // refuses the credentials.
+//
+// The timeout starts again once the connection is established. The handshakes take up to three round
+// trips, so on a slow link they also get twice the time that the connection took.
 func (d *dialer) dial(ctx context.Context, address, token string, timeout time.Duration, reached func(stage)) (*conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
 	}
-	ips, areFormer, err := d.resolve(ctx, host, timeout)
+	ip, isFormer, err := d.resolve(ctx, host, timeout)
 	if err != nil {
 		return nil, err
 	}
 	reached(connecting)
-	config := d.files.tlsConfig(d.tls)
-	if config != nil && config.ServerName == "" {
-		config.ServerName = host
-	}
-	ctx, cancel := context.WithCancel(ctx)
+	config, began := d.files.tlsConfig(d.tls), time.Now()
+	connectCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	deadline := time.Now().Add(timeout)
-	connect := func(ip string) (net.Conn, error) {
-		ctx, cancel := context.WithDeadline(ctx, deadline)
-		defer cancel()
-		return d.connect(ctx, "tcp", net.JoinHostPort(ip, port))
-	}
-	var handshakes atomic.Int32
-	open := func(ip string) (*conn, error) {
-		var begun int32
-		c, err := connectTo(ctx, connect, config, address, ip, token, timeout, func(now stage) {
-			begun = 1
-			handshakes.Add(1)
-			reached(now)
-		})
-		handshakes.Add(-begun)
-		if err == nil {
-			c.atFormerAddress = areFormer
-		}
-		return c, err
-	}
-	if len(ips) == 1 {
-		return open(ips[0])
-	}
-	type result struct {
-		conn *conn
-		err  error
-	}
-	results, returned := make(chan result), make(chan struct{})
-	defer close(returned)
-	stagger := min(staggerMax, timeout/time.Duration(len(ips)))
-	for running := 0; running > 0 || len(ips) > 0; {
-		var next <-chan time.Time
-		if len(ips) > 0 && handshakes.Load() == 0 {
-			go func(ip string) {
-				c, err := open(ip)
-				select {
-				case results <- result{c, err}:
-				case <-returned:
-					if err == nil {
-						c.close(errors.New("another address was faster"))
-					}
-				}
-			}(ips[0])
-			running, ips, next = running+1, ips[1:], time.After(stagger)
-		}
-		select {
-		case <-next:
-		case r := <-results:
-			if running--; r.err == nil {
-				return r.conn, nil
-			} else if refusal := (*RefusedError)(nil); !errors.As(err, &refusal) {
-				err = r.err
-			}
-			if !time.Now().Before(deadline) {
-				ips = nil
-			}
-		}
-	}
-	return nil, err
-}
-
-// connectTo connects to one of the IP addresses of address, and greets.
-//
-// The timeout starts again once the connection is established. The handshakes take up to three round
-// trips, so on a slow link they also get twice the time that the connection took.
-func connectTo(ctx context.Context, connect func(ip string) (net.Conn, error), config *tls.Config, address, ip, token string, timeout time.Duration, reached func(stage)) (*conn, error) {
-	began := time.Now()
-	socket, err := connect(ip)
+	socket, err := d.connect(connectCtx, "tcp", net.JoinHostPort(ip, port))
 	if err != nil {
 		return nil, err
 	}
 	reached(established)
-	ctx, cancel := context.WithTimeout(ctx, timeout+2*time.Since(began))
+	ctx, cancel = context.WithTimeout(ctx, timeout+2*time.Since(began))
 	defer cancel()
 	if config != nil {
+		config.ServerName = cmp.Or(config.ServerName, host)
 		secure := tls.Client(socket, config)
 		if err := secure.HandshakeContext(ctx); err != nil {
 			socket.Close()
+			if ctx.Err() != nil {
+				err = errHandshakeTimeout
+			}
 			return nil, err
 		}
 		socket = secure
 	}
-	return newConn(ctx, socket, address, token)
+	c, err := newConn(ctx, socket, address, token)
+	if err == nil {
+		c.atFormerAddress = isFormer
+	}
+	return c, err
 }

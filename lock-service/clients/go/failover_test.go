@@ -5,6 +5,7 @@ package holdfast
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -314,6 +315,49 @@ func TestAWaitOutlastsTheTimeoutOnlyIfTheClusterIsOverloaded(t *testing.T) {
 			equal(t, err == nil, isGranted)
 		})
 	}
+}
+
+// As under TLS. Wrong settings end a handshake at once, and a paused peer never does.
+func TestAWaitOutlastsPeersThatCloseQueuedConnections(t *testing.T) {
+	for closesAfter, isGranted := range map[time.Duration]bool{0: false, 8 * time.Second: true, time.Hour: false} {
+		simulate(t, func(t *testing.T) {
+			peer := newScriptedPeerAt(t, "p1.test:1")
+			peer.grants = true
+			client := newSimulatedClient(t, Config{Endpoints: []string{peer.address}}, func(string) *scriptedPeer { return peer })
+			d, began := client.link.dialer, time.Now()
+			connect := d.connect
+			d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
+				if time.Since(began) > 25*time.Second {
+					return connect(ctx, network, address)
+				}
+				near, far := net.Pipe()
+				time.AfterFunc(closesAfter, func() { far.Close() })
+				return near, nil
+			}
+			_, err := client.Acquire(background, "a")
+			equal(t, err == nil, isGranted)
+			equal(t, time.Since(began) > 11*time.Second, isGranted)
+		})
+	}
+}
+
+func TestAWaitOutlastsTheTimeoutIfItsProcessWasStarved(t *testing.T) {
+	t.Parallel()
+	client, err := New(Config{Endpoints: []string{"127.0.0.1:1"}, Timeout: 2 * time.Second})
+	must(t, err)
+	defer client.Close()
+	l := client.link
+	l.dialer.connect = func(context.Context, string, string) (net.Conn, error) {
+		l.mu.Lock() // It keeps a timer waiting that is due.
+		defer l.mu.Unlock()
+		l.wakeByLocked(0)
+		time.Sleep(300 * time.Millisecond)
+		return nil, errors.New("refused")
+	}
+	began := time.Now()
+	_, err = client.Acquire(background, "a", Wait(3*time.Second))
+	mentions(t, err, "this process: overloaded")
+	equal(t, time.Since(began) >= 3*time.Second, true)
 }
 
 func TestANameGetsOneHandshakeAtATimeAndItsAddressesTakeTurns(t *testing.T) {

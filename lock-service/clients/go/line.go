@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"time"
 )
 
 // A line is the socket of one connection of the search. It is guarded by connections.mu.
@@ -48,12 +49,21 @@ func (s *connections) update(l *line, change func()) bool {
 
 // carry connects a line, and returns why it has ended.
 func (s *connections) carry(ctx context.Context, l *line) error {
-	token := s.token.current()
+	token, began := s.token.current(), time.Now()
 	c, err := s.dialer.dial(ctx, l.address, token, s.config.handshakeTimeout(), func(reached stage) {
 		s.update(l, func() {
 			l.stage = max(l.stage, reached)
 			l.isConnected = l.stage == established
 		})
+	})
+	s.update(l, func() {
+		wasQueued := l.isConnected && err != errHandshakeTimeout && time.Since(began) >= handshakeQueued
+		if wasQueued || err == errNotAdmitted {
+			s.noteOverloadLocked(l.address, "new connections have to wait")
+		}
+		if wasQueued && err != nil && err != errNotAdmitted {
+			err = fmt.Errorf("the cluster is overloaded or not answering: %w", err)
+		}
 	})
 	if err != nil && token != s.token.current() {
 		return errTokenReplaced
@@ -76,7 +86,8 @@ func (s *connections) carry(ctx context.Context, l *line) error {
 }
 
 func (s *connections) welcomedLocked(l *line, c *conn) {
-	l.conn, s.distrusted = c, nil
+	l.conn = c
+	clear(s.distrusted)
 	if s.admitsLocked(l) {
 		s.search.welcomed(l.peerConnection, c.welcome.Peer, c.welcome.Leader, s.now())
 		s.advanceLocked()
@@ -122,7 +133,7 @@ func (s *connections) answered(l *line, a answer) {
 		}
 		switch {
 		case a.Error == "overloaded":
-			s.overload, s.overloadAt = l.address+": overloaded: "+a.Message, now
+			s.noteOverloadLocked(l.address, a.Message)
 		case !a.OK && a.Retry:
 			s.troubles[l.address] = a.Error + ": " + a.Message
 		case isService && a.kind == kindProbe:
@@ -192,9 +203,6 @@ func (s *connections) endLocked(l *line, why error) {
 		s.log.debug("disconnected", "address", l.address, "reason", why)
 	}
 	s.troubles[l.address] = why.Error()
-	if why == errNotAdmitted {
-		s.notAdmitted++
-	}
 	s.noteTrustLocked(l.address, why)
 	s.search.closed(l.peerConnection)
 	s.wakeByLocked(0)

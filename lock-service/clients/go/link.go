@@ -56,18 +56,19 @@ func fixed(request fields) func() fields { return func() fields { return request
 
 func newLink(config *Config, log *logger, files credentials, onEvent func(*conn, *message)) *link {
 	l := &link{connections: &connections{
-		config:   config,
-		log:      log,
-		token:    &bearer{token: config.Token, file: files.token},
-		onEvent:  onEvent,
-		times:    newSearchTimes(config),
-		origin:   time.Now(),
-		needs:    map[*need]struct{}{},
-		timerAt:  never,
-		lines:    map[*peerConnection]*line{},
-		choice:   &task{done: make(chan struct{})},
-		distrust: &task{done: make(chan struct{})},
-		troubles: map[string]string{},
+		config:     config,
+		log:        log,
+		token:      &bearer{token: config.Token, file: files.token},
+		onEvent:    onEvent,
+		times:      newSearchTimes(config),
+		origin:     time.Now(),
+		needs:      map[*need]struct{}{},
+		timerAt:    never,
+		lines:      map[*peerConnection]*line{},
+		choice:     &task{done: make(chan struct{})},
+		distrust:   &task{done: make(chan struct{})},
+		troubles:   map[string]string{},
+		distrusted: map[string]int{},
 	}}
 	l.dialer = newDialer(net.DefaultResolver.LookupHost)
 	l.dialer.tls, l.dialer.files = config.TLS, files

@@ -66,23 +66,23 @@ func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
 
 func TestTheAddressesOfANameTakeTurnsAndOutlastAFailedLookupButNotTheName(t *testing.T) {
 	d := newDialer(resolvingTo("127.0.0.1", "127.0.0.2"))
-	resolve := func() ([]string, error) {
-		addresses, _, err := d.resolve(background, "lock.test", testTimeout)
+	resolve := func() (string, error) {
+		address, _, err := d.resolve(background, "lock.test", testTimeout)
 		await(t, d.names["lock.test"].lookup.done)
-		return addresses, err
+		return address, err
 	}
 	first := map[string]bool{}
 	for range 100 {
-		addresses, err := resolve()
+		address, err := resolve()
 		must(t, err)
-		first[addresses[0]] = true
+		first[address] = true
 		d.lookUp = func(context.Context, string) ([]string, error) { return nil, errors.New("no name server") }
 	}
 	equal(t, len(first), 2)
 	d.lookUp = func(context.Context, string) ([]string, error) { return nil, &net.DNSError{IsNotFound: true} }
 	resolve()
-	addresses, _ := resolve()
-	equal(t, len(addresses), 0)
+	address, _ := resolve()
+	equal(t, address, "")
 }
 
 // A hungListener accepts every other connection without ever answering it.

@@ -120,12 +120,9 @@ func TestValidityCountsFromTheFirstAttemptToOpenTheSession(t *testing.T) {
 	second := s.expect("openSession")
 	equal(t, second.Nonce, first.Nonce)
 	second.answer(fields{"session": testSession, "ttlMillis": longTTL.Milliseconds()})
-	for range 2 {
-		if request := await(t, s.requests); request.Op == "acquire" {
-			request.answer(fields{"token": 1})
-		}
-	}
+	s.expect("acquire").answer(fields{"token": 1})
 	assertCountedFromSending(t, s.granted(acquiring))
+	s.set(func() { equal(t, len(s.sent("keepAlive")), 0) }) // None is due yet.
 }
 
 func TestASessionThatIsAtRiskWhenItOpensIsNotUsed(t *testing.T) {

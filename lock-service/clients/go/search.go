@@ -10,9 +10,6 @@ import (
 // A client with fewer served requests may be short-lived, and knows little of its latency.
 const warmRequests = 16
 
-// A client that no peer has welcomed yet has so many handshakes, or one per address.
-const firstHandshakesMax = 4
-
 type verb int
 
 const (
@@ -44,7 +41,7 @@ type search struct {
 	leader                     leaderHint // that any peer has named last
 	served                     int64
 	probingSince               moment
-	budgetFullAt               moment
+	budgetFullAt, probesFullAt moment // when the budgets of dials and of probes will be full again
 	now, deadline              moment // of the last advance
 	wakeAt                     moment // when to call advance again, even without an event
 }
@@ -212,8 +209,14 @@ func (s *search) timeoutAt() moment {
 	return s.used.owingFor(timeout)
 }
 
+// probe lets repetitions leave half of the budget to the probes that are more likely to be served.
 func (s *search) probe(p *peerConnection) {
-	if !p.isProbing && s.hasComeOrWake(p.probeAt) {
+	burst := moment(budgetProbes)
+	if p.refusals > 0 && p.probeAt > 0 {
+		burst /= 2
+	}
+	if !p.isProbing && s.hasComeOrWake(max(p.probeAt, s.probesFullAt-(burst-1)*probeInterval)) {
+		s.probesFullAt = max(s.probesFullAt, s.now) + probeInterval
 		p.sent(kindProbe, s.now)
 		s.actions = append(s.actions, action{doProbe, p})
 	}
@@ -224,7 +227,7 @@ func (s *search) probe(p *peerConnection) {
 // that counts connections would prefer the peer that hangs, and send all other clients there.
 func (s *search) followLeader() {
 	address := s.used.leader.ClientAddress
-	if s.used.isAt(s.used.leader) {
+	if s.used.isAt(s.used.leader) || s.served < warmRequests {
 		address = ""
 	}
 	leadsThere := func(it *peerConnection) bool { return it.address == address }
@@ -239,15 +242,6 @@ func (s *search) followLeader() {
 
 // dialAt is when an address is free, and the budget, the backoff and every head start allow a dial.
 func (s *search) dialAt() moment {
-	handshakes := 0
-	for _, p := range s.attempts {
-		if p.isConnected {
-			handshakes++
-		}
-	}
-	if s.lastUsed == nil && handshakes >= max(firstHandshakesMax, len(s.endpoints.all)) {
-		return never
-	}
 	at := never
 	for _, address := range s.endpoints.all {
 		at = min(at, s.freeAt(address))
@@ -290,10 +284,16 @@ func (s *search) headStart(p *peerConnection) time.Duration {
 	isSuspect := s.state == stateSearching &&
 		(p.isWelcomed && p.peer == s.used.peer || !p.isWelcomed && p.address == s.used.address)
 	hasReachedPeer := p.isWelcomed || p.isConnected && !s.endpoints.isUnproven(p.address)
+	first, timeLeft := time.Duration(0), s.deadline-p.dialedAt
 	if hasReachedPeer && !isSuspect {
-		return s.times.longHeadStart(s.deadline - p.dialedAt)
+		first = s.times.longHeadStart(timeLeft)
+	} else {
+		first = s.times.shortHeadStart(s.isHurried(), s.served >= warmRequests)
 	}
-	return s.times.shortHeadStart(s.isHurried(), s.served >= warmRequests)
+	if s.served > 0 {
+		return first
+	}
+	return s.times.newHeadStart(first, slices.Index(s.attempts, p), timeLeft)
 }
 
 func (s *search) nextAddress() string {

@@ -12,6 +12,8 @@ const (
 	never moment = math.MaxInt64
 	// Short enough to reach another peer before an election with the default timeouts ends.
 	probeTimeoutMin = 100 * time.Millisecond
+	// The delay between two connection attempts that RFC 8305 recommends.
+	headStartShort = 250 * time.Millisecond
 	// A peer or proxy that closes every connection after one answer must cause no busy loop.
 	reconnectMin = 10 * time.Millisecond
 	// For how long a peer that has sent the client away is left although it serves.
@@ -20,6 +22,9 @@ const (
 	budgetDials = 16
 	// Shorter than the longest backoff, so that a long outage leaves the budget full.
 	budgetInterval = 500 * time.Millisecond
+	// On all its connections, a client may probe so often at once, and then once per interval.
+	budgetProbes  = 8
+	probeInterval = 125 * time.Millisecond
 
 	dialBackoffFirst  = 40 * time.Millisecond
 	probeBackoffFirst = 16 * time.Millisecond
@@ -42,14 +47,14 @@ type searchTimes struct {
 
 func newSearchTimes(config *Config) *searchTimes {
 	broken := config.attemptTimeout()
-	initial := max(staggerMax, min(time.Second, config.TTL/8, broken/2))
+	initial := max(headStartShort, min(time.Second, config.TTL/8, broken/2))
 	return &searchTimes{
 		haste:                  config.tryTimeout(),
 		broken:                 broken,
 		initialTimeout:         initial,
 		probeTimeoutMin:        probeTimeoutMin,
 		probeTimeoutHurriedMax: min(broken/5, config.TTL/12),
-		headStartMin:           staggerMax,
+		headStartMin:           headStartShort,
 		headStartMax:           max(initial, min(2500*time.Millisecond, config.TTL/4, broken)),
 	}
 }
@@ -76,6 +81,12 @@ func (t *searchTimes) shortHeadStart(hurried, warm bool) time.Duration {
 // longHeadStart is for an attempt that may be queued at a busy peer.
 func (t *searchTimes) longHeadStart(timeLeft time.Duration) time.Duration {
 	return min(t.headStartMax, max(t.initialTimeout, timeLeft/3))
+}
+
+// newHeadStart is for a client that has not been served yet: each earlier attempt that is still open
+// doubles a head start, as far as the deadline leaves time for further dials.
+func (t *searchTimes) newHeadStart(first time.Duration, earlier int, timeLeft time.Duration) time.Duration {
+	return max(first, doubled(first, earlier+1, timeLeft-t.broken))
 }
 
 // dialBackoff is the pause after a dial. The first round has none, because any address may be the only one.

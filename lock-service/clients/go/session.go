@@ -42,11 +42,11 @@ type session struct {
 	lowestOpen       int64
 }
 
-func startSession(l *link, opened *message, cluster string, sent time.Time) *session {
+func startSession(l *link, opened *message, c *conn, sent time.Time) *session {
 	s := &session{
 		link:        l,
 		id:          opened.Session,
-		cluster:     cluster,
+		cluster:     c.welcome.Cluster,
 		ttl:         time.Duration(opened.TTLMillis) * time.Millisecond,
 		ended:       make(chan struct{}),
 		renewed:     sent,
@@ -58,7 +58,10 @@ func startSession(l *link, opened *message, cluster string, sent time.Time) *ses
 		openNumbers: map[int64]bool{},
 	}
 	s.need = l.need(s.keepAliveDeadline())
-	go s.keepAlive()
+	go func() {
+		sleep(s.renewAfter()-time.Since(sent), c.closed, s.ended) // The opening counts as a keep-alive.
+		s.keepAlive()
+	}()
 	go s.watchClock()
 	return s
 }

@@ -21,7 +21,7 @@ const (
 // period, and logs one warning. Any other failure, such as a refused token, ends it at once.
 func StandBy() Option { return func(t *terms) { t.standsBy = true } }
 
-// A standby paces the retries of one acquire.
+// A standby paces the retries of one acquire. Without [StandBy], only overload is retried.
 type standby struct {
 	*terms
 	link     *link
@@ -30,6 +30,9 @@ type standby struct {
 
 // pauseAfter is false, without a pause, if the failure is final.
 func (s *standby) pauseAfter(ctx context.Context, err error) bool {
+	if !s.standsBy && !(errors.Is(err, ErrUnavailable) && s.link.isOverloaded()) {
+		return false
+	}
 	pause := jitter(doubled(standbyPauseFirst, s.failures+1, standbyPauseMax))
 	if s.bounded {
 		pause = min(pause, time.Until(s.waitEnd))
@@ -62,10 +65,8 @@ func (s *connections) noteTrustLocked(address string, why error) {
 	if !isCertificateError(why) {
 		return
 	}
-	mayServe := func(address string) bool { return !slices.Contains(s.distrusted, address) }
-	if mayServe(address) {
-		s.distrusted = append(s.distrusted, address)
-	}
+	s.distrusted[address]++
+	mayServe := func(address string) bool { return s.distrusted[address] < s.dialer.turnsOf(address) }
 	if s.used == nil && !slices.ContainsFunc(s.config.Endpoints, mayServe) {
 		s.distrust.err = &RefusedError{"unauthorized", fmt.Sprintf("a certificate was refused (%s: %v)", address, why)}
 		close(s.distrust.done)

@@ -372,6 +372,32 @@ class ChoiceOfPeerTest(unittest.TestCase):
 
         self.play(story)
 
+    def test_a_wait_outlasts_peers_that_close_queued_connections(self):
+        """As under TLS. Wrong settings end a handshake at once, and a paused peer never does."""
+
+        async def story(world):
+            loop, dial = world.engine.loop, _dial.dial
+            began = loop.time()
+
+            async def queue(connection, *rest):
+                if loop.time() > began + 25:
+                    return await dial(connection, *rest)
+                connection.state.is_connected = True
+                await asyncio.sleep(closes_after)
+                raise ConnectionResetError
+
+            with mock.patch.object(_dial, "dial", queue):
+                if closes_after == 8:
+                    await world.acquire("x", wait=60)
+                else:
+                    with self.assertRaises(holdfast.UnavailableError):
+                        await world.acquire("x", wait=60)
+            self.assertEqual(loop.time() > began + 11, closes_after == 8)
+
+        for closes_after in 0, 8, 3600:
+            with self.subTest(closes_after=closes_after):
+                self.play(story)
+
     def test_the_addresses_of_a_name_take_turns(self):
         async def story(world):
             resolver = _dial.Resolver(world.engine.loop)

@@ -108,7 +108,6 @@ class ProtocolTest(ScriptedTest):
         second = self.peer.expect("openSession")
         self.assertEqual(second["nonce"], first["nonce"])
         self.peer.answer(second, session=SESSION, ttlMillis=TTL * 1000)
-        self.peer.expect("keepAlive")
         self.grant(1)
         self.assertLess(acquiring.result(TIMEOUT).remaining(), TTL * 0.95 - DELAY)
 

@@ -19,6 +19,9 @@ FRAME_BYTES_MAX = 1 << 20
 UPGRADE_BYTES_MAX = 16 << 10
 RESERVED_IN_FLIGHT = 8
 """So many of the requests that a peer allows in flight are kept for urgent ones."""
+QUEUED_NANOS = 7_000_000_000
+"""An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can
+give no other sign. A peer that hangs does neither, and wrong settings fail at once."""
 JOB_OPTIONS_LEVEL = 9
 CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
@@ -44,6 +47,9 @@ class Owner(Protocol):
     """Learns at once what happens on a connection."""
 
     def welcomed(self, connection: "Connection") -> None: ...
+
+    def overloaded(self, connection: "Connection") -> None:
+        """The peer had no capacity for the connection, or only after a long time."""
 
     def asked(self, connection: "Connection") -> None:
         """A request other than a handshake or a probe was sent."""
@@ -77,7 +83,6 @@ class Connection(asyncio.Protocol):
         self.closed: asyncio.Future[str] = self._loop.create_future()
         self.error: BaseException | None = None
         """With which the socket has failed."""
-        self.not_admitted = False
         self.last_word: Message = {}
         """With which the peer has refused the whole connection."""
         self.leader_named: asyncio.Future[None] = self._loop.create_future()
@@ -182,9 +187,21 @@ class Connection(asyncio.Protocol):
         )
 
     def connection_lost(self, exc: Exception | None) -> None:
-        self.error = exc
         hint = "" if self.greeted else "; check the port and the TLS settings"
-        self.close(f"{exc or 'the peer closed the connection'}{hint}")
+        self.failed(exc, f"{exc or 'the peer closed the connection'}{hint}")
+
+    def failed(self, error: BaseException | None, why: str) -> None:
+        """The socket has ended, or could not be opened."""
+        self.error = error
+        if self._was_queued():
+            self._owner.overloaded(self)
+            why = f"the cluster is overloaded or not answering: {why}"
+        self.close(why)
+
+    def _was_queued(self) -> bool:
+        """Whether a handshake that the peer ends now has waited in its queue."""
+        is_pending = self.state.is_connected and not self.welcome and not self.closed.done()
+        return is_pending and now_nanos() - self.state.dialed_at >= QUEUED_NANOS
 
     def data_received(self, data: bytes) -> None:
         self.state.heard(now_nanos())
@@ -216,8 +233,7 @@ class Connection(asyncio.Protocol):
             return False
         lines = head.decode("latin-1").split("\r\n")
         if lines[0].endswith(" 503 Cluster Overloaded"):
-            self.last_word = {"error": "overloaded", "message": "it admits no new connection"}
-            self.not_admitted = True
+            self._owner.overloaded(self)
             self.close("the peer refused the connection")
             return False
         if " 101 " not in lines[0] or "upgrade: holdfast/1" not in map(str.lower, lines):
@@ -275,6 +291,8 @@ class Connection(asyncio.Protocol):
             )
         else:
             self._handshake.cancel()
+            if self._was_queued():
+                self._owner.overloaded(self)
             self._in_flight_max = max(
                 1, reply["limits"]["requestsInFlightMax"] - RESERVED_IN_FLIGHT
             )

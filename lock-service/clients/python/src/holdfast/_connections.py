@@ -50,10 +50,9 @@ class Connections:
         """The next choice of a connection, or a refusal of the credentials while there is none."""
         self.distrust: asyncio.Future[str] = loop.create_future()
         """The next refusal of a certificate, once every configured address has ended in one."""
-        self.not_admitted = 0
-        """How often a peer has had no capacity for a connection."""
         self._distrusted: set[str] = set()
         self._loop = loop
+        self._timeout = nanos(timeout)
         self._credentials = credentials
         self._on_event = on_event
         self._handshake_timeout = min(max(HANDSHAKE_SECONDS_MIN, timeout), HANDSHAKE_SECONDS_MAX)
@@ -70,7 +69,7 @@ class Connections:
         self._timer_at = NEVER
         self._configured_failed = False
         """Until then, a learned address that refuses the credentials may be a stranger's."""
-        self._is_advance_queued = self._is_closed = False
+        self._is_closed = False
 
     @contextmanager
     def needed(self, deadline: float = math.inf) -> Iterator[Need]:
@@ -87,11 +86,15 @@ class Connections:
         """Why no peer serves, in brackets after a space; empty if one does."""
         return self._troubles.in_brackets(self._open.values(), now_nanos())
 
+    def is_overloaded(self) -> bool:
+        """Whether a peer has shown overload within the last timeout."""
+        return self._troubles.had_overload(self._timeout, now_nanos())
+
     def token_changed(self) -> None:
         """A token is valid for a connection, so a new token needs a new connection."""
         token = self._credentials.token
         self._drop(lambda it: it.greeted and it.token != token, "the token was replaced")
-        self._advance_soon()
+        self._wake_by(0)
 
     def close(self) -> None:
         self._is_closed = True
@@ -112,15 +115,7 @@ class Connections:
 
     def _watch(self) -> None:
         """A request was sent, or needs a peer. At one that serves, it costs no timer of its own."""
-        if self._search.state is SERVING:
-            self._wake_by(now_nanos() + PROBE_TIMEOUT_MIN)
-        else:
-            self._advance_soon()
-
-    def _advance_soon(self) -> None:
-        if not self._is_advance_queued and not self._is_closed:
-            self._is_advance_queued = True
-            self._loop.call_soon(self._advance)
+        self._wake_by(now_nanos() + PROBE_TIMEOUT_MIN if self._search.state is SERVING else 0)
 
     def _wake_by(self, moment: int) -> None:
         if moment < self._timer_at and not self._is_closed:
@@ -133,7 +128,6 @@ class Connections:
             self._timer.cancel()
 
     def _advance(self) -> None:
-        self._is_advance_queued = False
         if self._is_closed:
             return
         self._cancel_timer()
@@ -208,7 +202,11 @@ class Connections:
         if self._admits(connection):
             welcome = connection.welcome
             self._search.welcomed(connection.state, welcome["peer"], _hint_in(welcome), now_nanos())
-            self._advance_soon()
+            self._wake_by(0)
+
+    def overloaded(self, connection: Connection) -> None:
+        sign = "new connections have to wait"
+        self._troubles.note_overload(connection.address, sign, now_nanos())
 
     def asked(self, connection: Connection) -> None:
         self._watch()
@@ -223,17 +221,17 @@ class Connections:
             self._search.leader_named(connection.state, named)
         self._configured_failed &= not is_service
         if not is_routine:
-            self._advance_soon()
+            self._wake_by(0)
 
     def event(self, connection: Connection, event: Message) -> None:
         if event["event"] == "goingAway":
             self._search.sent_away(connection.state, now_nanos())
-            self._advance_soon()
+            self._wake_by(0)
         elif event["event"] == "leader" and connection.welcome:
             self._search.leader_changed(connection.state, _hint_in(event))
             if connection is self.used:
                 self._ask_for_members(connection)
-            self._advance_soon()
+            self._wake_by(0)
         elif connection is self.used:
             self._on_event(connection, event)
 
@@ -250,7 +248,6 @@ class Connections:
         if connection.state not in self._open:
             return
         was_used = connection is self.used
-        self.not_admitted += connection.not_admitted
         self._forget(connection)
         self._troubles.answered(connection.address, connection.last_word, False, now_nanos())
         self._troubles.note(connection.address, why)
@@ -263,7 +260,7 @@ class Connections:
                 used.close(used.silence())
             if not any(it.welcome for it in self._open.values()):
                 self._announce(refusal)
-        self._advance_soon()
+        self._wake_by(0)
 
 
 def _hint_in(message: Message) -> LeaderHint | None:

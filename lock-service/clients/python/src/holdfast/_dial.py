@@ -48,8 +48,7 @@ class Dialer:
             if task.cancelled():
                 connection.close("the connection is not needed")
             elif error := task.exception():
-                connection.error = error
-                connection.close(f"{type(error).__name__}: {error}")
+                connection.failed(error, f"{type(error).__name__}: {error}")
 
         dialing = self._loop.spawn(self._open(connection))
         dialing.add_done_callback(finished)

@@ -59,7 +59,7 @@ class Engine:
         while holds is None:
             try:
                 with self.link.connections.needed(deadline):
-                    session = await self._admitted_session(deadline, terms.stands_by)
+                    session = await self._live_session(deadline, terms.stands_by)
                     wait_end = min(start + wait, unnamed_until) if wait else None
                     holds = await Acquisition(session, asked, wait_end, cycles).run(deadline)
             except WaitUnnamedError as unnamed:
@@ -72,7 +72,10 @@ class Engine:
                 asked, unnamed_until = terms, math.inf
                 continue
             except HoldfastError as error:
-                if terms.stands_by and await retries.pause_after(error):
+                is_overload = (
+                    isinstance(error, UnavailableError) and self.link.connections.is_overloaded()
+                )
+                if (terms.stands_by or is_overload) and await retries.pause_after(error):
                     granted_before |= isinstance(error, OutcomeUnknownError)
                     continue
                 if granted_before and isinstance(error, UnavailableError):
@@ -93,17 +96,6 @@ class Engine:
                     f"elected, but resigned: cannot publish: {error}"
                 ) from None
             raise
-
-    async def _admitted_session(self, deadline: float, stands_by: bool) -> Session:
-        """A wait also covers a cluster that is overloaded."""
-        while True:
-            not_admitted = self.link.connections.not_admitted
-            try:
-                return await self._live_session(deadline, stands_by)
-            except UnavailableError:
-                is_overloaded = self.link.connections.not_admitted > not_admitted
-                if not is_overloaded or time.monotonic() >= deadline:
-                    raise
 
     async def _live_session(self, deadline: float, stands_by: bool) -> Session:
         deadline = min(deadline, time.monotonic() + self._settings.timeout)
@@ -146,11 +138,7 @@ class Engine:
             if self._opens_again:
                 return None  # This one would take its first grant with it.
             self._session = Session(
-                self.link,
-                reply,
-                connection.welcome["cluster"],
-                call.first_sent,
-                self._on_session_lost,
+                self.link, reply, connection, call.first_sent, self._on_session_lost
             )
         elif reply["error"] != "session-expired":
             return failure(reply, False)

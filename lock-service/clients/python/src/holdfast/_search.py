@@ -17,8 +17,10 @@ from ._search_state import CONNECTING, PROBING, SEARCHING, SERVING, Signal
 from ._search_times import (
     BUDGET_DIALS,
     BUDGET_INTERVAL,
+    BUDGET_PROBES,
     DRAIN,
     NEVER,
+    PROBE_INTERVAL,
     RECONNECT_MIN,
     SearchTimes,
     dial_backoff,
@@ -26,8 +28,6 @@ from ._search_times import (
 
 WARM_REQUESTS = 16
 """A client with fewer served requests may be short-lived, and knows little of its latency."""
-FIRST_HANDSHAKES_MAX = 4
-"""A client that no peer has welcomed yet has so many handshakes, or one per address."""
 
 
 class Verb(Enum):
@@ -64,8 +64,8 @@ class Search:
         """The leader that any peer has named last."""
         self._served = 0
         self._probing_since = 0
-        self._budget_full_at = 0
-        """When the budget of dials will be full again."""
+        self._budget_full_at = self._probes_full_at = 0
+        """When the budgets of dials and of probes will be full again."""
         self._now = self._deadline = 0
         """The arguments of the last `advance`."""
 
@@ -202,7 +202,11 @@ class Search:
         return used.owing_for(timeout)
 
     def _probe(self, attempt: PeerConnection) -> None:
-        if not attempt.is_probing and self._has_come_or_wake(attempt.probe_at):
+        """Repetitions leave half of the budget to the probes that are more likely to be served."""
+        burst = BUDGET_PROBES // 2 if attempt.refusals and attempt.probe_at else BUDGET_PROBES
+        allowed_at = self._probes_full_at - (burst - 1) * PROBE_INTERVAL
+        if not attempt.is_probing and self._has_come_or_wake(max(attempt.probe_at, allowed_at)):
+            self._probes_full_at = max(self._probes_full_at, self._now) + PROBE_INTERVAL
             attempt.sent(Kind.PROBE, self._now)
             self._actions.append(Action(Verb.PROBE, attempt))
 
@@ -212,7 +216,7 @@ class Search:
         Handshakes with the address in use run out: if they were closed, a load balancer that counts
         connections would prefer the peer that hangs, and send all other clients there.
         """
-        named = current.leader
+        named = current.leader if self._served >= WARM_REQUESTS else None
         address = None if named is None or _is_at(named, current) else named.address
         self._close(
             lambda it: it.address != address and (it.is_welcomed() or it.address != current.address)
@@ -228,9 +232,6 @@ class Search:
 
     def _dial_at(self) -> int:
         """When an address is free, and the budget, the backoff and every head start allow it."""
-        most = max(FIRST_HANDSHAKES_MAX, len(self._endpoints.all))
-        if self._last_used is None and sum(it.is_connected for it in self._attempts) >= most:
-            return NEVER
         at = min(map(self._free_at, self._endpoints.all))
         at = max(at, self._budget_at())
         if self._last_dialed:
@@ -278,9 +279,14 @@ class Search:
         has_reached_peer = attempt.is_welcomed() or (
             attempt.is_connected and not self._endpoints.is_unproven(attempt.address)
         )
+        time_left = self._deadline - attempt.dialed_at
         if has_reached_peer and not is_suspect:
-            return self._times.long_head_start(self._deadline - attempt.dialed_at)
-        return self._times.short_head_start(self._is_hurried(), self._served >= WARM_REQUESTS)
+            first = self._times.long_head_start(time_left)
+        else:
+            first = self._times.short_head_start(self._is_hurried(), self._served >= WARM_REQUESTS)
+        if self._served:
+            return first
+        return self._times.new_head_start(first, self._attempts.index(attempt), time_left)
 
     def _next_address(self) -> str:
         free = [it for it in self._endpoints.all if self._free_at(it) <= self._now]

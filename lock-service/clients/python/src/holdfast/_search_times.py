@@ -21,6 +21,9 @@ BUDGET_DIALS = 16
 """Beside an open connection, a client may dial so often at once, and then once per interval."""
 BUDGET_INTERVAL = 500 * MILLI
 """Shorter than the longest backoff, so that a long outage leaves the budget full."""
+BUDGET_PROBES = 8
+"""On all its connections, a client may probe so often at once, and then once per interval."""
+PROBE_INTERVAL = 125 * MILLI
 DIAL_BACKOFF_FIRST = 40 * MILLI
 PROBE_BACKOFF_FIRST = 16 * MILLI
 BACKOFF_MAX = 800 * MILLI
@@ -56,6 +59,13 @@ class SearchTimes:
     def long_head_start(self, time_left: int) -> int:
         """That of an attempt that may be queued at a busy peer."""
         return min(self._head_start_max, max(self._initial_timeout, time_left // 3))
+
+    def new_head_start(self, first: int, earlier: int, time_left: int) -> int:
+        """Until a client has been served, each earlier attempt that is still open doubles it.
+
+        That goes only as far as the deadline leaves time for further dials.
+        """
+        return max(first, _doubled(first, earlier + 1, time_left - self.broken))
 
 
 def dial_backoff(rounds: int, is_welcomed: bool) -> int:

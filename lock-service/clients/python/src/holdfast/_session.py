@@ -37,13 +37,13 @@ class Session:
         self,
         link: Link,
         opened: Message,
-        cluster: str,
+        connection: Connection,
         sent: Moment,
         on_lost: Callable[[], object] | None,
     ) -> None:
         self.link = link
         self.id: int = opened["session"]
-        self.cluster = cluster
+        self.cluster: str = connection.welcome["cluster"]
         self.ttl: float = opened["ttlMillis"] / 1000
         self.ended: asyncio.Future[None] = link.loop.create_future()
         self.at_risk = False
@@ -57,7 +57,7 @@ class Session:
         self.lost_omitted = 0
         self._last_number = 0
         self._open_numbers: dict[int, None] = {}
-        link.loop.spawn(self._keep_alive())
+        link.loop.spawn(self._keep_alive(connection))
         link.loop.spawn(self._watch_clock())
 
     def remaining(self) -> float:
@@ -107,8 +107,11 @@ class Session:
             )
             await first(self.ended, until=time.monotonic() + pause)
 
-    async def _keep_alive(self) -> None:
+    async def _keep_alive(self, opened_on: Connection) -> None:
         with self.link.connections.needed(self._renewal_deadline()) as need:
+            self.enter(opened_on)
+            due = self._renewed.monotonic + self.ttl * RENEW_AFTER  # The opening counts as one.
+            await first(opened_on.closed, self.ended, until=due)
             await self._send_keep_alives(need)
 
     def _renewal_deadline(self) -> float:

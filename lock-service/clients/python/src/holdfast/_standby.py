@@ -1,4 +1,4 @@
-"""Standing by: until its wait ends, a job retries every failure that time can cure."""
+"""Until its wait ends, an acquire retries overload, and a standby all that time can cure."""
 
 import asyncio
 import time

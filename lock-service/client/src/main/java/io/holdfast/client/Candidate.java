@@ -1,7 +1,6 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Limits;
-import io.holdfast.client.internal.Acquisition;
 import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientLog;
@@ -9,6 +8,7 @@ import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.HoldTerms;
 import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.LeaseCore;
+import io.holdfast.client.internal.PendingAcquire;
 import io.holdfast.client.internal.SessionCore;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class Candidate implements AutoCloseable {
   private final Executor lane;
 
   /** The other fields belong to the core; any thread may read the lease. */
-  private @Nullable Acquisition campaign;
+  private @Nullable PendingAcquire campaign;
 
   private volatile @Nullable LeaseCore lease;
   private boolean closed;

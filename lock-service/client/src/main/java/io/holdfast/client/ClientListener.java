@@ -51,8 +51,8 @@ public interface ClientListener {
   }
 
   /**
-   * A {@linkplain PeriodLock#standBy() standby} has met a failure, and retries until its wait ends.
-   * Called once for each wait.
+   * A {@linkplain PeriodLock#standBy() standby} has met a failure, or any acquire an overloaded
+   * cluster, and retries until its wait ends. Called once for each wait.
    */
   default void standbyRetries(String lock, String why) {}
 }

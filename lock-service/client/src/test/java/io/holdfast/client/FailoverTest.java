@@ -9,10 +9,12 @@ import io.holdfast.api.Event;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which steps of a failover wait, and for how long. */
@@ -147,6 +149,38 @@ class FailoverTest {
 
     assertThat(acquiring).isDone();
     assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!isOverloaded);
+  }
+
+  /** As under TLS. Wrong settings end a handshake at once, and a paused peer never does. */
+  @ParameterizedTest
+  @CsvSource({"100, false", "8000, true", "60000, false"})
+  void aWaitOutlastsPeersThatCloseQueuedConnections(long closesAfterMillis, boolean outlasts) {
+    script.answersGreetings = false;
+    HoldfastClient patient = script.builder("a:1").requestTimeout(Duration.ofSeconds(10)).build();
+    CompletableFuture<Lease> acquiring = patient.lock("x").acquireAsync();
+    List<Long> dialedAt = new ArrayList<>();
+    for (long millis = 0; millis < 30_000; millis += 100) {
+      while (dialedAt.size() < script.lines.size()) {
+        dialedAt.add(millis);
+      }
+      for (int i = 0; i < dialedAt.size(); i++) {
+        if (script.lines.get(i).open && millis - dialedAt.get(i) >= closesAfterMillis) {
+          script.lines.get(i).breakOff();
+        }
+      }
+      script.advanceMillis(100);
+      if (millis == 11_000) {
+        assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!outlasts);
+      }
+    }
+
+    script.answersGreetings = true;
+    script.acquireAnswer = granted("x", 1);
+    List.copyOf(script.lines).stream().filter(it -> it.open).forEach(it -> it.breakOff());
+    script.advanceMillis(5_000);
+
+    assertThat(acquiring).isDone();
+    assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!outlasts);
   }
 
   @Test

@@ -197,10 +197,7 @@ public final class Acquisition implements PendingAcquire {
 
     @Override
     public void failed(CallFailure failure) {
-      // A wait also covers a cluster that is overloaded.
-      boolean isOverloaded =
-          failure.kind() == CallFailure.Kind.UNAVAILABLE && session.wasNotAdmitted();
-      if (failure.kind() == CallFailure.Kind.SESSION_LOST || isOverloaded) {
+      if (failure.kind() == CallFailure.Kind.SESSION_LOST) {
         askElsewhere(failure);
       } else {
         finish(failure);

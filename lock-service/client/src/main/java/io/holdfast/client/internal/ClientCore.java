@@ -94,23 +94,18 @@ public final class ClientCore implements Link.Owner {
   }
 
   /**
-   * Begins to acquire a lock, or several at once.
+   * Begins to acquire a lock, or several at once. Its wait also covers an overloaded cluster.
    *
    * @param session the session that will hold it, or null for the shared one
    * @param waiter the thread that waits, or null
    * @param completion gets the leases, or none if they were not granted in time
    */
-  public Acquisition acquire(
+  public PendingAcquire acquire(
       @Nullable SessionCore session,
       Wish wish,
       @Nullable String waiter,
       Completion<? super List<LeaseCore>> completion) {
-    Supplier<SessionCore> sessions =
-        session == null ? () -> sharedSession(wish.terms().ttlMillis()) : () -> session;
-    Acquisition acquisition =
-        new Acquisition(runtime, settings, sessions, wish, waiter, completion);
-    acquisition.start();
-    return acquisition;
+    return acquire(session, wish, waiter, false, completion);
   }
 
   /** As {@link #acquire}, but retries every transient failure until the wait ends. */
@@ -119,21 +114,39 @@ public final class ClientCore implements Link.Owner {
       Wish wish,
       @Nullable String waiter,
       Completion<? super List<LeaseCore>> completion) {
+    return acquire(session, wish, waiter, true, completion);
+  }
+
+  private Standby acquire(
+      @Nullable SessionCore session,
+      Wish wish,
+      @Nullable String waiter,
+      boolean standsBy,
+      Completion<? super List<LeaseCore>> completion) {
+    Supplier<SessionCore> sessions =
+        session == null ? () -> sharedSession(wish.terms().ttlMillis()) : () -> session;
     Standby.Source source =
         new Standby.Source() {
           @Override
           public PendingAcquire acquire(Wish next, Completion<List<LeaseCore>> result) {
-            return ClientCore.this.acquire(session, next, waiter, result);
+            Acquisition acquisition =
+                new Acquisition(runtime, settings, sessions, next, waiter, result);
+            acquisition.start();
+            return acquisition;
           }
 
           @Override
-          public boolean canRetry() {
-            return !closed && (session == null || !session.hasEnded());
+          public boolean retries(CallFailure failure) {
+            boolean isOverload =
+                failure.kind() == CallFailure.Kind.UNAVAILABLE && link.isOverloaded();
+            return (standsBy || isOverload) && !closed && (session == null || !session.hasEnded());
           }
         };
-    Standby standby = new Standby(runtime, listener, source, wish, completion);
-    standbys.add(standby);
-    standby.start(standbys::remove);
+    Standby standby = new Standby(runtime, listener, standbys, source, wish, completion);
+    if (standsBy) {
+      standbys.add(standby);
+    }
+    standby.start();
     return standby;
   }
 

@@ -67,7 +67,6 @@ final class Connections implements Line.Owner {
   /** Until a configured address has failed too, a learned one that refuses may be a stranger's. */
   private boolean configuredFailed;
 
-  private boolean isAdvanceQueued;
   private boolean isStopped;
 
   Connections(
@@ -106,11 +105,7 @@ final class Connections implements Line.Owner {
 
   /** A request was sent, or needs a line. At a peer that serves, that costs no timer of its own. */
   void watch() {
-    if (search.state() == SearchState.SERVING) {
-      wakeBy(now() + SearchTimes.PROBE_TIMEOUT_MIN);
-    } else {
-      advanceSoon();
-    }
+    wakeBy(search.state() == SearchState.SERVING ? now() + SearchTimes.PROBE_TIMEOUT_MIN : 0);
   }
 
   /** Moves to a new line to the same address. */
@@ -142,22 +137,16 @@ final class Connections implements Line.Owner {
     return runtime.nanoTime() - originNanos;
   }
 
-  private void advanceSoon() {
-    if (!isAdvanceQueued) {
-      isAdvanceQueued = true;
-      runtime.execute(
-          () -> {
-            isAdvanceQueued = false;
-            advance();
-          });
-    }
-  }
-
+  /** At the moment 0, the search advances right after the current task. */
   private void wakeBy(long moment) {
     if (moment < timerAt && !isStopped) {
       cancelTimer();
       timerAt = moment;
-      timer = runtime.schedule(Math.max(0, moment - now()), this::advance);
+      if (moment == 0) {
+        runtime.execute(this::advance);
+      } else {
+        timer = runtime.schedule(Math.max(0, moment - now()), this::advance);
+      }
     }
   }
 
@@ -229,7 +218,7 @@ final class Connections implements Line.Owner {
   public void ready(Line line, Reply.Welcome welcome) {
     if (user.admits(line)) {
       search.welcomed(line.connection, welcome.peer(), welcome.leader(), now());
-      advanceSoon();
+      wakeBy(0);
     }
   }
 
@@ -248,8 +237,13 @@ final class Connections implements Line.Owner {
       user.answer(id, reply);
     }
     if (!isRoutine) {
-      advanceSoon();
+      wakeBy(0);
     }
+  }
+
+  @Override
+  public void overloaded(Line line) {
+    troubles.noteOverload(line.address, "new connections have to wait", runtime.nanoTime());
   }
 
   @Override
@@ -263,7 +257,7 @@ final class Connections implements Line.Owner {
       user.event(line, event);
     }
     if (event instanceof Event.GoingAway || event instanceof Event.LeaderChanged) {
-      advanceSoon();
+      wakeBy(0);
     }
   }
 
@@ -288,6 +282,6 @@ final class Connections implements Line.Owner {
     if (refusal != null && isRefused && lines.values().stream().noneMatch(Line::isReady)) {
       user.refused(refusal);
     }
-    advanceSoon();
+    wakeBy(0);
   }
 }

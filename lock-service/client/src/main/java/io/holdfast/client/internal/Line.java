@@ -29,6 +29,12 @@ final class Line implements Connector.Listener {
   /** The number of every probe; other requests are numbered above it. */
   static final long PROBE_ID = 2;
 
+  /**
+   * An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can
+   * give no other sign. A peer that hangs does neither, and wrong settings fail at once.
+   */
+  private static final long QUEUED_NANOS = 7_000_000_000L;
+
   /** Needs a quorum, but no session and no permission, and changes nothing. */
   private static final Request PROBE = new Request.KeepAlive(Limits.PROBE_SESSION);
 
@@ -42,6 +48,9 @@ final class Line implements Connector.Listener {
 
     /** An answer to a request sent on the line. */
     void answer(Line line, long id, Kind kind, Reply reply);
+
+    /** The peer had no capacity for the line, or only after a long time. */
+    void overloaded(Line line);
 
     /** An event came. */
     void event(Line line, Event event);
@@ -81,9 +90,6 @@ final class Line implements Connector.Listener {
   /** Whether either side has refused the other's certificate. */
   boolean certificateRefused;
 
-  /** Whether the peer had no capacity for it. */
-  boolean notAdmitted;
-
   Line(PeerConnection connection, ClientRuntime runtime, CoreSettings settings, Owner owner) {
     this.address = connection.address;
     this.connection = connection;
@@ -110,7 +116,7 @@ final class Line implements Connector.Listener {
 
   @Override
   public void notAdmitted() {
-    notAdmitted = true;
+    owner.overloaded(this);
   }
 
   @Override
@@ -259,6 +265,9 @@ final class Line implements Connector.Listener {
 
   private void welcomed(Reply.Welcome welcome) {
     stopTimer();
+    if (wasQueued()) {
+      owner.overloaded(this);
+    }
     ready = true;
     level = welcome.level();
     enabledLevel = welcome.enabledLevel();
@@ -271,7 +280,20 @@ final class Line implements Connector.Listener {
 
   @Override
   public void closed(String reason) {
-    die(reason, null);
+    if (wasQueued()) {
+      owner.overloaded(this);
+      die("the cluster is overloaded or not answering: " + reason, null);
+    } else {
+      die(reason, null);
+    }
+  }
+
+  /** Whether a handshake that the peer ends now has waited in its queue. */
+  private boolean wasQueued() {
+    return !ready
+        && !dead
+        && connection.isConnected
+        && owner.now() - connection.dialedAt >= QUEUED_NANOS;
   }
 
   private void stopTimer() {

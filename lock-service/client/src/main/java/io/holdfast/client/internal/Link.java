@@ -51,7 +51,6 @@ final class Link implements Connections.User, OpenCalls.Carrier {
   private final Connections connections;
   private final Deadlines deadlines;
   private @Nullable Cancellable lookForMembers;
-  private long notAdmitted;
 
   /** The identity of the cluster that the sessions and watches belong to, or null. */
   private @Nullable String cluster;
@@ -95,9 +94,9 @@ final class Link implements Connections.User, OpenCalls.Carrier {
     return line == null ? 0 : line.level();
   }
 
-  /** How often a peer has had no capacity for a connection. */
-  long notAdmitted() {
-    return notAdmitted;
+  /** Whether a peer has shown overload within the last request timeout. */
+  boolean isOverloaded() {
+    return troubles.hadOverload(settings.requestTimeoutNanos(), runtime.nanoTime());
   }
 
   /** Why no peer serves, in brackets after a space; empty if one does. */
@@ -289,7 +288,6 @@ final class Link implements Connections.User, OpenCalls.Carrier {
   @Override
   public void disconnected(Line line, String reason) {
     listener.disconnected(line.address, reason);
-    notAdmitted += line.notAdmitted ? 1 : 0;
     if (!isReady() && certificateRefusals.areConclusiveAfter(line)) {
       owner.stopStandbys(
           CallFailure.unavailable("a certificate is refused at every endpoint" + trouble()));

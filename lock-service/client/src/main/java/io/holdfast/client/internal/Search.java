@@ -24,9 +24,6 @@ final class Search {
   /** A client with fewer served requests may be short-lived, and knows little of its latency. */
   private static final int WARM_REQUESTS = 16;
 
-  /** A client that no peer has welcomed yet has so many handshakes, or one per address. */
-  private static final int FIRST_HANDSHAKES_MAX = 4;
-
   enum Verb {
     DIAL,
     PROBE,
@@ -58,6 +55,9 @@ final class Search {
 
   /** When the budget of dials will be full again. */
   private long budgetFullAt;
+
+  /** The same for probes. */
+  private long probesFullAt;
 
   /** The arguments of the last {@link #advance}. */
   private long now;
@@ -252,8 +252,13 @@ final class Search {
         : used.owingFor(timeout);
   }
 
+  /** Repetitions leave half of the budget to the probes that are more likely to be served. */
   private void probe(PeerConnection attempt) {
-    if (!attempt.isProbing && hasComeOrWake(attempt.probeAt)) {
+    boolean isRepetition = attempt.refusals > 0 && attempt.probeAt > 0;
+    int burst = SearchTimes.BUDGET_PROBES / (isRepetition ? 2 : 1);
+    long allowedAt = probesFullAt - (burst - 1) * SearchTimes.PROBE_INTERVAL;
+    if (!attempt.isProbing && hasComeOrWake(Math.max(attempt.probeAt, allowedAt))) {
+      probesFullAt = Math.max(probesFullAt, now) + SearchTimes.PROBE_INTERVAL;
       attempt.sent(Kind.PROBE, now);
       actions.add(new Action(Verb.PROBE, attempt));
     }
@@ -265,7 +270,7 @@ final class Search {
    * that counts connections would prefer the peer that hangs, and send all other clients there.
    */
   private void followLeader(PeerConnection current) {
-    LeaderHint named = current.leader;
+    LeaderHint named = served >= WARM_REQUESTS ? current.leader : null;
     String address = named == null || isAt(named, current) ? null : named.clientAddress();
     close(
         it ->
@@ -287,10 +292,6 @@ final class Search {
 
   /** When an address is free, and the budget, the backoff and every head start allow a dial. */
   private long dialAt() {
-    long handshakes = attempts.stream().filter(it -> it.isConnected).count();
-    if (lastUsed == null && handshakes >= Math.max(FIRST_HANDSHAKES_MAX, endpoints.all().size())) {
-      return NEVER;
-    }
     long at = endpoints.all().stream().mapToLong(this::freeAt).min().orElseThrow();
     at = Math.max(at, budgetAt());
     if (lastDialed != null) {
@@ -341,9 +342,12 @@ final class Search {
                 : attempt.address.equals(used.address));
     boolean hasReachedPeer =
         attempt.isWelcomed() || (attempt.isConnected && !endpoints.isUnproven(attempt.address));
-    return hasReachedPeer && !isSuspect
-        ? times.longHeadStart(deadline - attempt.dialedAt)
-        : times.shortHeadStart(isHurried(), served >= WARM_REQUESTS);
+    long timeLeft = deadline - attempt.dialedAt;
+    long first =
+        hasReachedPeer && !isSuspect
+            ? times.longHeadStart(timeLeft)
+            : times.shortHeadStart(isHurried(), served >= WARM_REQUESTS);
+    return served > 0 ? first : times.newHeadStart(first, attempts.indexOf(attempt), timeLeft);
   }
 
   private String nextAddress() {

@@ -32,6 +32,11 @@ final class SearchTimes {
   /** Shorter than the longest backoff, so that a long outage leaves the budget full. */
   static final long BUDGET_INTERVAL = 500 * MILLI;
 
+  /** On all its connections, a client may probe so often at once, and then once per interval. */
+  static final int BUDGET_PROBES = 8;
+
+  static final long PROBE_INTERVAL = 125 * MILLI;
+
   private static final long DIAL_BACKOFF_FIRST = 40 * MILLI;
   private static final long PROBE_BACKOFF_FIRST = 16 * MILLI;
   private static final long BACKOFF_MAX = 800 * MILLI;
@@ -75,6 +80,14 @@ final class SearchTimes {
   /** The head start of an attempt that may be queued at a busy peer. */
   long longHeadStart(long timeLeft) {
     return Math.min(headStartMax, Math.max(initialTimeout, timeLeft / 3));
+  }
+
+  /**
+   * Until a client has been served, each earlier attempt that is still open doubles a head start,
+   * as far as the deadline leaves time for further dials.
+   */
+  long newHeadStart(long first, int earlier, long timeLeft) {
+    return Math.max(first, doubled(first, earlier + 1, timeLeft - broken));
   }
 
   /** The pause after a dial. The first round has none, because any address may be the only one. */

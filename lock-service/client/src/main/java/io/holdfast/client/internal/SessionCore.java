@@ -55,7 +55,6 @@ public final class SessionCore {
   private final Reconciler holds = new Reconciler(this);
   private final LogMarks marks = new LogMarks();
   private final Attachment attachment;
-  private final long notAdmittedBefore;
   private State state = State.OPENING;
   private volatile long id;
   private volatile long ttlNanos;
@@ -86,7 +85,6 @@ public final class SessionCore {
     this.link = link;
     this.settings = settings;
     this.listener = listener;
-    this.notAdmittedBefore = link.notAdmitted();
     this.attachment = new Attachment(this, link, runtime);
     this.sequence = new RequestSequence(runtime, link, why -> end(Loss.SESSION_ENDED, why));
   }
@@ -442,11 +440,6 @@ public final class SessionCore {
   /** A feature level that the cluster has certainly enabled. */
   int enabledLevel() {
     return link.enabledLevel();
-  }
-
-  /** Whether a peer has had no capacity for a connection since the session was asked for. */
-  boolean wasNotAdmitted() {
-    return link.notAdmitted() > notAdmittedBefore;
   }
 
   /** Why the service cannot be reached, as part of a sentence; empty if it can. */

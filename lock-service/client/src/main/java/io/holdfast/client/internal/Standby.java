@@ -6,12 +6,12 @@ import io.holdfast.client.internal.Acquisition.Wish;
 import io.holdfast.client.spi.ClientRuntime;
 import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acquire that outlasts an absent service. Until its wait ends, it retries every failure that
- * time can cure, each time as a new {@link Acquisition} of the same period.
+ * The retries of an acquire. Until its wait ends, it retries the failures that its {@link Source}
+ * accepts, each time as a new {@link Acquisition} of the same wish.
  */
 final class Standby implements PendingAcquire {
   private static final long PAUSE_FIRST_NANOS = 200_000_000L;
@@ -21,8 +21,8 @@ final class Standby implements PendingAcquire {
   interface Source {
     PendingAcquire acquire(Wish wish, Completion<List<LeaseCore>> completion);
 
-    /** False if the client has ended, or the session that the caller chose. */
-    boolean canRetry();
+    /** Whether to retry a failure that time can cure. */
+    boolean retries(CallFailure failure);
   }
 
   private final ClientRuntime runtime;
@@ -31,28 +31,32 @@ final class Standby implements PendingAcquire {
   private final Wish wish;
   private final Completion<? super List<LeaseCore>> completion;
   private final long startedNanos;
-  private Consumer<Standby> onEnd = standby -> {};
+  private final Set<Standby> standbys;
   private volatile @Nullable PendingAcquire current;
   private @Nullable Cancellable pause;
   private int failures;
   private boolean ended;
 
+  /**
+   * @param standbys those that the client stops; this one is there from its first retry to its end
+   */
   Standby(
       ClientRuntime runtime,
       CoreListener listener,
+      Set<Standby> standbys,
       Source source,
       Wish wish,
       Completion<? super List<LeaseCore>> completion) {
     this.runtime = runtime;
     this.listener = listener;
+    this.standbys = standbys;
     this.source = source;
     this.wish = wish;
     this.completion = completion;
     this.startedNanos = runtime.nanoTime();
   }
 
-  void start(Consumer<Standby> whenEnded) {
-    onEnd = whenEnded;
+  void start() {
     ask(wish);
   }
 
@@ -76,11 +80,12 @@ final class Standby implements PendingAcquire {
 
   private void retryOrFail(CallFailure failure) {
     long leftNanos = leftNanos();
-    if (leftNanos <= 0 || !failure.isTransient() || !source.canRetry()) {
+    if (leftNanos <= 0 || !failure.isTransient() || !source.retries(failure)) {
       fail(failure);
       return;
     }
     if (++failures == 1) {
+      standbys.add(this);
       listener.standbyRetries(wish.locks().get(0), failure.detail().message());
     }
     long nanos = Backoff.nanos(failures, PAUSE_FIRST_NANOS, PAUSE_MAX_NANOS, runtime.random());
@@ -141,6 +146,6 @@ final class Standby implements PendingAcquire {
     if (pause != null) {
       pause.cancel();
     }
-    onEnd.accept(this);
+    standbys.remove(this);
   }
 }

@@ -27,7 +27,7 @@ final class Troubles {
   private final CoreListener listener;
   private long tellAtNanos;
 
-  /** The last refusal for overload. It outlasts service, because keep-alives are served first. */
+  /** The last sign of overload. It outlasts service, because keep-alives are served first. */
   private @Nullable String overload;
 
   private long overloadNanos;
@@ -42,11 +42,19 @@ final class Troubles {
         || (inUse && !(reply instanceof Reply.Failed || reply instanceof Reply.ClusterState))) {
       end();
     } else if (reply instanceof Reply.Failed failed && failed.error() == ErrorCode.OVERLOADED) {
-      overload = address + ": overloaded: " + failed.message();
-      overloadNanos = nowNanos;
+      noteOverload(address, failed.message(), nowNanos);
     } else if (reply instanceof Reply.Failed failed && failed.error().retryable()) {
       note(address, failed.message(), nowNanos);
     }
+  }
+
+  void noteOverload(String address, String sign, long nowNanos) {
+    overload = address + ": overloaded: " + sign;
+    overloadNanos = nowNanos;
+  }
+
+  boolean hadOverload(long withinNanos, long nowNanos) {
+    return overload != null && nowNanos - overloadNanos <= withinNanos;
   }
 
   /** Notes a state, which counts once however often it is seen. */
@@ -86,7 +94,7 @@ final class Troubles {
   /** The errors in brackets, with a space before them; empty if there are none. */
   String inBrackets(long nowNanos) {
     String errors = describe();
-    if (overload != null && nowNanos - overloadNanos < OVERLOAD_NANOS) {
+    if (overload != null && hadOverload(OVERLOAD_NANOS, nowNanos)) {
       errors = errors.isEmpty() ? overload : overload + "; " + errors;
     }
     return errors.isEmpty() ? "" : " (" + errors + ")";

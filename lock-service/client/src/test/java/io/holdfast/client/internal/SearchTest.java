@@ -86,6 +86,24 @@ class SearchTest {
   }
 
   @Test
+  void aClientProbesEightTimesAndThenEightTimesASecond() {
+    forEachLine(
+        trace -> {
+          List<Long> probes = new ArrayList<>();
+          return (where, words) -> {
+            if (words.get(1).equals("probe")) {
+              long now = Long.parseLong(words.get(0));
+              probes.add(now);
+              for (int first = 0; first + 8 < probes.size(); first++) {
+                long refills = (now - probes.get(first) + 1) / 125;
+                assertThat(refills).as(where).isGreaterThanOrEqualTo(probes.size() - first - 8);
+              }
+            }
+          };
+        });
+  }
+
+  @Test
   void aConnectionHasOneProbeInFlight() {
     forEachLine(
         trace ->
