@@ -359,13 +359,22 @@ public final class ResponseCheck implements Ledger.Listener {
         };
   }
 
-  private static boolean hasEnded(SessionModel session, RequestId id, WaitEnd reason) {
+  private boolean hasEnded(SessionModel session, RequestId id, WaitEnd reason) {
     Stream<Stored> responses = session.responsesTo(id);
     return switch (reason) {
       case SESSION_ENDED -> !session.living;
-      case CANCELLED -> responses.anyMatch(it -> it.withdrawn() || session.isOld(id));
+      case CANCELLED -> responses.anyMatch(it -> it.withdrawn() || isDropped(session, id));
       case TIMEOUT -> responses.anyMatch(it -> it.reply() instanceof Reply.Busy && !it.withdrawn());
       case REPLACED -> false;
     };
+  }
+
+  /** A peer also reports a wait as cancelled if its result is no longer stored. */
+  private boolean isDropped(SessionModel session, RequestId id) {
+    boolean dropped = session.mayHaveDropped(id);
+    if (dropped) {
+      world.coverage().exempt("protocol: wait whose result was dropped ends as cancelled");
+    }
+    return dropped;
   }
 }

@@ -106,6 +106,11 @@ final class SessionModel {
         : stored.containsKey(id) && !texts.contains(id) && !generated.contains(id);
   }
 
+  /** Whether the service may have dropped its response, with or without a trace. */
+  boolean mayHaveDropped(RequestId id) {
+    return isOld(id) || !stored.containsKey(id);
+  }
+
   /** There are several if the request ran again after the service had dropped its response. */
   Stream<Stored> responsesTo(RequestId id) {
     return responses.stream().filter(it -> id.equals(it.request().requestId()));
