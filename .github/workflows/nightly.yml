@@ -113,6 +113,7 @@ jobs:
           - nightly-full-sweeps
           - nightly-lint
           - nightly-one-peer
+          - nightly-jobs
           - nightly-hosts
           - nightly-jdk-21
           - nightly-jdk-25
@@ -139,7 +140,7 @@ jobs:
   long:
     name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 300
     strategy:
       fail-fast: false
       matrix:

@@ -49,6 +49,8 @@ public record PlantedBug(
     APPLICATIONS,
     /** The failure of one peer in the simulator: the bug costs a client a lease or a try. */
     FAILOVER,
+    /** Scheduled jobs in the simulator: the bug costs a run, hides a bad one or adds load. */
+    JOBS,
     /** Real processes: the bug is in code that a simulation replaces. */
     PROCESSES,
     /** None: the design of the code leaves no room for this bug, and the note says why. */
@@ -56,7 +58,7 @@ public record PlantedBug(
 
     /** Whether seeds of the simulation find it. */
     boolean isSimulated() {
-      return this == SIMULATION || this == APPLICATIONS || this == FAILOVER;
+      return this == SIMULATION || this == APPLICATIONS || this == FAILOVER || this == JOBS;
     }
   }
 
@@ -146,7 +148,7 @@ public record PlantedBug(
               edits);
     } catch (IllegalArgumentException unknown) {
       throw new PlantedBugException(
-          "bug " + name + ": attack is simulation, applications, failover, processes or none",
+          "bug " + name + ": attack is simulation, applications, failover, jobs, processes or none",
           unknown);
     }
     if (!fields.isEmpty()) {

@@ -57,6 +57,17 @@ public final class PlantedPage {
       """
           + COLUMNS;
 
+  private static final String JOBS =
+      """
+
+      ## Found by scheduled jobs in the simulator
+
+      These bugs cost a run of a job, hide a bad period, or let clients overload the peers.
+      `./holdfast simulate --attacks jobs` runs the same attack on the unmodified code.
+
+      """
+          + COLUMNS;
+
   private static final String REAL =
       """
       ## Found by chaos runs on real peers
@@ -101,6 +112,9 @@ public final class PlantedPage {
         .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
     page.append(FAILOVER);
     of(bugs, PlantedBug.Attack.FAILOVER)
+        .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
+    page.append(JOBS);
+    of(bugs, PlantedBug.Attack.JOBS)
         .forEach(bug -> page.append(row(bug, Optional.ofNullable(byName.get(bug.name())))));
     page.append("\n").append(REAL);
     bugs.stream()

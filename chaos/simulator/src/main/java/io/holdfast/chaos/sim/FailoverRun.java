@@ -1,6 +1,7 @@
 package io.holdfast.chaos.sim;
 
 import io.holdfast.chaos.sim.checks.FailoverCheck;
+import io.holdfast.chaos.sim.checks.LoadCheck;
 import io.holdfast.chaos.sim.clients.Habits;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
@@ -56,6 +57,7 @@ final class FailoverRun {
     cluster.clientNetwork().entrance().configure(failover);
     check = new FailoverCheck(world, cluster.ledger(), failover.notificationMillisMax());
     cluster.ledger().listen(check);
+    cluster.clientNetwork().tap(new LoadCheck(world, cluster.clientNetwork(), false));
     habits = new Habits(world, cluster, failover, options.kept(), check);
   }
 
@@ -92,11 +94,13 @@ final class FailoverRun {
     // After the peer's return, each session is renewed once more, and each lease is released.
     if (time.pass(failover.plan().faultMillis() + failover.ttlMillis() / 2)) {
       habits.finish();
-      time.await(
+      if (time.await(
           "I17",
           LAST_CALLS_MILLIS_MAX,
           () -> check.pending().isEmpty(),
-          () -> "still pending: " + check.pending());
+          () -> "still pending: " + check.pending())) {
+        Liveness.everyPeerServes(world, time, cluster::peers);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.holdfast.chaos.sim.checks.Checks;
 import io.holdfast.chaos.sim.clients.Clients;
 import io.holdfast.chaos.sim.clients.HandOverProbe;
 import io.holdfast.chaos.sim.clients.OrderedLocksProbe;
+import io.holdfast.chaos.sim.clients.ServiceProbe;
 import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
@@ -16,6 +17,7 @@ import io.holdfast.raft.core.Role;
 import io.holdfast.raft.sim.Electorate;
 import io.holdfast.raft.sim.MessageText;
 import io.holdfast.raft.sim.SimWorld;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +51,9 @@ final class Liveness {
 
   /** One operation of a client waits and holds for fewer TTLs than this. */
   private static final int REST_TTLS_MAX = 10;
+
+  /** A peer times out a request that was lost on its way to the leader after 5 s. */
+  private static final long SERVICE_MILLIS_MAX = 10_000;
 
   private static final long CALM_MILLIS = 500;
 
@@ -104,12 +109,24 @@ final class Liveness {
                 () -> checks.observers().missing().orElseThrow())
             && handsOverCachedLock()
             && nestsBesideMultiLock()
+            && everyPeerServes(world, time, () -> cluster.members(core))
             && time.pass(CALM_MILLIS);
     if (rests) {
       cluster.members(core).forEach(checks.replicas()::checkState);
       world.coverage().mark("watch: complete at the end");
     }
     return world.violation().isEmpty();
+  }
+
+  /** Each of these peers reports that it is ready, and serves a client that uses no other. */
+  static boolean everyPeerServes(
+      SimWorld world, Stepper time, Supplier<Collection<ServicePeer>> peers) {
+    ServiceProbe probe = new ServiceProbe(world);
+    return time.await(
+        "liveness",
+        SERVICE_MILLIS_MAX,
+        () -> probe.obstacles(peers.get()).isEmpty(),
+        () -> String.join("; ", probe.obstacles(peers.get())));
   }
 
   /**

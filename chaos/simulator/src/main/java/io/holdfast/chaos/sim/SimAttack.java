@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim;
 import io.holdfast.chaos.holdfast.workload.HoldfastWorkloads;
 import io.holdfast.chaos.sim.plan.Failover;
 import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Fleet;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.SimOptions;
 import io.holdfast.chaos.workload.Problems;
@@ -25,7 +26,9 @@ public enum SimAttack {
   /** The workload {@code applications}, which uses the upper layer of the Java client. */
   APPLICATIONS,
   /** One peer fails under default settings, and no client may lose a lease or a try. */
-  FAILOVER;
+  FAILOVER,
+  /** Many hosts start jobs by a real calendar. Each job that is due is run, or reported. */
+  JOBS;
 
   private static final int APPLICATION_PEERS = 3;
   private static final long APPLICATION_FAULT_MILLIS = 15_000;
@@ -41,7 +44,11 @@ public enum SimAttack {
 
   /** Why this attack cannot run with these options; empty if it can. */
   public Optional<String> objection(SimOptions options) {
-    return this == FAILOVER ? Failover.objection(options) : Optional.empty();
+    return switch (this) {
+      case SIMULATION, APPLICATIONS -> Optional.empty();
+      case FAILOVER -> Failover.objection(options);
+      case JOBS -> Fleet.objection(options);
+    };
   }
 
   /** Runs one seed. The outcome has the options with the attack's own defaults filled in. */
@@ -50,6 +57,7 @@ public enum SimAttack {
       case SIMULATION -> SimRun.run(seed, options);
       case APPLICATIONS -> applications(seed, options);
       case FAILOVER -> FailoverRun.run(seed, options);
+      case JOBS -> JobsRun.run(seed, options);
     };
   }
 

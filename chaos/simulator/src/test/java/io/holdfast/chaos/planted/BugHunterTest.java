@@ -46,6 +46,24 @@ class BugHunterTest {
     thePlantedBugIsFoundWithinAFewSeeds(name, check);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "C16, load",
+    "C17, failover",
+    "F14, liveness",
+    "J14, job-run",
+    "J15, period-answer",
+    "J16, period",
+    "J17, job-report",
+    "J18, job-report",
+    "J19, abandoned"
+  })
+  @Tag("nightly")
+  void aBugThatOnlyKeepsWorkFromBeingDoneIsFound(String name, String check) {
+    Hunt hunt = HUNTER.hunt(CATALOGUE.named(name), ATTACKS, List.of(1L), 200);
+    assertThat(hunt.checks()).containsExactly(check);
+  }
+
   @Test
   @Tag("nightly")
   void aReuseAfterTheAlarmIsFoundWithinManySeeds() {

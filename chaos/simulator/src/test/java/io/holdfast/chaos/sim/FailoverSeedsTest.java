@@ -67,6 +67,7 @@ class FailoverSeedsTest {
         .containsKeys(
             "failover: balancer only, least connections",
             "failover: client reads stale",
+            "failover: client sends at a fixed rate",
             "failover: client starts during the fault",
             "failover: client tries after idling",
             "failover: client waits",

@@ -154,6 +154,7 @@ class SeedsTest {
             "lease: lost as REVOKED",
             "lease: lost as SESSION_ENDED",
             "limit: waitsPerSession refused",
+            "liveness: peer serves after the faults",
             "liveness: ten quiet seconds",
             "log: conflicting tail truncated",
             "membership: change rolled back",

@@ -6,7 +6,6 @@ import io.holdfast.chaos.sim.cluster.ClientHost;
 import io.holdfast.chaos.sim.cluster.ClientNetwork;
 import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
-import io.holdfast.chaos.sim.plan.Fault;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.raft.Configuration;
 import io.holdfast.raft.sim.PeerNetwork;
@@ -22,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a client is owed service. A client is <em>calm</em> while it runs undisturbed and
  * can reach a healthy majority with one leader; any other fault may last, but not begin or end. It
- * is <em>steady</em> once a healthy peer has served it, or it has had the time to find one.
+ * is <em>steady</em> once a healthy peer has served it, or it has had the time to find one, or from
+ * its start if all peers have long been healthy.
  */
-public final class Calm implements ClientNetwork.Tap {
+public final class Calm implements ClientNetwork.Tap, Causes {
   private static final long MILLI = 1_000_000;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -41,6 +41,9 @@ public final class Calm implements ClientNetwork.Tap {
   private final Map<ClientHost, Period> periods = new LinkedHashMap<>();
   private final Deque<Long> lastIndexes = new ArrayDeque<>();
   private long dueIndex;
+
+  /** That of the peers alone, while all are healthy; otherwise null. */
+  private @Nullable Period whole;
 
   /** A change in any of these ends a calm period. */
   private record Conditions(
@@ -81,12 +84,35 @@ public final class Calm implements ClientNetwork.Tap {
     return steadySince(host) <= sinceNanos;
   }
 
+  @Override
+  public boolean explain(ClientHost host, long sinceNanos) {
+    return !isSteady(host, sinceNanos);
+  }
+
+  /** A process that starts long after the last fault has nothing to recover from. */
+  void started(ClientHost host) {
+    List<ServicePeer> healthy = healthyMajority();
+    Conditions now = conditions(host, healthy);
+    if (whole != null
+        && whole.steadyNanos <= world.now()
+        && whole.conditions.equals(conditions(healthy, 0))
+        && now != null
+        && now.usable.equals(healthy)) {
+      periods.put(host, new Period(now, world.now(), world.now()));
+    }
+  }
+
   void tick(List<ClientHost> hosts) {
     cluster.leader().ifPresent(leader -> lastIndexes.add(leader.core().lastEntry().index()));
     if (lastIndexes.size() > LAG_TICKS) {
       dueIndex = lastIndexes.remove();
     }
     List<ServicePeer> healthy = healthyMajority();
+    if (healthy.size() < plan.identities()) {
+      whole = null;
+    } else if (whole == null || !whole.conditions.equals(conditions(healthy, 0))) {
+      whole = new Period(conditions(healthy, 0), world.now(), world.now() + searchNanos(healthy));
+    }
     periods.keySet().retainAll(hosts);
     for (ClientHost host : hosts) {
       Conditions now = conditions(host, healthy);
@@ -107,13 +133,16 @@ public final class Calm implements ClientNetwork.Tap {
     if (usable.isEmpty() || !isUndisturbed(host)) {
       return null;
     }
+    return conditions(usable, network.disturbances(host.number()));
+  }
+
+  private Conditions conditions(List<ServicePeer> usable, long disturbances) {
     long lives = 0;
     for (ServicePeer peer : cluster.peers()) {
       lives += peer.lives();
     }
-    long term = usable.get(0).core().currentTerm();
-    return new Conditions(
-        usable, term, lives, clocks.jumpedNanos(), network.disturbances(host.number()));
+    long term = usable.isEmpty() ? 0 : usable.get(0).core().currentTerm();
+    return new Conditions(usable, term, lives, clocks.jumpedNanos(), disturbances);
   }
 
   /** Each useless peer may cost a request timeout and a backoff. */
@@ -126,7 +155,6 @@ public final class Calm implements ClientNetwork.Tap {
   private boolean isUndisturbed(ClientHost host) {
     ClientNetwork network = cluster.clientNetwork();
     return !host.isDead()
-        && !host.isClosed()
         && !host.isPaused()
         && !host.access().isLimited()
         && !network.holdsBack(host.number())
@@ -136,8 +164,7 @@ public final class Calm implements ClientNetwork.Tap {
   /** The healthy peers, if they are a majority with the leader; otherwise none. */
   private List<ServicePeer> healthyMajority() {
     ServicePeer leader = cluster.leader().orElse(null);
-    boolean mayBeFull = plan.faults().contains(Fault.FULL_DISK) && !cluster.isHealing();
-    if (leader == null || mayBeFull || leader.core().transferTarget().isPresent()) {
+    if (leader == null || leader.core().transferTarget().isPresent()) {
       return List.of();
     }
     PeerNetwork links = cluster.network();
@@ -148,6 +175,7 @@ public final class Calm implements ClientNetwork.Tap {
           && !peer.isPaused()
           && !peer.isStopping()
           && !peer.needsRestart()
+          && !peer.isDiskFull()
           && members.members().containsKey(peer.id())
           && peer.core().currentTerm() == leader.core().currentTerm()
           && peer.core().appliedIndex() >= dueIndex

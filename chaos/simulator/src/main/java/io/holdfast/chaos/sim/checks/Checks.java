@@ -57,7 +57,7 @@ public final class Checks {
     clocks = new ClockBounds(world, plan);
     calm = new Calm(world, cluster, plan, clocks);
     sessions = new SessionCheck(world, ledger, calm);
-    progress = new ProgressCheck(world, cluster.clientNetwork(), plan, calm);
+    progress = new ProgressCheck(world, cluster.clientNetwork(), plan, calm, calm);
     history = new HistoryRecorder(world, recorded, plan.hasExactClocks(), !cluster.isForgetful());
     observers = new Observers(world, cluster, plan, calm);
 
@@ -69,7 +69,7 @@ public final class Checks {
     periods =
         cluster
             .jobs()
-            .map(jobs -> new PeriodCheck(world, cluster, jobs, calm, sessions, progress))
+            .map(jobs -> new PeriodCheck(world, cluster, calm, calm, sessions, progress))
             .orElse(null);
     releases = new ReleaseCheck(world, ledger, calm, sessions, this::isUnwanted);
     catchUp = plan.quiet() ? new CatchUpCheck(world, cluster) : null;
@@ -127,6 +127,7 @@ public final class Checks {
   /** Follows a client process from its start. */
   public void follow(ClientHost host) {
     hosts.add(host);
+    calm.started(host);
     observers.begin(host);
   }
 

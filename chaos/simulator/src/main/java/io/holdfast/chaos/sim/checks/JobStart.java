@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One start of a job on a host: what it asked for, what the log did, and what it was told. */
 public final class JobStart {
+  /** The client reads the wall clock in whole milliseconds. */
+  private static final long ROUNDING_MILLIS = 2;
+
   /** Unique, so that the log's entries name their start. */
   public final String owner;
 
@@ -24,6 +27,9 @@ public final class JobStart {
 
   /** When it asked, by its host's clock. */
   final long askedAtHostNanos;
+
+  private final long askedAtWallNanos;
+  private final long refusalsBefore;
 
   /** Whether its wait also covers an absent service. */
   boolean standsBy;
@@ -40,8 +46,8 @@ public final class JobStart {
   /** When the log refused its latest request; 0 if it has not. */
   long refusedNanos;
 
-  /** Whether the log has queued or granted it, so that its client may withdraw it as overdue. */
-  boolean hadStake;
+  /** Its latest wait or hold in the log. */
+  @Nullable Stake stake;
 
   /** Whether the application has the answer to its acquire, or has withdrawn it. */
   boolean answered;
@@ -71,6 +77,20 @@ public final class JobStart {
     this.waitMillis = waitMillis;
     this.askedNanos = askedNanos;
     this.askedAtHostNanos = host.nanoTime();
+    this.askedAtWallNanos = host.wallNanos();
+    this.refusalsBefore = host.access().refusals();
+  }
+
+  /** Whether its client may have ended the hold at its maximum, which counts from the request. */
+  boolean mayHaveReachedMaximum(Stake granted) {
+    long millis = granted.asked.holdMillis();
+    return millis > 0
+        && (host.wallNanos() - askedAtWallNanos) / 1_000_000 + ROUNDING_MILLIS >= millis;
+  }
+
+  /** Whether a peer has refused its client's credentials since it asked. */
+  boolean wasRefusedAccess() {
+    return host.access().refusals() > refusalsBefore;
   }
 
   @Override

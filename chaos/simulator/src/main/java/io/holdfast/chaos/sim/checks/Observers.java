@@ -8,6 +8,7 @@ import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.ServicePeer;
 import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.client.AccessDeniedException;
 import io.holdfast.client.ElectionListener;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Leader;
@@ -164,7 +165,7 @@ public final class Observers implements Ledger.Listener, ServicePeer.Listener, C
   }
 
   private void checkRefusal(ClientHost host, HoldfastException why) {
-    if (host.access().wasEverRefused()) {
+    if (why instanceof AccessDeniedException && host.access().wasEverRefused()) {
       world.coverage().exempt("watch: ended by refused credentials");
     } else if (!host.isClosed()) {
       world.violate("watch", "a watch of " + host.name() + " ends with " + why);

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.sim.checks;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
@@ -41,10 +42,14 @@ public final class PeriodCheck {
   private static final String CHECK = "period-answer";
   private static final long ANSWER_MILLIS_MAX = 3_000;
 
+  /** A standby's longest pause between two tries, and a request timeout for the next one. */
+  private static final long RETRY_NANOS_MAX = 15_000_000_000L;
+
   private final SimWorld world;
   private final Cluster cluster;
-  private final Jobs jobs;
   private final Calm calm;
+  private final Causes causes;
+  private final LostRuns losses;
   private final SessionCheck sessions;
   private final ProgressCheck progress;
   private final PeriodLog log;
@@ -54,23 +59,24 @@ public final class PeriodCheck {
   PeriodCheck(
       SimWorld world,
       Cluster cluster,
-      Jobs jobs,
       Calm calm,
+      Causes causes,
       SessionCheck sessions,
       ProgressCheck progress) {
     this.world = world;
     this.cluster = cluster;
-    this.jobs = jobs;
     this.calm = calm;
+    this.causes = causes;
+    this.losses = new LostRuns(world, sessions, causes);
     this.sessions = sessions;
     this.progress = progress;
-    this.log = new PeriodLog(world, cluster, jobs, this::startOf);
+    this.log = new PeriodLog(world, cluster, losses, this::startOf);
     Jobs.LOCKS.forEach(cluster.ledger()::follow);
     cluster.ledger().listen(log);
   }
 
-  public Jobs jobs() {
-    return jobs;
+  PeriodModel modelOf(String lock) {
+    return log.modelOf(lock);
   }
 
   /** The cluster begins with this state of another. */
@@ -93,7 +99,7 @@ public final class PeriodCheck {
         new JobStart("start-" + byOwner.size(), host, lock, periodMillis, waitMillis, world.now());
     start.standsBy = standsBy;
     start.refusable =
-        periodMillis > cluster.wallClocks().earliestMillis() + jobs.aheadMillisMax()
+        periodMillis > cluster.wallClocks().earliestMillis() + cluster.aheadMillisMax()
             || !Feature.PERIODS.isIn(cluster.ledger().level())
             || cluster.peers().stream().anyMatch(PeriodCheck::leadsWithoutPeriods);
     byOwner.put(start.owner, start);
@@ -154,7 +160,7 @@ public final class PeriodCheck {
   }
 
   private static boolean mayBeWithdrawn(JobStart start) {
-    return start.hadStake
+    return start.stake != null
         && start.waitMillis >= 0
         && start.host.nanoTime() - start.askedAtHostNanos > start.waitMillis * 1_000_000;
   }
@@ -182,6 +188,9 @@ public final class PeriodCheck {
       progress.ended(start.host, "unbounded standby", start.askedNanos, failure);
     } else if (!(failure instanceof LeaseLostException)) {
       progress.waited(start.host, start.askedNanos, start.waitMillis);
+      long lastTryNanos = start.standsBy ? world.now() - RETRY_NANOS_MAX : 0;
+      progress.tried(
+          start.host, Math.max(start.askedNanos, lastTryNanos), start.waitMillis, failure);
     }
   }
 
@@ -214,7 +223,7 @@ public final class PeriodCheck {
     } else if (failure instanceof LeaseLostException && !recorded && mayBeLost(start, hold)) {
       start.toldUnrecorded = true;
       world.coverage().mark("period: success reported as unrecorded");
-    } else if (failure instanceof OutcomeUnknownException && mayGiveUp(start.host, hold)) {
+    } else if (failure instanceof OutcomeUnknownException && mayBeUnknown(start, hold, failure)) {
       world.coverage().mark("period: success reported as unknown");
     } else {
       world.violate(
@@ -228,15 +237,24 @@ public final class PeriodCheck {
   }
 
   private boolean mayBeLost(JobStart start, Stake hold) {
-    return hold.end != null || hold.asked.holdMillis() > 0 || mayGiveUp(start.host, hold);
+    return start.mayHaveReachedMaximum(hold)
+        || ((hold.end != null || mayGiveUp(start, hold)) && losses.hasCause(start, hold));
+  }
+
+  /**
+   * A closing client ends the call, and {@link LostRuns} requires that it still records the run.
+   */
+  private boolean mayBeUnknown(JobStart start, Stake hold, Throwable failure) {
+    return start.host.isClosed()
+        || (failure instanceof HoldfastException it
+            && it.code().equals(ErrorCode.REQUEST_TOO_OLD.wireName())
+            && cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS))
+        || (mayGiveUp(start, hold) && losses.hasCause(start, hold));
   }
 
   /** Only the end of the session or a refusal ends the retries of a success. */
-  private boolean mayGiveUp(ClientHost host, Stake hold) {
-    return sessions.mayBeGivenUp(hold.session.id(), host)
-        || host.isClosed()
-        || host.access().wasEverRefused()
-        || cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS);
+  private boolean mayGiveUp(JobStart start, Stake hold) {
+    return sessions.mayBeGivenUp(hold.session.id(), start.host) || start.wasRefusedAccess();
   }
 
   boolean isUnwanted(Stake stake) {
@@ -254,6 +272,18 @@ public final class PeriodCheck {
             CHECK,
             "%s has not learned %s in %d ms".formatted(start, start.refusals, ANSWER_MILLIS_MAX));
       }
+      long dueNanos = world.now() - RETRY_NANOS_MAX;
+      if (outOfQueueSince(start) < dueNanos && !causes.explain(start.host, dueNanos)) {
+        world.violate(CHECK, start + " can reach a healthy majority, but neither waits nor runs");
+      }
     }
+  }
+
+  private long outOfQueueSince(JobStart start) {
+    Stake stake = start.stake;
+    if (stake == null) {
+      return start.askedNanos;
+    }
+    return stake.isHold() ? stake.beganNanos : stake.end == null ? world.now() : stake.endedNanos;
   }
 }

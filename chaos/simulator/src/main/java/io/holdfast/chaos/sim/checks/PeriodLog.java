@@ -37,7 +37,7 @@ final class PeriodLog implements Ledger.Listener {
 
   private final SimWorld world;
   private final Cluster cluster;
-  private final Jobs jobs;
+  private final LostRuns losses;
   private final Function<Asked, JobStart> starts;
   private final Map<String, PeriodModel> models = new LinkedHashMap<>();
 
@@ -48,10 +48,10 @@ final class PeriodLog implements Ledger.Listener {
   private int level;
   private int upgradedFrom;
 
-  PeriodLog(SimWorld world, Cluster cluster, Jobs jobs, Function<Asked, JobStart> starts) {
+  PeriodLog(SimWorld world, Cluster cluster, LostRuns losses, Function<Asked, JobStart> starts) {
     this.world = world;
     this.cluster = cluster;
-    this.jobs = jobs;
+    this.losses = losses;
     this.starts = starts;
     Jobs.LOCKS.forEach(lock -> models.put(lock, new PeriodModel()));
   }
@@ -74,7 +74,11 @@ final class PeriodLog implements Ledger.Listener {
   }
 
   private PeriodModel modelOf(Asked asked) {
-    return Objects.requireNonNull(models.get(asked.items().get(0).lock().value()));
+    return modelOf(asked.items().get(0).lock().value());
+  }
+
+  PeriodModel modelOf(String lock) {
+    return Objects.requireNonNull(models.get(lock));
   }
 
   private static PeriodClaim claimOf(Asked asked) {
@@ -83,8 +87,16 @@ final class PeriodLog implements Ledger.Listener {
 
   @Override
   public void ended(Stake stake, Entry entry) {
-    if (stake.asked.period() != null) {
+    if (stake.asked.period() != null && !stake.isKept()) {
       ended.add(stake);
+    }
+  }
+
+  /** The run is over, and its retry delay begins. */
+  @Override
+  public void kept(Stake hold, Entry entry) {
+    if (hold.asked.period() != null) {
+      ended.add(hold);
     }
   }
 
@@ -101,6 +113,7 @@ final class PeriodLog implements Ledger.Listener {
     ended.stream().filter(Stake::isHold).forEach(hold -> endRun(hold, entry));
     began.stream().filter(this::owesConfirmation).forEach(it -> it.confirmedIndex = Long.MAX_VALUE);
     ended.removeIf(it -> it.isHold() || isGranted(it) || isRefused(it.asked, "standby"));
+    ended.removeIf(this::leavesWithItsDelay);
     began.forEach(this::begin);
     ended.removeIf(it -> isRefused(it.asked, "standby"));
     ended.forEach(wait -> endWait(wait, entry));
@@ -121,6 +134,22 @@ final class PeriodLog implements Ledger.Listener {
 
   private boolean isGranted(Stake wait) {
     return began.stream().anyMatch(it -> it.asked.equals(wait.asked));
+  }
+
+  /** A later period ends a retry delay, and the delayed standbys are told <em>running</em>. */
+  private boolean leavesWithItsDelay(Stake wait) {
+    PeriodModel model = modelOf(wait.asked);
+    long period = claimOf(wait.asked).periodMillis();
+    boolean leaves =
+        model.delayedUntilNanos(period) > 0
+            && began.stream()
+                .filter(it -> it.isHold() && it.lock.equals(wait.lock))
+                .anyMatch(it -> claimOf(it.asked).periodMillis() > period);
+    if (leaves) {
+      world.coverage().mark("period: retry delay ended by a later period");
+      answerRunning(wait.asked);
+    }
+    return leaves;
   }
 
   /** Whether it is a grant from the queue, to a client that confirms such starts. */
@@ -160,6 +189,7 @@ final class PeriodLog implements Ledger.Listener {
   private void endRun(Stake hold, Entry entry) {
     RunOutcome outcome = outcomeOf(hold, entry);
     modelOf(hold.asked).end(hold.token, outcome);
+    modelOf(hold.asked).delayAfter(claimOf(hold.asked), world.now());
     world.coverage().mark("period: run " + outcome.wireName());
     world.note("log", () -> entry.index() + " ends " + hold + " as " + outcome);
     JobStart start = starts.apply(hold.asked);
@@ -171,8 +201,10 @@ final class PeriodLog implements Ledger.Listener {
     // A client reports no outcome for a lease that it gave up: at its maximum, or as unconfirmed.
     boolean mayHaveLapsed =
         outcome == RunOutcome.FAILED
-            && (hold.asked.holdMillis() > 0 || start.host.access().wasEverRefused());
-    if (outcome != RunOutcome.LOST && outcome != meant && !mayHaveLapsed) {
+            && (start.mayHaveReachedMaximum(hold) || start.wasRefusedAccess());
+    if (outcome == RunOutcome.LOST) {
+      losses.judge(start, hold, entry);
+    } else if (outcome != meant && !mayHaveLapsed) {
       world.violate(CHECK, "%s is recorded as %s instead of %s".formatted(start, outcome, meant));
     } else if (outcome == RunOutcome.SUCCEEDED && start.toldUnrecorded) {
       world.violate(CHECK, start + " was told that its success is not recorded, but it is");
@@ -186,11 +218,12 @@ final class PeriodLog implements Ledger.Listener {
   private void begin(Stake stake) {
     JobStart start = starts.apply(stake.asked);
     PeriodClaim claim = claimOf(stake.asked);
-    start.hadStake = true;
+    start.stake = stake;
     start.refusedNanos = 0;
     if (claim.periodMillis() != start.periodMillis) {
       world.violate(CHECK, start + " names period " + claim.periodMillis() + " in the log");
-    } else if (claim.periodMillis() > cluster.wallClocks().latestMillis() + jobs.aheadMillisMax()) {
+    } else if (claim.periodMillis()
+        > cluster.wallClocks().latestMillis() + cluster.aheadMillisMax()) {
       world.violate(CHECK, start + " is admitted, although it is far ahead of every peer's clock");
     }
     if (stake.isHold()) {
@@ -198,6 +231,9 @@ final class PeriodLog implements Ledger.Listener {
       Refusal refusal = model.refusal(claim);
       if (refusal != null) {
         world.violate(CHECK, start + " is granted in spite of " + refusal);
+      }
+      if (world.now() < model.delayedUntilNanos(claim.periodMillis())) {
+        world.violate(CHECK, start + " is granted before the retry delay is over");
       }
       Try begun = model.begin(claim.periodMillis(), stake.token);
       start.grants.put(stake.token, begun);

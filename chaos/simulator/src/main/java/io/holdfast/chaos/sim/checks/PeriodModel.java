@@ -7,6 +7,7 @@ import io.holdfast.api.Skip;
 import io.holdfast.locks.PeriodClaim;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ final class PeriodModel {
   }
 
   private final List<Try> tries = new ArrayList<>();
+  private long delayedUntilNanos;
 
   /**
    * Begins with the record of a backup. A run that was in progress then is lost, or given back if
@@ -86,6 +88,32 @@ final class PeriodModel {
     return latest(it -> it.outcome() == RunOutcome.RUNNING);
   }
 
+  /** Null before the first grant. */
+  @Nullable Try firstAttempt() {
+    return tries.isEmpty() ? null : tries.get(0);
+  }
+
+  /** The last attempt of a period that counts; null if it has had none. */
+  @Nullable Try lastCounted(long periodMillis) {
+    return latest(it -> it.periodMillis() == periodMillis && it.outcome() != RunOutcome.GIVEN_BACK);
+  }
+
+  /** The attempt of this claim has just ended. A failure that is not the last delays the next. */
+  void delayAfter(PeriodClaim claim, long nowNanos) {
+    Try last = Objects.requireNonNull(lastAttempt());
+    long millis = claim.terms() == null ? 0 : claim.terms().retryDelayMillis();
+    boolean delays =
+        millis > 0 && last.outcome() == RunOutcome.FAILED && last.number() != claim.maxAttempts();
+    // Peers count in whole milliseconds.
+    delayedUntilNanos = delays ? nowNanos + (millis - 1) * 1_000_000 : 0;
+  }
+
+  /** The end of the retry delay after the last attempt, if that was of this period; otherwise 0. */
+  long delayedUntilNanos(long periodMillis) {
+    Try last = lastAttempt();
+    return last != null && last.periodMillis() == periodMillis ? delayedUntilNanos : 0;
+  }
+
   private int counted(long periodMillis) {
     return (int)
         tries.stream()
@@ -114,6 +142,7 @@ final class PeriodModel {
   Try begin(long periodMillis, long token) {
     Try begun = new Try(periodMillis, counted(periodMillis) + 1, token, RunOutcome.RUNNING);
     tries.add(begun);
+    delayedUntilNanos = 0;
     return begun;
   }
 

@@ -48,20 +48,12 @@ public final class ProgressCheck implements ClientNetwork.Tap {
   private final SimWorld world;
   private final ClientNetwork network;
   private final Calm calm;
+  private final Causes causes;
+  private final Plan plan;
   private final Plan.Clients settings;
   private final Map<ClientHost, Traffic> traffic = new HashMap<>();
 
   private record Repeated(Op op, long session, @Nullable Object id) {}
-
-  /** Allows a burst, and then a steady rate. */
-  private static final class Budget {
-    private long spentUntilNanos;
-
-    private boolean allows(long nowNanos, long costNanos, int burst) {
-      spentUntilNanos = Math.max(spentUntilNanos, nowNanos) + costNanos;
-      return spentUntilNanos - nowNanos <= burst * costNanos;
-    }
-  }
 
   private static final class Traffic {
     private final Budget connects = new Budget();
@@ -77,19 +69,17 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     private long deniedNanos;
   }
 
-  ProgressCheck(SimWorld world, ClientNetwork network, Plan plan, Calm calm) {
+  ProgressCheck(SimWorld world, ClientNetwork network, Plan plan, Calm calm, Causes causes) {
     this.world = world;
     this.network = network;
     this.calm = calm;
+    this.causes = causes;
+    this.plan = plan;
     this.settings = plan.client();
   }
 
   /** A call that has the whole request timeout has ended. */
   public void ended(ClientHost host, String call, long beganNanos, @Nullable Throwable failure) {
-    boolean unserved =
-        failure instanceof UnavailableException
-            || failure instanceof OutcomeUnknownException
-            || failure instanceof AccessDeniedException;
     if (failure instanceof AccessDeniedException) {
       world.coverage().mark("client: credentials refused");
     } else if (beganNanos < trafficOf(host).deniedNanos
@@ -97,10 +87,40 @@ public final class ProgressCheck implements ClientNetwork.Tap {
       world.violate(
           "progress", "the %s of %s ignores refused credentials".formatted(call, host.name()));
     }
-    if (!calm.isSteady(host, beganNanos)) {
+    requireService(host, call, causes.explain(host, beganNanos), failure);
+  }
+
+  /**
+   * A try or a bounded wait has ended. Only a try has the time to outlast the failure of a peer.
+   *
+   * @param sinceNanos from when on service would have been in time
+   */
+  public void tried(
+      ClientHost host, long sinceNanos, long waitMillis, @Nullable Throwable failure) {
+    boolean metFault =
+        waitMillis == 0 ? causes.explain(host, sinceNanos) : causes.explainDelay(host, sinceNanos);
+    if (metFault || plan.isFastEnoughFor(waitMillis, network.delayNanosMax(host.number()))) {
+      requireService(host, "bounded acquire", metFault, failure);
+    } else if (isUnserved(failure)) {
+      world.coverage().exempt("progress: bounded acquire too short for the disks and links");
+    }
+  }
+
+  private static boolean isUnserved(@Nullable Throwable failure) {
+    return failure instanceof UnavailableException
+        || failure instanceof OutcomeUnknownException
+        || failure instanceof AccessDeniedException;
+  }
+
+  private void requireService(
+      ClientHost host, String call, boolean metFault, @Nullable Throwable failure) {
+    boolean unserved = isUnserved(failure);
+    if (metFault) {
       if (unserved) {
         world.coverage().exempt("progress: call failed during a fault");
       }
+    } else if (failure instanceof OutcomeUnknownException && host.isClosed()) {
+      world.coverage().mark("progress: call in flight at a close");
     } else if (unserved) {
       world.violate(
           "progress",

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -35,7 +36,7 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
 
   private final SimWorld world;
   private final Ledger ledger;
-  private final Calm calm;
+  private final Causes causes;
   private final Map<String, ClientNetwork.Exchange> firstOpenings = new HashMap<>();
   private final Map<Long, Life> lives = new HashMap<>();
   private final Map<ClientHost, Set<String>> clusters = new HashMap<>();
@@ -54,6 +55,7 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     private final Map<Stake, Unheard> revoked = new HashMap<>();
 
     private boolean closed;
+    private boolean closeSent;
     private boolean reportedExpired;
     private boolean renewedLate;
 
@@ -86,10 +88,10 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
     }
   }
 
-  SessionCheck(SimWorld world, Ledger ledger, Calm calm) {
+  SessionCheck(SimWorld world, Ledger ledger, Causes causes) {
     this.world = world;
     this.ledger = ledger;
-    this.calm = calm;
+    this.causes = causes;
   }
 
   /**
@@ -122,6 +124,31 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
         || !ledger.isLiving(session)
         || (life != null && life.reportedExpired)
         || clusters.getOrDefault(host, Set.of()).size() > 1;
+  }
+
+  /** When the last acknowledged keep-alive of a client's session was sent, or its opening. */
+  long renewedNanos(long session) {
+    return Objects.requireNonNull(lives.get(session)).renewal.sentNanos();
+  }
+
+  /** Whether the log has closed the session although its client did not ask for that. */
+  boolean isClosedByAdministrator(long session) {
+    Life life = lives.get(session);
+    return life != null && life.closed && !life.closeSent;
+  }
+
+  /** A client's {@code close} has returned. Without a fault, it leaves no hold or wait behind. */
+  public void closed(ClientHost host, long beganNanos) {
+    for (Stake stake : ledger.open()) {
+      Life life = lives.get(stake.session.id());
+      if (life != null
+          && life.renewal.client() == host
+          && !stake.isKept()
+          && !mayBeGivenUp(stake.session.id(), host)
+          && !causes.explain(host, beganNanos)) {
+        world.violate("abandoned", host.name() + " is closed, and leaves " + stake + " behind");
+      }
+    }
   }
 
   /** An application gets a lease. */
@@ -219,7 +246,7 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
           "session",
           "%s gives up session %d %d ms early: %s"
               .formatted(host.name(), session, life.leftNanos() / MILLI, reason));
-    } else if (calm.isSteady(host, life.renewal.sentNanos())) {
+    } else if (!causes.explain(host, life.renewal.sentNanos())) {
       world.violate(
           "progress",
           "%s can reach a healthy majority, but loses session %d: %s"
@@ -238,6 +265,11 @@ public final class SessionCheck implements Ledger.Listener, ClientNetwork.Tap {
   public void sent(ClientNetwork.Exchange exchange) {
     if (exchange.request() instanceof Request.OpenSession opening) {
       firstOpenings.putIfAbsent(opening.nonce(), exchange);
+    } else if (exchange.request() instanceof Request.CloseSession close) {
+      Life life = lives.get(close.session());
+      if (life != null) {
+        life.closeSent = true;
+      }
     }
   }
 

@@ -144,7 +144,7 @@ public final class WorkCheck {
 
   private void checkLoss(Work work, Stake hold) {
     world.coverage().mark("work: loss reported");
-    if (!work.validAtEnd || hold.isRevoked()) {
+    if (!work.validAtEnd || hold.isRevoked() || work.use.host.isClosed()) {
       return;
     }
     if (calm.isSteady(work.use.host, work.askedNanos) && ledger.isLiving(hold.session.id())) {
@@ -160,6 +160,7 @@ public final class WorkCheck {
     } else if (work.heldAtEnd) {
       world.coverage().mark("work: covered");
     } else if (!work.use.terms.cached()
+        && !work.use.host.isClosed()
         && calm.isSteady(work.use.host, work.endedNanos)
         && world.now() - work.endedNanos < releaseNanos) {
       world.violate("work", work + " outlasted " + hold + ", but its call succeeds");

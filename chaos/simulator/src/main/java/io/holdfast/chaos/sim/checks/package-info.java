@@ -2,6 +2,8 @@
  * The checks that watch a simulated cluster and its clients. They change nothing.
  *
  * <p>{@code unheard} and {@code memory} run only under {@code full-disk} and {@code long-outage}.
+ * {@code job-run} and {@code job-report} belong to the attack {@code jobs}, and {@code load} also
+ * to {@code failover}.
  *
  * <ul>
  *   <li>I1, I2, I3, I4: One leader per term, one vote per term, terms never decrease, leaders never
@@ -41,7 +43,8 @@
  *       restart costs only the unrecorded time. No lease is valid beyond {@code maxHold} or {@code
  *       endAfter}.
  *   <li>{@code abandoned}: An abandoned hold or wait ends within 3 s for a steady client (later if
- *       a fault lost its request), and within 30 s of the last call for all.
+ *       a fault lost its request), and within 30 s of the last call for all. A steady client that
+ *       has closed leaves none.
  *   <li>{@code cached-lease}, {@code cached-token}, {@code cached-order}: Local leases of an
  *       exclusive hold do not overlap, and none is valid after the hold's release or expiry. Tokens
  *       never decrease, and repeat only within one cached hold. No reuse follows a revocation or
@@ -57,12 +60,21 @@
  *       by the entry that decides its period. After every entry, the record matches a model that
  *       keeps all attempts, so it survives eviction and restore. A run has the outcome that its
  *       application reported, and an unseen grant is given back. An unconfirmed grant never costs
- *       an attempt.
+ *       an attempt, and a retry delay never ends early. An attempt is lost only by a fault, by an
+ *       administrator, or by a close that comes during its work or before its client has heard that
+ *       it counts.
  *   <li>{@code period-answer}: What a start is told is what the log decided, and a steady client
  *       learns it within 3 s. No work begins unconfirmed, and no transient failure ends a {@code
  *       standBy()} early. A period is refused only for its feature level or a clock. A success is
  *       confirmed only if it is recorded, reported as unrecorded only if it never is, and retried
- *       until the session ends or a peer refuses it.
+ *       until the session ends or a peer refuses it; only a fault or an administrator leaves it
+ *       unrecorded. A steady start is never out of the queue for 15 s.
+ *   <li>{@code job-run}: Every start ends, and a period is out of attempts only after so many whose
+ *       work may have begun.
+ *   <li>{@code job-report}: A job's state and history are those that its attempts and an
+ *       independent calendar give.
+ *   <li>{@code load}: A client keeps its budgets of dials and probes, and gives a slow handshake
+ *       its time.
  *   <li>{@code retry}: A retried acquire of the Java client has one hold, and none after its
  *       rejection. A retried forced release has one response.
  *   <li>{@code resize}: A semaphore's limit survives eviction and restore.
@@ -107,11 +119,12 @@
  *   <li>{@code liveness}: A leader is elected within 5 s of healing and becomes ready, its log
  *       commits, and the peers converge. Progress extends the last three deadlines. No current peer
  *       claims to lag. In a quiet run, once all members have been running and connected for 10 s,
- *       each has applied what was committed after 5 s, and more unless a leader was idle then.
+ *       each has applied what was committed after 5 s, and more unless a leader was idle then. At
+ *       the end, every healed member is ready and serves a client.
  * </ul>
  *
  * <p>A client is <em>steady</em> while it runs undisturbed and reaches a healthy majority over a
- * link that fits its timeouts. Other faults may last.
+ * link that fits its timeouts. Other faults may last, and an orderly close is no fault.
  */
 @NullMarked
 package io.holdfast.chaos.sim.checks;

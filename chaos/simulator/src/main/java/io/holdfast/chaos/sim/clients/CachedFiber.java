@@ -100,7 +100,12 @@ final class CachedFiber extends Fiber {
     DistributedLock lock = terms.at(host).waiter(thread);
     CompletableFuture<Optional<Lease>> asked = lock.tryAcquireAsync(Duration.ofMillis(waitMillis));
     long beganNanos = world.now();
-    whenDone(asked, (found, failure) -> progress.waited(host, beganNanos, waitMillis));
+    whenDone(
+        asked,
+        (found, failure) -> {
+          progress.waited(host, beganNanos, waitMillis);
+          progress.tried(host, beganNanos, waitMillis, failure);
+        });
     if (random.nextInt(20) == 0) {
       later(random.nextInt(30), () -> asked.cancel(false));
     }

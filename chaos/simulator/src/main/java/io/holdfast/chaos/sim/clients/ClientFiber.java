@@ -111,12 +111,13 @@ final class ClientFiber extends Fiber {
     doing(attempt.owner() + " " + wish);
     DistributedLock lock = lock(session, wish, attempt);
     if (wish.waitMillis() >= 0) {
-      var unused =
-          lock.tryAcquireAsync(Duration.ofMillis(wish.waitMillis()))
-              .whenComplete(
-                  (lease, failure) ->
-                      answered(
-                          attempt, random, lease == null ? null : lease.orElse(null), failure));
+      long beganNanos = world.now();
+      whenDone(
+          lock.tryAcquireAsync(Duration.ofMillis(wish.waitMillis())),
+          (lease, failure) -> {
+            clients.checks().progress().tried(host, beganNanos, wish.waitMillis(), failure);
+            answered(attempt, random, lease == null ? null : lease.orElse(null), failure);
+          });
       return;
     }
     CompletableFuture<Lease> asked = lock.acquireAsync();

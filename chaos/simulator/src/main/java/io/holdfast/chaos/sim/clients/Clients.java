@@ -13,6 +13,7 @@ import io.holdfast.chaos.sim.cluster.Cluster;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.chaos.sim.cluster.WallClocks;
 import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Jobs;
 import io.holdfast.chaos.sim.plan.Plan;
 import io.holdfast.chaos.sim.plan.ScheduleFilter;
 import io.holdfast.client.ClientListener;
@@ -57,6 +58,7 @@ public final class Clients {
   private static final long BRIEF_ENDURANCE_MILLIS = 500;
 
   private final SimWorld world;
+  private final Cluster cluster;
   private final Plan plan;
   private final ScheduleFilter kept;
   private final ClientNetwork network;
@@ -94,6 +96,7 @@ public final class Clients {
 
   public Clients(SimWorld world, Cluster cluster, Plan plan, ScheduleFilter kept, Checks checks) {
     this.world = world;
+    this.cluster = cluster;
     this.plan = plan;
     this.kept = kept;
     this.network = cluster.clientNetwork();
@@ -176,6 +179,11 @@ public final class Clients {
 
   Plan plan() {
     return plan;
+  }
+
+  /** In a run that has jobs. */
+  Jobs jobs() {
+    return cluster.jobs().orElseThrow();
   }
 
   Checks checks() {
@@ -316,11 +324,13 @@ public final class Clients {
         () -> {
           world.note(host.name(), () -> "is closed");
           place.fibers.forEach(Fiber::stop);
+          long beganNanos = world.now();
           var unused =
               host.closeClient()
                   .thenRun(
                       () -> {
                         world.coverage().mark("client: closed");
+                        checks.sessions().closed(host, beganNanos);
                         world.afterMillis(1, () -> crash(place, host, lastsNanos));
                       });
         });

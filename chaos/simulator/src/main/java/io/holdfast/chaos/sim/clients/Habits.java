@@ -29,6 +29,7 @@ import java.util.random.RandomGenerator;
  */
 public final class Habits {
   private static final double LATE_START_SHARE = 0.2;
+  private static final double FIXED_RATE_SHARE = 0.12;
 
   /** A call that begins this soon after the fault meets the election. */
   private static final long ELECTION_MILLIS = 1_500;
@@ -48,7 +49,9 @@ public final class Habits {
     WATCHES,
     READS_STALE,
     READS,
-    READS_CLUSTER
+    READS_CLUSTER,
+    /** Tries or reads without waiting for answers, so that requests pile up at a failed peer. */
+    SENDS_AT_A_FIXED_RATE
   }
 
   private final SimWorld world;
@@ -83,6 +86,9 @@ public final class Habits {
     for (int number = failover.plan().clients() - 1; number >= 0; number--) {
       RandomGenerator random = world.random().of("habits", number);
       Set<Habit> habits = draw(random);
+      if (SeededRandom.chance(world.random().of("fixed-rate", number), FIXED_RATE_SHARE)) {
+        habits.add(Habit.SENDS_AT_A_FIXED_RATE);
+      }
       if (number == 0 && needsRival) {
         habits.add(Habit.WAITS);
       }
@@ -106,7 +112,7 @@ public final class Habits {
             Habit.WAITS,
             Habit.WATCHES));
     double share = SeededRandom.oneOf(random, 0.0, 0.15, 0.4);
-    for (Habit habit : Habit.values()) {
+    for (Habit habit : EnumSet.complementOf(EnumSet.of(Habit.SENDS_AT_A_FIXED_RATE))) {
       if (SeededRandom.chance(random, habit == Habit.READS_STALE ? 2 * share : share)) {
         habits.add(habit);
       }
@@ -197,6 +203,8 @@ public final class Habits {
         case READS_STALE -> () -> repeat("stale read", () -> read(reads.stale()));
         case READS -> () -> repeat("read", () -> read(reads));
         case READS_CLUSTER -> () -> repeat("cluster()", () -> host.onThread(reads::cluster));
+        case SENDS_AT_A_FIXED_RATE ->
+            () -> sendEvery(SeededRandom.oneOf(random, 60L, 90L, 240L), random.nextBoolean());
       };
     }
 
@@ -287,6 +295,15 @@ public final class Habits {
                     releaseAt(world.now() + random.nextLong(200_000_000), lease, then);
                   },
                   () -> check.violate(host.name() + " is refused the free lock " + name)));
+    }
+
+    private void sendEvery(long millis, boolean tries) {
+      if (tries) {
+        tryOnce(() -> {});
+      } else {
+        check.succeeds(host, "read", read(host.client().reads()), result -> {});
+      }
+      at(world.now() + millis * 1_000_000, () -> sendEvery(millis, tries));
     }
 
     private void tryRepeatedly() {

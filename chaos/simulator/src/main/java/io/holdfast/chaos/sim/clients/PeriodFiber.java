@@ -10,16 +10,13 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.JobPeriod;
 import io.holdfast.client.Lease;
 import io.holdfast.client.PeriodLock;
-import io.holdfast.client.PeriodResult;
 import io.holdfast.raft.sim.SeededRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduler of a host. It starts jobs on time, late or early, as a try or as a standby, and
@@ -32,6 +29,7 @@ final class PeriodFiber extends Fiber {
   private final ClientHost host;
   private final PeriodCheck check;
   private final JobFaults faults;
+  private final Jobs jobs;
   private final long everyMillis;
 
   PeriodFiber(Clients clients, ClientHost host, int number, PeriodCheck check, JobFaults faults) {
@@ -40,7 +38,8 @@ final class PeriodFiber extends Fiber {
     this.host = host;
     this.check = check;
     this.faults = faults;
-    this.everyMillis = check.jobs().everyMillis();
+    this.jobs = clients.jobs();
+    this.everyMillis = jobs.everyMillis();
   }
 
   @Override
@@ -62,7 +61,7 @@ final class PeriodFiber extends Fiber {
   /** A start at the next tick of this host's clock competes with those of the other hosts. */
   private long untilStartMillis(RandomGenerator random) {
     long nowMillis = host.wallClockMillis();
-    return random.nextBoolean() ? 0 : check.jobs().periodOf(nowMillis) + everyMillis - nowMillis;
+    return random.nextBoolean() ? 0 : jobs.periodOf(nowMillis) + everyMillis - nowMillis;
   }
 
   /** The log's checks judge what these do to the record. */
@@ -71,16 +70,11 @@ final class PeriodFiber extends Fiber {
     whenDone(
         call,
         (result, failure) -> {
-          if (failure != null && !(cause(failure) instanceof HoldfastException)) {
+          if (failure != null && !(JobCall.cause(failure) instanceof HoldfastException)) {
             throw new IllegalStateException(failure);
           }
           later(1, this::next);
         });
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-    return cause == null ? failure : cause;
   }
 
   /** Some work outlasts its period. */
@@ -98,11 +92,9 @@ final class PeriodFiber extends Fiber {
     private final PeriodLock lock;
     private final Duration wait;
     private final RunOutcome outcome;
-    private boolean granted;
 
     Start(String name, boolean limited, RandomGenerator random) {
       this.random = random;
-      Jobs jobs = check.jobs();
       JobPeriod calendar =
           JobPeriod.every(Duration.ofMillis(everyMillis), ZONE)
               .offset(Duration.ofMillis(jobs.offsetMillis()));
@@ -140,83 +132,28 @@ final class PeriodFiber extends Fiber {
 
     void ask() {
       doing(start.toString());
-      boolean runs = random.nextBoolean();
-      CompletableFuture<PeriodResult> call =
-          runs ? lock.runAsync(wait, this::run) : lock.acquireAsync(wait);
+      JobCall call =
+          new JobCall(
+              clients.world(),
+              check,
+              start,
+              this::perform,
+              answer -> later(1, PeriodFiber.this::next));
+      call.ask(lock, wait, random.nextBoolean());
       if (random.nextInt(8) == 0) {
-        later(SeededRandom.oneOf(random, 0, 1, random.nextInt(100)), () -> cancel(call));
-      }
-      whenDone(
-          call,
-          (result, failure) -> {
-            if (granted) {
-              ended(failure);
-            } else if (result != null && result.granted()) {
-              Lease lease = result.lease();
-              whenDone(perform(lease), (done, none) -> release(lease));
-            } else {
-              notGranted(result, failure);
-            }
-          });
-    }
-
-    private void cancel(CompletableFuture<PeriodResult> call) {
-      if (!granted) {
-        call.cancel(false);
+        later(SeededRandom.oneOf(random, 0, 1, random.nextInt(100)), call::withdraw);
       }
     }
 
-    private void notGranted(@Nullable PeriodResult result, @Nullable Throwable failure) {
-      if (result != null) {
-        check.skipped(start, result);
-      } else if (failure != null) {
-        check.failed(start, cause(failure));
-      }
-      later(1, PeriodFiber.this::next);
-    }
-
-    private CompletableFuture<Boolean> perform(Lease lease) {
-      granted = true;
-      check.granted(start, lease);
+    private CompletableFuture<RunOutcome> perform(Lease lease) {
       clients.checks().leased(lease);
       faults.duringRun(host, lease.lock(), random);
       return work(random)
           .thenApply(
               done -> {
-                check.reports(start, outcome);
                 faults.atRelease(host, random);
-                return done;
+                return outcome;
               });
-    }
-
-    /** The work of {@code runAsync}, which reports a success or a failure by itself. */
-    private CompletableFuture<?> run(Lease lease) {
-      return perform(lease)
-          .thenCompose(
-              done ->
-                  switch (outcome) {
-                    case GIVEN_BACK -> lease.giveBackAsync();
-                    case FAILED ->
-                        CompletableFuture.<Void>failedFuture(new ArithmeticException("it fails"));
-                    default -> CompletableFuture.allOf();
-                  });
-    }
-
-    private void release(Lease lease) {
-      whenDone(
-          switch (outcome) {
-            case GIVEN_BACK -> lease.giveBackAsync();
-            case FAILED -> lease.releaseAsync();
-            default -> lease.succeedAsync();
-          },
-          (done, failure) -> ended(failure));
-    }
-
-    private void ended(@Nullable Throwable failure) {
-      if (outcome == RunOutcome.SUCCEEDED) {
-        check.succeeded(start, failure == null ? null : cause(failure));
-      }
-      later(1, PeriodFiber.this::next);
     }
   }
 }

@@ -136,6 +136,7 @@ final class TimedFiber extends Fiber {
         (found, failure) -> {
           if (claim.terms.waitMillis() >= 0) {
             progress.waited(host, beganNanos, claim.terms.waitMillis());
+            progress.tried(host, beganNanos, claim.terms.waitMillis(), failure);
           }
           if (found == null) {
             failed(claim, failure, random);

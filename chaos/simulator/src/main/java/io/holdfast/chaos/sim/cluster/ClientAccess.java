@@ -16,7 +16,7 @@ public final class ClientAccess {
   private final List<Withdrawal> withdrawals = new ArrayList<>();
   private int generation;
   private boolean restricted;
-  private boolean everRefused;
+  private long refusals;
 
   /** The newest bearer token. */
   public String token() {
@@ -50,7 +50,12 @@ public final class ClientAccess {
   }
 
   public boolean wasEverRefused() {
-    return everRefused;
+    return refusals > 0;
+  }
+
+  /** How many of its requests were refused so far. */
+  public long refusals() {
+    return refusals;
   }
 
   Reply.@Nullable Failed refusal(ServicePeer peer, Request request) {
@@ -62,7 +67,7 @@ public final class ClientAccess {
     } else if (restricted && request.op().permission() == Permission.READ) {
       refusal = Reply.Failed.of(ErrorCode.FORBIDDEN, "no read permission");
     }
-    everRefused |= refusal != null;
+    refusals += refusal == null ? 0 : 1;
     return refusal;
   }
 

@@ -320,6 +320,11 @@ public final class ClientNetwork {
     return line;
   }
 
+  /** Whether a client has dialed a connection that neither side has closed. */
+  public boolean hasConnection(ClientHost client) {
+    return lines.stream().anyMatch(line -> line.client == client);
+  }
+
   private long connectionsTo(ServicePeer peer) {
     return lines.stream().filter(line -> line.peer == peer).count();
   }
@@ -427,7 +432,7 @@ public final class ClientNetwork {
       }
       noteSent(request);
       if (stranded == null) {
-        up.put(() -> handle(carried));
+        up.put(() -> entrance.read(peer, () -> handle(carried)));
       } else {
         stranded.add(() -> handle(carried));
       }
@@ -499,7 +504,7 @@ public final class ClientNetwork {
     public void close() {
       if (!over) {
         over = true;
-        up.put(this::leave);
+        up.put(() -> entrance.read(peer, this::leave));
       }
       lines.remove(this);
     }

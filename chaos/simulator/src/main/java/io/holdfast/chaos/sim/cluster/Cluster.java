@@ -212,12 +212,12 @@ public final class Cluster {
     if (forgetful) {
       service = service.withLimits(Map.of(Limit.LOCKS, FEW_LOCKS)); // idle ones are forgotten
     }
-    long aheadMillis = jobs == null ? PeriodSettings.AHEAD_MILLIS_DEFAULT : jobs.aheadMillisMax();
     service =
         tenancy
             .applyTo(service)
             .withPeriods(
-                new PeriodSettings(wallClocks.of(member.id()), aheadMillis, (lock, skip) -> {}));
+                new PeriodSettings(
+                    wallClocks.of(member.id()), aheadMillisMax(), (lock, skip) -> {}));
     boolean wrong = plan.faults().contains(Fault.CLOCK_RATE);
     long rate = SeededRandom.between(random, -plan.clockMillionths(), plan.clockMillionths());
     boolean fills = plan.faults().contains(Fault.FULL_SEGMENT) && peers.isEmpty();
@@ -263,6 +263,11 @@ public final class Cluster {
   /** Empty if the clients of this run start no jobs with periods. */
   public Optional<Jobs> jobs() {
     return Optional.ofNullable(jobs);
+  }
+
+  /** The peers' {@code period.ahead-max-millis}. */
+  public long aheadMillisMax() {
+    return jobs == null ? PeriodSettings.AHEAD_MILLIS_DEFAULT : jobs.aheadMillisMax();
   }
 
   public WallClocks wallClocks() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a new connection passes before a peer serves it: a TCP load balancer and a TLS handshake. A
- * cluster has neither until {@link #configure} is called.
+ * cluster has neither until it is configured.
  */
 public final class Entrance {
   /** The address of the balancer. */
@@ -35,8 +35,10 @@ public final class Entrance {
   private final RandomGenerator random;
   private final Policy policy;
   private final Map<ServicePeer, Long> busyUntilNanos = new HashMap<>();
+  private final Map<ServicePeer, Long> readingUntilNanos = new HashMap<>();
   private Failover.Route route = Failover.Route.DIRECT;
   private long handshakeNanos;
+  private long requestNanos;
   private int turn;
   private @Nullable ServicePeer unhealthy;
 
@@ -52,6 +54,23 @@ public final class Entrance {
     if (route != Failover.Route.DIRECT) {
       world.coverage().mark("failover: " + Failover.title(route) + ", " + Failover.title(policy));
     }
+  }
+
+  /** Gives each peer a finite speed: it needs this long for a handshake and for a request. */
+  public void limitSpeed(long handshakeMillis, long requestMillis) {
+    handshakeNanos = handshakeMillis * MILLI;
+    requestNanos = requestMillis * MILLI;
+  }
+
+  /** A peer reads one message at a time, in the order of their arrival. */
+  void read(ServicePeer peer, Runnable message) {
+    if (requestNanos == 0) {
+      message.run();
+      return;
+    }
+    long done = Math.max(world.now(), readingUntilNanos.getOrDefault(peer, 0L)) + requestNanos;
+    readingUntilNanos.put(peer, done);
+    world.at(done, message);
   }
 
   /** The balancer stops using this peer, if its health check notices the failure in time. */

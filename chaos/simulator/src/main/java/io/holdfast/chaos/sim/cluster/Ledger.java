@@ -3,6 +3,7 @@ package io.holdfast.chaos.sim.cluster;
 import io.holdfast.api.AcquireMode;
 import io.holdfast.api.Holder;
 import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Waiter;
 import io.holdfast.locks.Command;
 import io.holdfast.locks.CommandCodec;
@@ -391,9 +392,16 @@ public final class Ledger implements ServicePeer.Listener {
     tell(it -> it.began(stake, entry));
   }
 
+  private static boolean isFailure(Command.Release release) {
+    return release.outcome() == null || release.outcome() == RunOutcome.FAILED;
+  }
+
   private void keep(Stake hold, Entry entry) {
-    if (entry.command() instanceof Command.Release release && release.keepMillis() > 0) {
-      hold.keepMillis = release.keepMillis();
+    PeriodClaim.Terms terms = hold.asked.period() == null ? null : hold.asked.period().terms();
+    long delayMillis = terms == null ? 0 : terms.retryDelayMillis();
+    if (entry.command() instanceof Command.Release release
+        && (release.keepMillis() > 0 || (delayMillis > 0 && isFailure(release)))) {
+      hold.keepMillis = release.keepMillis() > 0 ? release.keepMillis() : delayMillis;
       tell(it -> it.kept(hold, entry));
     } else {
       world.violate("history", hold + " is kept by " + entry.command());

@@ -15,6 +15,7 @@ import io.holdfast.raft.sim.SimWorld;
 import io.holdfast.service.PeerService;
 import io.holdfast.service.PeerServiceSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class ServicePeer extends SimPeer {
   private @Nullable LockStateMachine machine;
   private boolean endsTurnsEarly;
   private boolean stopping;
+  private boolean diskFull;
 
   ServicePeer(
       SimWorld world,
@@ -90,6 +92,18 @@ public final class ServicePeer extends SimPeer {
 
   public boolean isStopping() {
     return stopping;
+  }
+
+  /** Tells the service, as a server does that watches its free space. */
+  public void setDiskFull(boolean full) {
+    diskFull = full;
+    if (isUp()) {
+      service().refuseGrowth(full ? Optional.of("the disk is full") : Optional.empty());
+    }
+  }
+
+  public boolean isDiskFull() {
+    return diskFull;
   }
 
   /** Its disk, in a run on the real storage. */

@@ -25,6 +25,7 @@ public final class WallClocks {
   private final Wrong peer;
   private final Wrong client;
   private boolean corrected;
+  private long skippedMillis;
 
   /** The one clock of its kind that is far off; {@code aheadMillis} is 0 if none is. */
   private record Wrong(int number, long aheadMillis) {
@@ -55,7 +56,7 @@ public final class WallClocks {
 
   /** How far a client's wall clock is ahead of its machine's time. */
   public long aheadOfClient(int number) {
-    return skewMillis("client-skew", number) + client.of(number);
+    return skippedMillis + skewMillis("client-skew", number) + client.of(number);
   }
 
   LongSupplier of(PeerId id) {
@@ -67,8 +68,17 @@ public final class WallClocks {
     corrected = true;
   }
 
-  private long trueMillis() {
-    return START_MILLIS + world.now() / 1_000_000;
+  /** What a correct clock shows. */
+  public long trueMillis() {
+    return START_MILLIS + skippedMillis + world.now() / 1_000_000;
+  }
+
+  /**
+   * Skips the idle time until then, on the clocks of the peers and of clients that start later. No
+   * monotonic clock moves.
+   */
+  public void skipTo(long millis) {
+    skippedMillis += Math.max(0, millis - trueMillis());
   }
 
   /** No peer's clock shows less, now or later. */

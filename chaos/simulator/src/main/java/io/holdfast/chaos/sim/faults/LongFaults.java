@@ -9,7 +9,6 @@ import io.holdfast.raft.message.Message.AppendEntries;
 import io.holdfast.raft.message.Message.InstallSnapshot;
 import io.holdfast.raft.sim.SimWorld;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -42,9 +41,9 @@ final class LongFaults {
                 () -> {
                   victim.health().stallUntil(Long.MAX_VALUE);
                   victim.health().refuseSnapshots(1);
-                  reportShortage(victim, Optional.of("the disk is full"));
+                  victim.setDiskFull(true);
                 },
-                () -> reportShortage(victim, Optional.empty())));
+                () -> victim.setDiskFull(false)));
   }
 
   /** A peer is down, is cut off, has a disk that hangs, or gets heartbeats but no entries. */
@@ -88,12 +87,6 @@ final class LongFaults {
                     && !cluster.isHealing()
                     && world.now() < untilNanos
                     && (message instanceof AppendEntries || message instanceof InstallSnapshot));
-  }
-
-  private static void reportShortage(ServicePeer peer, Optional<String> what) {
-    if (peer.isUp()) {
-      peer.service().refuseGrowth(what);
-    }
   }
 
   private void keepUp(Runnable fault, Runnable end) {

@@ -32,7 +32,7 @@ public final class PeerOutage {
     }
   }
 
-  private void begin(Failover.Outage outage, long lastsNanos) {
+  void begin(Failover.Outage outage, long lastsNanos) {
     Random choices = new Random(world.random().of("failover-victim", 0).nextLong());
     ServicePeer leader = cluster.leader().orElse(null);
     if (leader == null) {

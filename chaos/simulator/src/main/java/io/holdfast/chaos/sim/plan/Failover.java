@@ -60,6 +60,10 @@ public record Failover(
       this.fault = fault;
     }
 
+    public Fault fault() {
+      return fault;
+    }
+
     private boolean isCut() {
       return fault == Fault.PARTITION || fault == Fault.ONEWAY;
     }

@@ -55,6 +55,8 @@ public record Plan(
 
   private static final Timing SLOW_TIMING = new Timing(100, 500, 1_000, 2_000, 50, 50_000);
 
+  private static final int COMMITS_PER_ACQUIRE_MAX = 6;
+
   private static final long FULL_DISK_MILLIS = 14_000;
   private static final long OUTAGE_MILLIS = 40_000;
   private static final long SUCCESSOR_FAULT_MILLIS = 3_000;
@@ -107,6 +109,19 @@ public record Plan(
     long millis = Math.min(client.ttlMillis() / 6, client.requestTimeoutMillis() / 8);
     return (Math.min(millis, 500) * 900_000 - 4 * conditions.delayNanosMax())
         / (faults.contains(Fault.SLOW_DISK) ? 4 : 2);
+  }
+
+  /**
+   * Whether a client can open a session, have a cached hold recalled, and get or withdraw a lock in
+   * the time that an acquire has beyond this wait.
+   */
+  public boolean isFastEnoughFor(long waitMillis, long clientDelayNanos) {
+    long commitNanos = 2 * clientDelayNanos + 4 * conditions.delayNanosMax() + 2 * syncNanosMax;
+    long graceNanos = client.requestTimeoutMillis() * 1_000_000 / (waitMillis == 0 ? 3 : 40);
+    return COMMITS_PER_ACQUIRE_MAX * commitNanos <= graceNanos
+        && !faults.contains(Fault.SLOW_DISK)
+        && node.replication().equals(ReplicationLimits.DEFAULT)
+        && node.limits().equals(NodeLimits.DEFAULT);
   }
 
   /** Whether all clocks show the true time that passes. */

@@ -1,0 +1,48 @@
+package io.holdfast.chaos.sim.checks;
+
+import io.holdfast.chaos.sim.cluster.Ledger.Entry;
+import io.holdfast.chaos.sim.cluster.Ledger.Stake;
+import io.holdfast.locks.Command;
+import io.holdfast.raft.sim.SimWorld;
+
+/** An attempt is lost, or its success unrecorded, only by a fault or by an administrator. */
+final class LostRuns {
+  private final SimWorld world;
+  private final SessionCheck sessions;
+  private final Causes causes;
+
+  LostRuns(SimWorld world, SessionCheck sessions, Causes causes) {
+    this.world = world;
+    this.sessions = sessions;
+    this.causes = causes;
+  }
+
+  /** Whether an administrator has ended the hold, or a fault has met its grant or its session. */
+  boolean hasCause(JobStart start, Stake hold) {
+    long session = hold.session.id();
+    return (hold.end != null && hold.end.command() instanceof Command.ForceRelease)
+        || sessions.isClosedByAdministrator(session)
+        || causes.explain(start.host, Math.min(hold.beganNanos, sessions.renewedNanos(session)));
+  }
+
+  /** The log has ended an attempt that counts, without a release. */
+  void judge(JobStart start, Stake hold, Entry end) {
+    boolean closed = end.command() instanceof Command.CloseSession && start.host.isClosed();
+    boolean worked = start.hold == hold;
+    if (hasCause(start, hold)) {
+      world.coverage().exempt("period: attempt lost by a fault or an administrator");
+    } else if (closed && worked && start.reported == null) {
+      world.coverage().mark("period: client closed during the work");
+    } else if (closed && !worked && (hold.confirmedIndex == 0 || !start.standsBy)) {
+      // periods.md: an attempt counts if its session ends between an immediate grant or a
+      // confirmation, and the work. A standby withdraws first, and gives a confirmed one back.
+      world.coverage().exempt("period: client closed before it heard that its attempt counts");
+    } else {
+      world.violate(
+          "period",
+          "%s loses its attempt by %s without a fault; its work %s"
+              .formatted(
+                  start, end.command(), worked ? "reported " + start.reported : "never began"));
+    }
+  }
+}

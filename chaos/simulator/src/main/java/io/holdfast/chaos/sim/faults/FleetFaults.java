@@ -1,0 +1,98 @@
+package io.holdfast.chaos.sim.faults;
+
+import io.holdfast.chaos.sim.checks.FleetChecks;
+import io.holdfast.chaos.sim.clients.JobHosts;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.ServicePeer;
+import io.holdfast.chaos.sim.plan.Failover;
+import io.holdfast.chaos.sim.plan.Fault;
+import io.holdfast.chaos.sim.plan.Plan;
+import io.holdfast.raft.sim.SeededRandom;
+import io.holdfast.raft.sim.SimWorld;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** The faults of the attack {@code jobs}, one at a time. Each heals by itself. */
+public final class FleetFaults {
+  private static final long SECOND = 1_000_000_000;
+
+  private final SimWorld world;
+  private final Cluster cluster;
+  private final Plan plan;
+  private final FleetChecks checks;
+  private final JobHosts hosts;
+
+  public FleetFaults(
+      SimWorld world, Cluster cluster, Plan plan, FleetChecks checks, JobHosts hosts) {
+    this.world = world;
+    this.cluster = cluster;
+    this.plan = plan;
+    this.checks = checks;
+    this.hosts = hosts;
+  }
+
+  /**
+   * Begins a fault.
+   *
+   * @return how long it lasts, in nanoseconds
+   */
+  public long strike(Fault fault, RandomGenerator random) {
+    world.note("nemesis", fault::title);
+    world.coverage().mark("fault: " + fault.title());
+    long ttlNanos = plan.client().ttlMillis() * 1_000_000;
+    long lastsNanos = SeededRandom.between(random, ttlNanos / 2, ttlNanos * 3 / 2);
+    if (fault == Fault.CLIENT_CLOSE) {
+      long withinNanos =
+          SeededRandom.oneOf(random, SECOND / 1_000, SECOND / 100, SECOND / 100, SECOND / 10);
+      hosts.deploy(withinNanos, random);
+      return withinNanos;
+    } else if (fault == Fault.CLIENT_CRASH) {
+      hosts.crash(random);
+      return 0;
+    } else if (fault == Fault.CLIENT_CUT) {
+      return cutHostsOff(2 * lastsNanos);
+    } else if (fault == Fault.KILL && random.nextInt(4) != 0) {
+      // Mostly longer than a call's request timeout.
+      return killMajority(SeededRandom.between(random, 6 * SECOND, 24 * SECOND), random);
+    }
+    return failOnePeer(fault, lastsNanos, random);
+  }
+
+  private long cutHostsOff(long lastsNanos) {
+    checks.serviceIsAway(lastsNanos);
+    for (int host = 0; host < plan.clients(); host++) {
+      for (ServicePeer peer : cluster.peers()) {
+        cluster.clientNetwork().cut(host, peer);
+      }
+    }
+    world.after(lastsNanos, cluster.clientNetwork()::healAll);
+    return lastsNanos;
+  }
+
+  private long killMajority(long lastsNanos, RandomGenerator random) {
+    world.coverage().mark("jobs: no majority");
+    checks.serviceIsAway(lastsNanos);
+    int victims = SeededRandom.oneOf(random, plan.peers(), plan.peers() / 2 + 1);
+    for (ServicePeer peer : cluster.peers().subList(0, victims)) {
+      cluster.crash(peer);
+      world.after(lastsNanos, () -> cluster.restart(peer));
+    }
+    return lastsNanos;
+  }
+
+  private long failOnePeer(Fault fault, long lastsNanos, RandomGenerator random) {
+    List<Failover.Outage> outages =
+        Arrays.stream(Failover.Outage.values()).filter(it -> it.fault() == fault).toList();
+    Failover.Outage outage = outages.get(random.nextInt(outages.size()));
+    checks.peerIsAway(lastsNanos);
+    boolean ofLeader = random.nextInt(3) != 0;
+    new PeerOutage(
+            world,
+            cluster,
+            new Failover(plan, Optional.of(outage), ofLeader, false, 0, Failover.Route.DIRECT, 0))
+        .begin(outage, lastsNanos);
+    return lastsNanos;
+  }
+}

@@ -1,0 +1,73 @@
+package io.holdfast.chaos.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.sim.plan.SimOptions;
+import io.holdfast.raft.sim.Coverage;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class JobsSeedsTest {
+  private static final int NIGHTLY_SEEDS = 1_000;
+  private static final int SEEDS_MAX = 40;
+
+  @Test
+  void aSeedRepeatsItsRun() {
+    SimOptions brief = SimOptions.DRAWN.withFaultMillis(2_000L);
+
+    assertThat(SimAttack.JOBS.run(1, brief).hash())
+        .isEqualTo(SimAttack.JOBS.run(1, brief.withTracing(true)).hash());
+  }
+
+  @Test
+  @Tag("slow")
+  void theFirstSeedsFindNothingInAnOutageADeploymentAndABurst() {
+    List<String> paths =
+        List.of("jobs: burst", "jobs: no majority", "jobs: state late", "jobs: worker stopped");
+    Coverage coverage = new Coverage();
+    for (long seed = 1;
+        seed <= SEEDS_MAX && !coverage.marks().keySet().containsAll(paths);
+        seed++) {
+      coverage.add(clean(SimAttack.JOBS.run(seed, SimOptions.DRAWN)));
+    }
+    assertThat(coverage.marks().keySet()).containsAll(paths);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("nightly")
+  void noSeedFindsAnythingAndTogetherTheyReachEveryState() {
+    Coverage coverage = new Coverage();
+    int jobs = Runtime.getRuntime().availableProcessors();
+    try (Seeds<SimOutcome> seeds =
+        new Seeds<>(1, NIGHTLY_SEEDS, jobs, it -> SimAttack.JOBS.run(it, SimOptions.DRAWN))) {
+      while (seeds.hasNext()) {
+        coverage.add(clean(seeds.next()));
+      }
+    }
+    assertThat(coverage.marks())
+        .containsKeys(
+            "jobs: bad period before the recent ones",
+            "jobs: standby stopped",
+            "jobs: state failing",
+            "jobs: state late",
+            "jobs: state missed",
+            "jobs: state ok",
+            "jobs: state overrunning",
+            "jobs: state retrying",
+            "jobs: state running",
+            "load: dial beside a slow handshake",
+            "period: client closed during the work",
+            "period: retry delay ended by a later period",
+            "period: standby out of attempts",
+            "period: unconfirmed grant ended without a release");
+  }
+
+  private static Coverage clean(SimOutcome outcome) {
+    assertThat(outcome.violation())
+        .as("%s --attacks jobs", SimFailure.replay(outcome.seed(), outcome.options()))
+        .isNull();
+    return outcome.coverage();
+  }
+}
