@@ -15,7 +15,7 @@ public final class LoadCheck implements ClientNetwork.Tap {
   private static final int PROBES_AT_ONCE = 8;
   private static final long PROBE_INTERVAL_NANOS = 125 * MILLI;
 
-  /** A handshake has 2.5 s, less a jitter of up to a quarter. */
+  /** A handshake has 2.5 s, less a jitter of up to a quarter. Each open one doubles that. */
   private static final long HEAD_START_NANOS_MIN = 1_875 * MILLI;
 
   /** For this long, the opening of a first session is not near its deadline. */
@@ -31,6 +31,7 @@ public final class LoadCheck implements ClientNetwork.Tap {
     private final Budget probes = new Budget();
     private final long firstDialNanos;
     private long lastDialNanos;
+    private int earlyDials;
     private boolean welcomed;
 
     private Load(long firstDialNanos) {
@@ -65,7 +66,7 @@ public final class LoadCheck implements ClientNetwork.Tap {
         && !load.welcomed
         && world.now() - load.firstDialNanos < TIME_TO_SPARE_NANOS) {
       world.coverage().mark("load: dial beside a slow handshake");
-      if (gapNanos < HEAD_START_NANOS_MIN) {
+      if (gapNanos < HEAD_START_NANOS_MIN << load.earlyDials++) {
         violate(host, "has time to spare, but gives a handshake only " + gapNanos / MILLI + " ms");
       }
     }

@@ -147,7 +147,7 @@ public record Fleet(
     if (burst) {
       Round all = new Round(0, 0, plan.clients(), 50, false, Optional.empty());
       return new Fleet(
-          plan, calendar, jobs, List.of(all), SeededRandom.oneOf(random, 50L, 100L), 4);
+          plan, calendar, jobs, List.of(all), SeededRandom.oneOf(random, 50L, 100L, 250L), 4);
     }
     List<Round> rounds = new ArrayList<>();
     for (int left = 4 + random.nextInt(14); left > 0; left--) {
