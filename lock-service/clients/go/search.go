@@ -290,7 +290,7 @@ func (s *search) headStart(p *peerConnection) time.Duration {
 	} else {
 		first = s.times.shortHeadStart(s.isHurried(), s.served >= warmRequests)
 	}
-	if s.served > 0 {
+	if s.lastUsed != nil {
 		return first
 	}
 	return s.times.newHeadStart(first, slices.Index(s.attempts, p), timeLeft)

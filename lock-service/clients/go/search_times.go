@@ -83,7 +83,7 @@ func (t *searchTimes) longHeadStart(timeLeft time.Duration) time.Duration {
 	return min(t.headStartMax, max(t.initialTimeout, timeLeft/3))
 }
 
-// newHeadStart is for a client that has not been served yet: each earlier attempt that is still open
+// newHeadStart is for a client that has not been welcomed yet: each earlier attempt that is still open
 // doubles a head start, as far as the deadline leaves time for further dials.
 func (t *searchTimes) newHeadStart(first time.Duration, earlier int, timeLeft time.Duration) time.Duration {
 	return max(first, doubled(first, earlier+1, timeLeft-t.broken))

@@ -284,7 +284,7 @@ class Search:
             first = self._times.long_head_start(time_left)
         else:
             first = self._times.short_head_start(self._is_hurried(), self._served >= WARM_REQUESTS)
-        if self._served:
+        if self._last_used:
             return first
         return self._times.new_head_start(first, self._attempts.index(attempt), time_left)
 

@@ -61,7 +61,7 @@ class SearchTimes:
         return min(self._head_start_max, max(self._initial_timeout, time_left // 3))
 
     def new_head_start(self, first: int, earlier: int, time_left: int) -> int:
-        """Until a client has been served, each earlier attempt that is still open doubles it.
+        """Until a client has been welcomed, each earlier attempt that is still open doubles it.
 
         That goes only as far as the deadline leaves time for further dials.
         """

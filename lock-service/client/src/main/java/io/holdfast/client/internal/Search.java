@@ -347,7 +347,8 @@ final class Search {
         hasReachedPeer && !isSuspect
             ? times.longHeadStart(timeLeft)
             : times.shortHeadStart(isHurried(), served >= WARM_REQUESTS);
-    return served > 0 ? first : times.newHeadStart(first, attempts.indexOf(attempt), timeLeft);
+    int earlier = lastUsed == null ? attempts.indexOf(attempt) : 0;
+    return times.newHeadStart(first, earlier, timeLeft);
   }
 
   private String nextAddress() {

@@ -83,7 +83,7 @@ final class SearchTimes {
   }
 
   /**
-   * Until a client has been served, each earlier attempt that is still open doubles a head start,
+   * Until a client has been welcomed, each earlier attempt that is still open doubles a head start,
    * as far as the deadline leaves time for further dials.
    */
   long newHeadStart(long first, int earlier, long timeLeft) {
