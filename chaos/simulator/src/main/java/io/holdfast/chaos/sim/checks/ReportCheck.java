@@ -89,7 +89,8 @@ public final class ReportCheck implements Ledger.Listener {
     JobState expected =
         model.state(
             cluster.ledger().open().stream()
-                .anyMatch(it -> !it.isHold() && it.lock.value().equals(job.lock())));
+                .anyMatch(it -> !it.isHold() && it.lock.value().equals(job.lock())),
+            row.job().lastAttempt().startedMillis());
     world.coverage().mark("jobs: state " + expected.wireName());
     if (status.state() != expected) {
       violate(

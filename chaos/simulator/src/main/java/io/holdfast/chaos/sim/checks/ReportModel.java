@@ -70,14 +70,18 @@ final class ReportModel {
     return overdueMillis <= nowMillis;
   }
 
-  JobState state(boolean hasStandby) {
+  /**
+   * @param startedMillis when the last attempt began
+   */
+  JobState state(boolean hasStandby, long startedMillis) {
+    long lateStartMillis = calendar.isDueKnown() ? 0 : Math.max(0, startedMillis - lastGranted);
     PeriodOutcome last = Objects.requireNonNull(periods.get(lastGranted)).outcome();
     boolean runs = last == PeriodOutcome.RUNNING;
     if (last == PeriodOutcome.FAILED && !hasStandby) {
       return JobState.FAILING;
     } else if (!runs && isLate()) {
       return JobState.LATE;
-    } else if (runs && calendar.next(lastGranted) <= nowMillis) {
+    } else if (runs && calendar.next(lastGranted) + lateStartMillis <= nowMillis) {
       return JobState.OVERRUNNING;
     } else if (hasMissed()) {
       return JobState.MISSED;
