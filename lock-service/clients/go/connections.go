@@ -141,15 +141,16 @@ func (s *connections) setToken(token string) {
 	}
 }
 
+// noteOverloadLocked is for the text of errors.
 func (s *connections) noteOverloadLocked(subject, sign string) {
 	s.overload, s.overloadAt = subject+": overloaded: "+sign, s.now()
 }
 
-// isOverloaded reports whether there was a sign of overload within the last timeout.
+// isOverloaded reports whether a peer, or this process, has lacked capacity within the last timeout.
 func (s *connections) isOverloaded() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.overload != "" && s.now() < s.overloadAt+s.config.Timeout
+	return s.search != nil && s.search.isOverloaded(s.now())
 }
 
 // clockOrigin moves forward by the time for which this process waits for the CPU.
@@ -166,6 +167,7 @@ func (s *connections) noteStarvation(earlierOrigin time.Time) {
 	defer s.mu.Unlock()
 	if s.origin.Sub(earlierOrigin) > s.config.Timeout/10 {
 		s.noteOverloadLocked("this process", "it waits for the CPU")
+		s.search.overloaded(s.now())
 	}
 }
 

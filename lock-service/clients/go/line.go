@@ -60,6 +60,7 @@ func (s *connections) carry(ctx context.Context, l *line) error {
 		wasQueued := l.isConnected && err != errHandshakeTimeout && time.Since(began) >= handshakeQueued
 		if wasQueued || err == errNotAdmitted {
 			s.noteOverloadLocked(l.address, "new connections have to wait")
+			s.search.overloaded(s.now())
 		}
 		if wasQueued && err != nil && err != errNotAdmitted {
 			err = fmt.Errorf("the cluster is overloaded or not answering: %w", err)

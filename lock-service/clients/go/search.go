@@ -41,6 +41,7 @@ type search struct {
 	leader                     leaderHint // that any peer has named last
 	served                     int64
 	probingSince               moment
+	overloadedUntil            moment
 	budgetFullAt, probesFullAt moment // when the budgets of dials and of probes will be full again
 	now, deadline              moment // of the last advance
 	wakeAt                     moment // when to call advance again, even without an event
@@ -93,6 +94,11 @@ func (s *search) sentAway(p *peerConnection, now moment) {
 		s.signal(onSentAway)
 	}
 }
+
+// overloaded says that a peer has had no capacity for a connection, or only after a long time.
+func (s *search) overloaded(now moment) { s.overloadedUntil = now + s.times.overloadLasts }
+
+func (s *search) isOverloaded(now moment) bool { return now < s.overloadedUntil }
 
 // closed is for a connection that has broken, or could not be opened.
 func (s *search) closed(p *peerConnection) {
@@ -256,6 +262,9 @@ func (s *search) dialAt() moment {
 	for _, p := range s.attempts {
 		if s.mayServe(p) {
 			at = max(at, p.dialedAt+p.jittered(s.headStart(p)))
+		}
+		if s.lastUsed == nil && p.isConnected {
+			at = max(at, s.overloadedUntil) // A new client waits in one queue at a time.
 		}
 	}
 	return at

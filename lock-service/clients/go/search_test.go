@@ -79,6 +79,8 @@ func (r *replay) apply(event string, words []string, now moment) {
 		}
 	case "members":
 		r.search.endpoints.learn(words)
+	case "overloaded":
+		r.search.overloaded(now)
 	case "wait":
 	default:
 		r.applyTo(r.connections[r.number(words[0])-1], event, words[1:], now)

@@ -39,6 +39,8 @@ type searchTimes struct {
 	haste time.Duration
 	// A connection on which nothing at all has arrived for this long counts as broken.
 	broken time.Duration
+	// For so long after a sign of overload, the cluster counts as overloaded.
+	overloadLasts time.Duration
 	// The initial timeout of RFC 6298, for a client that knows little about its cluster.
 	initialTimeout                          time.Duration
 	probeTimeoutMin, probeTimeoutHurriedMax time.Duration
@@ -51,6 +53,7 @@ func newSearchTimes(config *Config) *searchTimes {
 	return &searchTimes{
 		haste:                  config.tryTimeout(),
 		broken:                 broken,
+		overloadLasts:          config.Timeout,
 		initialTimeout:         initial,
 		probeTimeoutMin:        probeTimeoutMin,
 		probeTimeoutHurriedMax: min(broken/5, config.TTL/12),

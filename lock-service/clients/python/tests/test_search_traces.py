@@ -35,6 +35,8 @@ class Replay:
             self.deadline = int(words[0]) * MILLI if words else NEVER
         elif event == "members":
             self.endpoints.learn(words)
+        elif event == "overloaded":
+            self.search.overloaded(now)
         elif event != "wait":
             self.apply(event, self.connections[int(words[0]) - 1], words[1:], now)
         self.advance(now)

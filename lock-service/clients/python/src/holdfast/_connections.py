@@ -52,7 +52,6 @@ class Connections:
         """The next refusal of a certificate, once every configured address has ended in one."""
         self._distrusted: set[str] = set()
         self._loop = loop
-        self._timeout = nanos(timeout)
         self._credentials = credentials
         self._on_event = on_event
         self._handshake_timeout = min(max(HANDSHAKE_SECONDS_MIN, timeout), HANDSHAKE_SECONDS_MAX)
@@ -87,8 +86,8 @@ class Connections:
         return self._troubles.in_brackets(self._open.values(), now_nanos())
 
     def is_overloaded(self) -> bool:
-        """Whether a peer has shown overload within the last timeout."""
-        return self._troubles.had_overload(self._timeout, now_nanos())
+        """Whether a peer has lacked capacity for a connection within the last timeout."""
+        return self._search.is_overloaded(now_nanos())
 
     def token_changed(self) -> None:
         """A token is valid for a connection, so a new token needs a new connection."""
@@ -207,6 +206,7 @@ class Connections:
     def overloaded(self, connection: Connection) -> None:
         sign = "new connections have to wait"
         self._troubles.note_overload(connection.address, sign, now_nanos())
+        self._search.overloaded(now_nanos())
 
     def asked(self, connection: Connection) -> None:
         self._watch()

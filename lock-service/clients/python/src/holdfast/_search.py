@@ -63,7 +63,7 @@ class Search:
         self._leader: LeaderHint | None = None
         """The leader that any peer has named last."""
         self._served = 0
-        self._probing_since = 0
+        self._probing_since = self._overloaded_until = 0
         self._budget_full_at = self._probes_full_at = 0
         """When the budgets of dials and of probes will be full again."""
         self._now = self._deadline = 0
@@ -106,6 +106,13 @@ class Search:
         attempt.drains_until = time + DRAIN
         if attempt is self._used:
             self._signal(Signal.SENT_AWAY)
+
+    def overloaded(self, time: int) -> None:
+        """A peer has had no capacity for a connection, or only after a long time."""
+        self._overloaded_until = time + self._times.overload_lasts
+
+    def is_overloaded(self, time: int) -> bool:
+        return time < self._overloaded_until
 
     def closed(self, attempt: PeerConnection) -> None:
         """A connection has broken, or could not be opened."""
@@ -243,6 +250,8 @@ class Search:
         for attempt in self._attempts:
             if self._may_serve(attempt):
                 at = max(at, attempt.dialed_at + attempt.jittered(self._head_start(attempt)))
+            if self._last_used is None and attempt.is_connected:
+                at = max(at, self._overloaded_until)  # A new client waits in one queue at a time.
         return at
 
     def _free_at(self, address: str) -> int:

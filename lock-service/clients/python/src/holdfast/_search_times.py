@@ -38,6 +38,8 @@ class SearchTimes:
         """The client hurries when a deadline is this close. It is the time that a try may take."""
         self.broken = timeout // 4
         """A connection on which nothing at all has arrived for this long counts as broken."""
+        self.overload_lasts = timeout
+        """For so long after a sign of overload, the cluster counts as overloaded."""
         self._probe_timeout_hurried_max = min(self.broken // 5, ttl // 12)
         self._initial_timeout = max(
             HEAD_START_SHORT, min(INITIAL_TIMEOUT, ttl // 8, self.broken // 2)

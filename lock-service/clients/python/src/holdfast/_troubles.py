@@ -16,16 +16,14 @@ class Troubles:
         self._by_address: dict[str, str] = {}
         self._overload = ""
         """The last sign of overload. It outlasts service: keep-alives are served first."""
-        self._overload_at = 0
+        self._overload_until = 0
 
     def note(self, address: str, why: str) -> None:
         self._by_address[address] = why
 
     def note_overload(self, address: str, sign: str, now: int) -> None:
-        self._overload, self._overload_at = f"the cluster is overloaded: {address}: {sign}", now
-
-    def had_overload(self, within: int, now: int) -> bool:
-        return bool(self._overload) and now - self._overload_at < within
+        self._overload = f"the cluster is overloaded: {address}: {sign}"
+        self._overload_until = now + OVERLOAD
 
     def answered(self, address: str, reply: Message, is_service: bool, now: int) -> None:
         """Notes an answer that says why a peer cannot serve, or that it can."""
@@ -43,6 +41,6 @@ class Troubles:
             since = it.state.silent_for(0) if it.welcome else it.state.dialed_at
             if now - since > (SILENCE if it.address in by_address else 0):
                 by_address[it.address] = it.silence()
-        errors = [self._overload] if self.had_overload(OVERLOAD, now) else []
+        errors = [self._overload] if now < self._overload_until else []
         errors += (f"{address}: {why}" for address, why in by_address.items())
         return f" ({'; '.join(errors)})" if errors else ""

@@ -145,6 +145,7 @@ class FailoverTest {
 
     script.answersGreetings = true;
     script.acquireAnswer = granted("x", 1);
+    script.line().breakOff();
     script.advanceMillis(5_000);
 
     assertThat(acquiring).isDone();
@@ -184,9 +185,22 @@ class FailoverTest {
   }
 
   @Test
+  void aSessionThatIsRefusedForAFullDiskEndsTheWait() {
+    script.answersSessions = false;
+    CompletableFuture<Lease> acquiring = acquire();
+    Reply full = Reply.Failed.of(ErrorCode.OVERLOADED, "the disk is full");
+    script.line().answer(Request.OpenSession.class, full);
+
+    script.advanceMillis(11_000);
+
+    assertThat(acquiring).isCompletedExceptionally();
+  }
+
+  @Test
   void aWaitThatBeginsAfterTheRefusalForOverloadGoesOnToo() {
     script.answersGreetings = false;
     CompletableFuture<Lease> unused = acquire();
+    script.advanceMillis(100);
     script.runtime.execute(script.line().listener::notAdmitted);
     script.line().breakOff();
     script.advanceMillis(7_000);

@@ -244,6 +244,12 @@ final class Connections implements Line.Owner {
   @Override
   public void overloaded(Line line) {
     troubles.noteOverload(line.address, "new connections have to wait", runtime.nanoTime());
+    search.overloaded(now());
+  }
+
+  /** Whether a peer has lacked capacity for a connection within the last request timeout. */
+  boolean isOverloaded() {
+    return search.isOverloaded(now());
   }
 
   @Override

@@ -94,9 +94,8 @@ final class Link implements Connections.User, OpenCalls.Carrier {
     return line == null ? 0 : line.level();
   }
 
-  /** Whether a peer has shown overload within the last request timeout. */
   boolean isOverloaded() {
-    return troubles.hadOverload(settings.requestTimeoutNanos(), runtime.nanoTime());
+    return connections.isOverloaded();
   }
 
   /** Why no peer serves, in brackets after a space; empty if one does. */

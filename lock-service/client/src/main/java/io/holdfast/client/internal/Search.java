@@ -52,6 +52,7 @@ final class Search {
 
   private long served;
   private long probingSince;
+  private long overloadedUntil;
 
   /** When the budget of dials will be full again. */
   private long budgetFullAt;
@@ -127,6 +128,15 @@ final class Search {
     if (attempt == used) {
       signal(Signal.SENT_AWAY);
     }
+  }
+
+  /** A peer has had no capacity for a connection, or only after a long time. */
+  void overloaded(long time) {
+    overloadedUntil = time + times.overloadLasts;
+  }
+
+  boolean isOverloaded(long time) {
+    return time < overloadedUntil;
   }
 
   /** A connection has broken, or could not be opened. */
@@ -305,6 +315,9 @@ final class Search {
     for (PeerConnection attempt : attempts) {
       if (mayServe(attempt)) {
         at = Math.max(at, attempt.dialedAt + attempt.jittered(headStart(attempt)));
+      }
+      if (lastUsed == null && attempt.isConnected) {
+        at = Math.max(at, overloadedUntil); // A new client waits in one queue at a time.
       }
     }
     return at;

@@ -52,6 +52,9 @@ final class SearchTimes {
   /** A connection on which nothing at all has arrived for this long counts as broken. */
   final long broken;
 
+  /** For so long after a sign of overload, the cluster counts as overloaded. */
+  final long overloadLasts;
+
   private final long probeTimeoutHurriedMax;
   private final long initialTimeout;
   private final long headStartMax;
@@ -60,6 +63,7 @@ final class SearchTimes {
     long ttl = settings.sessionTtlMillis() * MILLI;
     haste = settings.patienceNanos(0);
     broken = settings.attemptTimeoutNanos();
+    overloadLasts = settings.requestTimeoutNanos();
     probeTimeoutHurriedMax = Math.min(broken / 5, ttl / 12);
     initialTimeout =
         Math.max(HEAD_START_SHORT, Math.min(INITIAL_TIMEOUT, Math.min(ttl / 8, broken / 2)));

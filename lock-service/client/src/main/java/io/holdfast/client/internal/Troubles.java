@@ -53,10 +53,6 @@ final class Troubles {
     overloadNanos = nowNanos;
   }
 
-  boolean hadOverload(long withinNanos, long nowNanos) {
-    return overload != null && nowNanos - overloadNanos <= withinNanos;
-  }
-
   /** Notes a state, which counts once however often it is seen. */
   void noteLasting(String address, String reason, long nowNanos) {
     Trouble known = byAddress.get(address);
@@ -94,7 +90,7 @@ final class Troubles {
   /** The errors in brackets, with a space before them; empty if there are none. */
   String inBrackets(long nowNanos) {
     String errors = describe();
-    if (overload != null && hadOverload(OVERLOAD_NANOS, nowNanos)) {
+    if (overload != null && nowNanos - overloadNanos <= OVERLOAD_NANOS) {
       errors = errors.isEmpty() ? overload : overload + "; " + errors;
     }
     return errors.isEmpty() ? "" : " (" + errors + ")";

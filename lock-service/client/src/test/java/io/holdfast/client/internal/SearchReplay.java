@@ -68,6 +68,7 @@ final class SearchReplay {
         deadline = rest.isEmpty() ? SearchTimes.NEVER : Long.parseLong(rest.get(0)) * MILLI;
       }
       case "members" -> endpoints.learn(rest);
+      case "overloaded" -> search.overloaded(now);
       case "wait" -> {}
       default -> {
         PeerConnection connection = connections.get(Integer.parseInt(rest.get(0)) - 1);
