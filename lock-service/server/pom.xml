@@ -81,6 +81,13 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
+      <exclusions>
+        <!-- Vert.x adds Jackson 3 only if Maven runs on JDK 21 or later. Every JDK must build the same product. -->
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Annotations that stand on Vert.x's classes; the compiler wants to see them. -->
     <dependency>
