@@ -15,6 +15,7 @@ final class Admission {
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicInteger openings = new AtomicInteger();
   private final ConcurrentMap<String, ClientShare> shares = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, Integer> hellosOwed = new ConcurrentHashMap<>();
 
   Admission(GatewaySettings.Bounds bounds) {
     this.bounds = bounds;
@@ -91,6 +92,15 @@ final class Admission {
 
   void openingEnded() {
     openings.decrementAndGet();
+  }
+
+  /** Streams from this address that are open and have not said hello yet. */
+  int hellosOwed(String address) {
+    return hellosOwed.getOrDefault(address, 0);
+  }
+
+  void addHellosOwed(String address, int change) {
+    hellosOwed.merge(address, change, (owed, more) -> owed + more == 0 ? null : owed + more);
   }
 
   Reply.Failed tooManyOnThisConnection() {

@@ -43,6 +43,10 @@ public final class GatewayMetrics {
     return admission.openings();
   }
 
+  int hellosOwed(String address) {
+    return admission.hellosOwed(address);
+  }
+
   /** Requests accepted and not yet answered. */
   public int requestsInFlight() {
     return admission.requestsInFlight();

@@ -18,8 +18,11 @@ import java.util.function.Consumer;
  *
  * <p>An event loop gets a few new connections per iteration, and each iteration serves all its
  * established ones. None is admitted while many handshakes and session openings are unfinished.
- * Only the peer's own work counts, so a slow or silent client delays nobody. {@link Monitors} go
- * first, so that a burst does not make the peer look dead.
+ * {@link Monitors} go first, so that a burst does not make the peer look dead.
+ *
+ * <p>The bottleneck may also be the clients' machine, or a proxy in front of them. So an address
+ * gets no further connection while many of its streams have yet to say hello. Other addresses are
+ * not delayed by that.
  *
  * <p>Runs on the acceptor's thread.
  */
@@ -29,8 +32,11 @@ final class NewConnections {
   /** Enough to fill a commit, and few enough to finish before a client suspects its peer. */
   static final int UNFINISHED_MAX = 64;
 
+  /** Per address. With a round trip of 50 ms, that still admits 1,000 connections a second. */
+  static final int HELLOS_OWED_MAX = 50;
+
   /**
-   * Above that bound, one connection is admitted per interval, so that health checks are answered
+   * Above these bounds, one connection is admitted per interval, so that health checks are answered
    * while openings are stuck.
    */
   static final long TRICKLE_NANOS = 10_000_000;
@@ -99,10 +105,8 @@ final class NewConnections {
   private void admit() {
     long now = System.nanoTime();
     refuseOverdue(now);
-    while (hasCapacity() && (!isBehind(parts) || now - admittedNanos >= TRICKLE_NANOS)) {
-      var next =
-          waiting.takeNext(
-              parts.monitors().addresses(), client -> shares.hasTimeToSpare(client, now));
+    while (hasCapacity() && (!isBehind(parts) || isTrickleDue(now))) {
+      var next = waiting.takeNext(parts.monitors().addresses(), client -> isEligible(client, now));
       if (next == null) {
         break;
       }
@@ -122,6 +126,15 @@ final class NewConnections {
       isRecheckScheduled = true;
       Future<?> unused = acceptor.schedule(this::recheck, RECHECK_NANOS, TimeUnit.NANOSECONDS);
     }
+  }
+
+  private boolean isTrickleDue(long nowNanos) {
+    return nowNanos - admittedNanos >= TRICKLE_NANOS;
+  }
+
+  private boolean isEligible(String client, long nowNanos) {
+    return shares.hasTimeToSpare(client, nowNanos)
+        && (parts.admission().hellosOwed(client) < HELLOS_OWED_MAX || isTrickleDue(nowNanos));
   }
 
   private boolean hasCapacity() {

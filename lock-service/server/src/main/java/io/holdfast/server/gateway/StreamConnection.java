@@ -74,6 +74,14 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
     this.socket = socket;
     this.origin = origin;
     this.whenClosed = whenClosed;
+    parts.admission().addHellosOwed(origin.connection().address(), 1);
+  }
+
+  private void enter(State next) {
+    if (state == State.EXPECTING_HELLO) {
+      parts.admission().addHellosOwed(address(), -1);
+    }
+    state = next;
   }
 
   /**
@@ -214,7 +222,7 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
       parts.refusedConnection(socket.remote());
       return tooMany;
     }
-    state = State.OPEN;
+    enter(State.OPEN);
     parts.peer().opened(this);
     return null;
   }
@@ -372,7 +380,7 @@ final class StreamConnection extends LoopClient implements ProtocolCodec.Request
     if (state == State.CLOSED) {
       return;
     }
-    state = State.CLOSED;
+    enter(State.CLOSED);
     endOpening();
     if (share != null) {
       parts

@@ -119,6 +119,28 @@ class NewConnectionsTest {
   }
 
   @Test
+  void anAddressWaitsWhileItsStreamsHaveYetToSayHello() throws Exception {
+    GatewayHarness harness = harness();
+    List<RawStream> slow = new ArrayList<>();
+    for (int i = 0; i < NewConnections.UNFINISHED_MAX; i++) {
+      slow.add(keep(harness.stream()));
+    }
+    List<Socket> delayed = connectUntilWaiting(harness, 2 * DELAYING);
+    assertThat(harness.gateway.metrics().hellosOwed("127.0.0.1")).isEqualTo(slow.size());
+    assertThat(harness.gateway.metrics().hellosOwed("127.0.0.2")).isZero();
+    assertThat(response(delayed.get(delayed.size() - 1))).startsWith("HTTP/1.1");
+    assertThat(count(harness, GatewayCounter.CONNECTIONS_DELAYED)).isPositive();
+
+    slow.remove(0).close();
+    slow.get(0).hello().close();
+    for (RawStream stream : slow.subList(1, slow.size())) {
+      stream.hello();
+    }
+    Waits.await("no hello to be owed")
+        .until(() -> harness.gateway.metrics().hellosOwed("127.0.0.1") == 0);
+  }
+
+  @Test
   void openingsHoldNobodyBackWhileThereIsNoLeader() {
     GatewaySettings built = settings.build();
     FakePeer peer = keep(new FakePeer());
