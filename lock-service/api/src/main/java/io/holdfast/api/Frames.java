@@ -10,7 +10,8 @@ public final class Frames {
   /** Bytes of a frame's length. */
   public static final int HEADER_BYTES = 4;
 
-  private static final int CAPACITY_FIRST = 4 << 10;
+  /** Enough for single requests. A peer has a buffer for each of thousands of connections. */
+  private static final int CAPACITY_FIRST = 512;
 
   /** A buffer that grew beyond this is released when it is empty. */
   private static final int CAPACITY_KEPT_MAX = 64 << 10;

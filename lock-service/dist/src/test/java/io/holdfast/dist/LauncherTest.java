@@ -167,14 +167,13 @@ class LauncherTest {
   }
 
   @Test
-  void aPeerHasMemoryFromTheStartUnlessItsOperatorSizesTheHeap() throws IOException {
-    assertThat(options("server", ""))
-        .contains("-XX:+AlwaysPreTouch")
-        .anyMatch(option -> option.startsWith("-Xms"));
+  void aPeerStartsWithHalfOfItsHeapUnlessItsOperatorSizesIt() throws IOException {
+    List<String> options = options("server", "");
+    String max = options.stream().filter(it -> it.startsWith("-Xmx")).findFirst().orElseThrow();
+    assertThat(options).contains("-Xms" + Integer.parseInt(max.replaceAll("\\D", "")) / 2 + "m");
     for (String own : List.of("-Xmx64m", "-XX:MaxHeapSize=64m", "-XX:+UseG1GC")) {
       assertThat(options("server", own))
           .contains(own)
-          .doesNotContain("-XX:+AlwaysPreTouch")
           .noneMatch(option -> option.startsWith("-Xms"));
     }
   }
