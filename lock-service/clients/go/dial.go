@@ -69,19 +69,20 @@ type resolvedName struct {
 	addresses []string  // of the last lookup that succeeded
 	confirmed time.Time // when that ended; zero if one has failed since
 	lookup    *task
-	turn      int // Each dial goes to another address.
+	offset    int            // so that clients spread over the addresses
+	turns     map[string]int // by port, or the endpoints of one name could each keep to one address
 }
 
-// resolve returns the address of a host whose turn it is, and whether that is only remembered. ctx and
-// timeout end only the wait.
-func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) (string, bool, error) {
+// resolve returns the addresses of a host, and whether they are only remembered. ctx and timeout end
+// only the wait.
+func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration) ([]string, bool, error) {
 	if isLiteral(host) {
-		return host, false, nil
+		return []string{host}, false, nil
 	}
 	d.mu.Lock()
 	name := d.names[host]
 	if name == nil {
-		name = &resolvedName{turn: rand.N(1 << 20)}
+		name = &resolvedName{offset: rand.N(1 << 20), turns: map[string]int{}}
 		d.names[host] = name
 	}
 	if len(name.addresses) > 0 {
@@ -96,12 +97,34 @@ func (d *dialer) resolve(ctx context.Context, host string, timeout time.Duration
 	defer d.mu.Unlock()
 	switch {
 	case len(name.addresses) > 0:
-		name.turn++
-		return name.addresses[name.turn%len(name.addresses)], time.Since(name.confirmed) > lookupCurrent, nil
+		return name.addresses, time.Since(name.confirmed) > lookupCurrent, nil
 	case isClosed(lookup.done) && lookup.err != nil:
-		return "", false, lookup.err
+		return nil, false, lookup.err
 	}
-	return "", false, resolving.unfinished()
+	return nil, false, resolving.unfinished()
+}
+
+// connectToAny tries the addresses of a host in turn, one at a time, until one accepts a connection.
+// The next dial goes on after that one, so an address that hangs hides no other.
+func (d *dialer) connectToAny(ctx context.Context, host, port string, ips []string) (socket net.Conn, err error) {
+	for range ips {
+		ip := ips[d.nextTurn(host, port)%len(ips)]
+		if socket, err = d.connect(ctx, "tcp", net.JoinHostPort(ip, port)); err == nil || ctx.Err() != nil {
+			break
+		}
+	}
+	return socket, err
+}
+
+func (d *dialer) nextTurn(host, port string) int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	name := d.names[host]
+	if name == nil {
+		return 0
+	}
+	name.turns[port]++
+	return name.offset + name.turns[port]
 }
 
 // turnsOf is the number of dials that reach every IP address of an address.
@@ -142,7 +165,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	if err != nil {
 		return nil, err
 	}
-	ip, isFormer, err := d.resolve(ctx, host, timeout)
+	ips, isFormer, err := d.resolve(ctx, host, timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +173,7 @@ func (d *dialer) dial(ctx context.Context, address, token string, timeout time.D
 	config, began := d.files.tlsConfig(d.tls), time.Now()
 	connectCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	socket, err := d.connect(connectCtx, "tcp", net.JoinHostPort(ip, port))
+	socket, err := d.connectToAny(connectCtx, host, port, ips)
 	if err != nil {
 		return nil, err
 	}

@@ -64,25 +64,58 @@ func TestASlowLookupOutlivesItsAttemptAndItsResultIsRemembered(t *testing.T) {
 	s.lease("a", 1) // No further lookup is answered.
 }
 
-func TestTheAddressesOfANameTakeTurnsAndOutlastAFailedLookupButNotTheName(t *testing.T) {
+func TestTheAddressesOfANameOutlastAFailedLookupButNotTheName(t *testing.T) {
 	d := newDialer(resolvingTo("127.0.0.1", "127.0.0.2"))
-	resolve := func() (string, error) {
-		address, _, err := d.resolve(background, "lock.test", testTimeout)
+	resolve := func() ([]string, error) {
+		addresses, _, err := d.resolve(background, "lock.test", testTimeout)
 		await(t, d.names["lock.test"].lookup.done)
-		return address, err
+		return addresses, err
 	}
-	first := map[string]bool{}
-	for range 100 {
-		address, err := resolve()
+	for range 3 {
+		addresses, err := resolve()
 		must(t, err)
-		first[address] = true
+		equal(t, len(addresses), 2)
 		d.lookUp = func(context.Context, string) ([]string, error) { return nil, errors.New("no name server") }
 	}
-	equal(t, len(first), 2)
 	d.lookUp = func(context.Context, string) ([]string, error) { return nil, &net.DNSError{IsNotFound: true} }
 	resolve()
-	address, _ := resolve()
-	equal(t, address, "")
+	addresses, _ := resolve()
+	equal(t, len(addresses), 0)
+}
+
+func TestEveryAddressOfANameGetsItsTurnAtEveryPort(t *testing.T) {
+	ips := []string{"127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.4"}
+	for count := 1; count <= len(ips); count++ {
+		for ports := 1; ports <= 4; ports++ {
+			d, reached := newDialer(resolvingTo(ips[:count]...)), map[string]int{}
+			d.connect = func(_ context.Context, _, address string) (net.Conn, error) {
+				reached[address]++
+				socket, other := net.Pipe()
+				return socket, other.Close()
+			}
+			for turn := range count * ports {
+				d.dial(background, "lock.test:"+string(rune('1'+turn%ports)), "", testTimeout, anyStage)
+			}
+			equal(t, len(reached), count*ports)
+		}
+	}
+}
+
+func TestOneDialPassesTheAddressesOfANameThatRefuse(t *testing.T) {
+	peer := newScriptedPeer(t)
+	_, port, _ := net.SplitHostPort(peer.address)
+	d := newDialer(resolvingTo("::1", "127.0.0.1", "127.0.0.2"))
+	d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
+		if address != peer.address {
+			return nil, errors.New("connection refused")
+		}
+		return new(net.Dialer).DialContext(ctx, network, address)
+	}
+	for range 3 {
+		c, err := d.dial(background, "lock.test:"+port, "", testTimeout, anyStage)
+		must(t, err)
+		c.close(ErrClosed)
+	}
 }
 
 // A hungListener accepts every other connection without ever answering it.
