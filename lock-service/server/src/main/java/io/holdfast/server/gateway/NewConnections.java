@@ -60,6 +60,10 @@ final class NewConnections {
   private int inIteration;
 
   private long admittedNanos = System.nanoTime();
+
+  /** Addresses that owe many hellos have their own interval, which others must not restart. */
+  private long admittedOwingNanos = admittedNanos;
+
   private boolean isRecheckScheduled;
 
   /**
@@ -105,7 +109,7 @@ final class NewConnections {
   private void admit() {
     long now = System.nanoTime();
     refuseOverdue(now);
-    while (hasCapacity() && (!isBehind(parts) || isTrickleDue(now))) {
+    while (hasCapacity() && (!isBehind(parts) || now - admittedNanos >= TRICKLE_NANOS)) {
       var next = waiting.takeNext(parts.monitors().addresses(), client -> isEligible(client, now));
       if (next == null) {
         break;
@@ -118,6 +122,9 @@ final class NewConnections {
         parts.connections().drop(next.connection());
       } else {
         admittedNanos = now;
+        if (owesManyHellos(next.client())) {
+          admittedOwingNanos = now;
+        }
         handOver(next.connection());
       }
     }
@@ -128,13 +135,13 @@ final class NewConnections {
     }
   }
 
-  private boolean isTrickleDue(long nowNanos) {
-    return nowNanos - admittedNanos >= TRICKLE_NANOS;
+  private boolean owesManyHellos(String client) {
+    return parts.admission().hellosOwed(client) >= HELLOS_OWED_MAX;
   }
 
   private boolean isEligible(String client, long nowNanos) {
     return shares.hasTimeToSpare(client, nowNanos)
-        && (parts.admission().hellosOwed(client) < HELLOS_OWED_MAX || isTrickleDue(nowNanos));
+        && (!owesManyHellos(client) || nowNanos - admittedOwingNanos >= TRICKLE_NANOS);
   }
 
   private boolean hasCapacity() {

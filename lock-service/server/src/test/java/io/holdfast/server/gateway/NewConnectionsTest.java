@@ -10,7 +10,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,6 +140,26 @@ class NewConnectionsTest {
     }
     Waits.await("no hello to be owed")
         .until(() -> harness.gateway.metrics().hellosOwed("127.0.0.1") == 0);
+  }
+
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "Linux, which routes all of 127.0.0.0/8")
+  @Test
+  void anAddressThatOwesHellosGetsItsTurnsWhileAnotherKeepsConnecting() throws Exception {
+    GatewayHarness harness = harness();
+    for (int i = 0; i < NewConnections.UNFINISHED_MAX; i++) {
+      keep(harness.stream());
+    }
+    int waiting = connectUntilWaiting(harness, DELAYING).size();
+
+    // Only the time in which the peer serves the other address counts, so a slow machine passes.
+    Set<Long> intervals = new HashSet<>();
+    while (harness.gateway.metrics().connectionsWaiting() > 0) {
+      try (Socket other = get(harness, "127.0.0.2", "/health/live")) {
+        response(other);
+      }
+      intervals.add(System.nanoTime() / NewConnections.TRICKLE_NANOS);
+      assertThat(intervals.size()).isLessThan(3 * waiting);
+    }
   }
 
   @Test
