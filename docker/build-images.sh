@@ -7,7 +7,7 @@
 # Runs in a checkout, and in an installation from the archive or the Debian package.
 set -eu
 
-root=$(CDPATH= cd -- "$(dirname -- "$0")/.." && pwd)
+root=$(CDPATH= cd -P -- "$(dirname -- "$0")/.." && pwd)
 which=${1:-all}
 case $which in
   all | peer | chaos | nemesis) ;;
