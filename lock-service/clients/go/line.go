@@ -57,7 +57,9 @@ func (s *connections) carry(ctx context.Context, l *line) error {
 		})
 	})
 	s.update(l, func() {
-		wasQueued := l.isConnected && err != errHandshakeTimeout && time.Since(began) >= handshakeQueued
+		took := time.Since(began)
+		wasQueued := err == nil && took >= handshakeDelayed ||
+			l.isConnected && err != errHandshakeTimeout && took >= handshakeOverdue
 		if wasQueued || err == errNotAdmitted {
 			s.noteOverloadLocked(l.address, "new connections have to wait")
 			s.search.overloaded(s.now())

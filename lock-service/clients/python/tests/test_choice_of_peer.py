@@ -398,6 +398,18 @@ class ChoiceOfPeerTest(unittest.TestCase):
             with self.subTest(closes_after=closes_after):
                 self.play(story)
 
+    def test_a_late_welcome_gives_the_session_another_timeout(self):
+        async def story(world):
+            world.handshake, began = delay, world.engine.loop.time()
+            world.fail("leaderless")
+            with self.assertRaises(holdfast.UnavailableError):
+                await world.acquire("x", wait=60)
+            self.assertEqual(world.engine.loop.time() > began + 11, delay == 2)
+
+        for delay in 0.1, 2:
+            with self.subTest(delay=delay):
+                self.play(story)
+
     def test_the_addresses_of_a_name_take_turns(self):
         async def story(world):
             resolver = _dial.Resolver(world.engine.loop)

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Limits;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import io.holdfast.api.ServerLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,6 +184,24 @@ class FailoverTest {
 
     assertThat(acquiring).isDone();
     assertThat(acquiring.isCompletedExceptionally()).isEqualTo(!outlasts);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, false", "1500, true"})
+  void aLateWelcomeGivesTheSessionAnotherTimeout(long welcomeMillis, boolean goesOn) {
+    script.answersGreetings = false;
+    script.answersSessions = false;
+    CompletableFuture<Lease> acquiring = acquire();
+    script.advanceMillis(welcomeMillis);
+    script.answersGreetings = true;
+    ServerLimits limits = new ServerLimits(1, Limits.TTL_MILLIS_MAX, 9, Limits.FRAME_BYTES_MAX);
+    Reply welcome = new Reply.Welcome("p", null, limits, script.level, script.cluster, 0);
+    script.lines.get(0).answer(Request.Hello.class, welcome);
+
+    script.advanceMillis(9_000);
+    assertThat(acquiring.isDone()).isEqualTo(!goesOn);
+    script.advanceMillis(9_000);
+    assertThat(acquiring).isCompletedExceptionally();
   }
 
   @Test
