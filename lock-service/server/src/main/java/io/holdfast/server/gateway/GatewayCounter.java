@@ -2,7 +2,7 @@ package io.holdfast.server.gateway;
 
 /** What a gateway counts from its start on. The names are those of the metrics without prefix. */
 public enum GatewayCounter {
-  CONNECTIONS_OPENED("connections.opened", "Client connections accepted"),
+  CONNECTIONS_OPENED("connections.opened", "Client connections admitted and set up"),
   CONNECTIONS_REFUSED(
       "connections.refused",
       "Client connections refused because of the connection limit or overload"),
