@@ -227,8 +227,7 @@ func (s *connections) wakeByLocked(at moment) {
 		return
 	}
 	if s.timerAt = at; s.timer != nil {
-		s.timer.Reset(at - s.now())
-		return
+		s.timer.Stop() // Before Go 1.23, a Reset to an earlier time scans all timers of the process.
 	}
 	s.timer = time.AfterFunc(at-s.now(), s.wake)
 }
