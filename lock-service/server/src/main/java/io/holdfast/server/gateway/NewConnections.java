@@ -32,14 +32,17 @@ final class NewConnections {
   /** Enough to fill a commit, and few enough to finish before a client suspects its peer. */
   static final int UNFINISHED_MAX = 64;
 
-  /** Per address. With a round trip of 50 ms, that still admits 1,000 connections a second. */
-  static final int HELLOS_OWED_MAX = 50;
-
   /**
-   * Above these bounds, one connection is admitted per interval, so that health checks are answered
+   * Above that bound, one connection is admitted per interval, so that health checks are answered
    * while openings are stuck.
    */
   static final long TRICKLE_NANOS = 10_000_000;
+
+  /** Per address. With a round trip of 50 ms, that still admits 1,000 connections a second. */
+  static final int HELLOS_OWED_MAX = 50;
+
+  /** The interval above that bound. A saturated machine must be able to keep up with it. */
+  static final long OWING_TRICKLE_NANOS = 25_000_000;
 
   /** A connection that waits so long shows that the peer is overloaded. */
   static final long DELAYED_NANOS = 1_000_000_000;
@@ -141,7 +144,7 @@ final class NewConnections {
 
   private boolean isEligible(String client, long nowNanos) {
     return shares.hasTimeToSpare(client, nowNanos)
-        && (!owesManyHellos(client) || nowNanos - admittedOwingNanos >= TRICKLE_NANOS);
+        && (!owesManyHellos(client) || nowNanos - admittedOwingNanos >= OWING_TRICKLE_NANOS);
   }
 
   private boolean hasCapacity() {
