@@ -157,7 +157,7 @@ class NewConnectionsTest {
       try (Socket other = get(harness, "127.0.0.2", "/health/live")) {
         response(other);
       }
-      intervals.add(System.nanoTime() / NewConnections.TRICKLE_NANOS);
+      intervals.add(System.nanoTime() / NewConnections.OWING_TRICKLE_NANOS);
       assertThat(intervals.size()).isLessThan(3 * waiting);
     }
   }
