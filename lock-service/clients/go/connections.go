@@ -13,11 +13,9 @@ import (
 const (
 	// For so long errors name a sign of overload, which is longer than the pause between two attempts.
 	overloadRemembered = 3 * time.Second
-	// A peer reports overload once a connection has waited for so long.
-	handshakeDelayed = time.Second
-	// An overloaded peer closes a connection that it has not admitted after 8 s, and under TLS it can give
-	// no other sign. A peer that hangs does not, and wrong settings fail at once.
-	handshakeOverdue = 7 * time.Second
+	// An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can give
+	// no other sign. A peer that hangs does neither, and wrong settings fail at once.
+	handshakeQueued = 7 * time.Second
 )
 
 var (

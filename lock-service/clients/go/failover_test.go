@@ -345,15 +345,15 @@ func TestALateWelcomeGivesTheSessionAnotherTimeout(t *testing.T) {
 	for delay, timeouts := range map[time.Duration]int{0: 1, 2 * time.Second: 2} {
 		simulate(t, func(t *testing.T) {
 			peer := newScriptedPeerAt(t, "p1.test:1")
-			peer.manual = []string{"openSession"}
+			peer.manual = []string{"openSession", "keepAlive"}
 			client := newSimulatedClient(t, Config{Endpoints: []string{peer.address}}, func(string) *scriptedPeer { return peer })
 			d, began := client.link.dialer, time.Now()
 			connect := d.connect
 			d.connect = func(ctx context.Context, network, address string) (net.Conn, error) {
-				time.Sleep(time.Until(began.Add(delay)))
+				sleep(delay, ctx.Done(), nil)
 				return connect(ctx, network, address)
 			}
-			_, err := client.Acquire(background, "a")
+			_, err := client.Acquire(background, "a", Wait(time.Minute))
 			mentions(t, err, "unavailable")
 			equal(t, int(time.Since(began)/client.config.Timeout), timeouts)
 		})

@@ -57,9 +57,7 @@ func (s *connections) carry(ctx context.Context, l *line) error {
 		})
 	})
 	s.update(l, func() {
-		took := time.Since(began)
-		wasQueued := err == nil && took >= handshakeDelayed ||
-			l.isConnected && err != errHandshakeTimeout && took >= handshakeOverdue
+		wasQueued := l.isConnected && err != errHandshakeTimeout && time.Since(began) >= handshakeQueued
 		if wasQueued || err == errNotAdmitted {
 			s.noteOverloadLocked(l.address, "new connections have to wait")
 			s.search.overloaded(s.now())

@@ -56,6 +56,10 @@ func (s *search) welcomed(p *peerConnection, peer string, named leaderHint, now 
 	s.close(func(it *peerConnection) bool { return it.isWelcomed && it.peer == peer })
 	p.isConnected, p.isWelcomed, p.peer = true, true, peer
 	p.latency = (now - p.dialedAt) / roundTripsPerHandshake
+	// Only the first welcome counts, or a slow link would hide a cluster that is down.
+	if s.lastUsed == nil && now-p.dialedAt >= welcomeLate {
+		s.overloaded(now)
+	}
 	s.leaderNamed(p, named)
 }
 

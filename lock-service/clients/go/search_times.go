@@ -16,6 +16,8 @@ const (
 	headStartShort = 250 * time.Millisecond
 	// A peer or proxy that closes every connection after one answer must cause no busy loop.
 	reconnectMin = 10 * time.Millisecond
+	// A peer reports overload once a connection has waited for so long.
+	welcomeLate = time.Second
 	// For how long a peer that has sent the client away is left although it serves.
 	drainTime = 5 * time.Second
 	// Beside an open connection, a client may dial so often at once, and then once per interval.

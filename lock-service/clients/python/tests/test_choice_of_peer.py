@@ -404,7 +404,7 @@ class ChoiceOfPeerTest(unittest.TestCase):
             world.fail("leaderless")
             with self.assertRaises(holdfast.UnavailableError):
                 await world.acquire("x", wait=60)
-            self.assertEqual(world.engine.loop.time() > began + 11, delay == 2)
+            self.assertEqual((world.engine.loop.time() - began) // 10, 2 if delay == 2 else 1)
 
         for delay in 0.1, 2:
             with self.subTest(delay=delay):

@@ -19,11 +19,9 @@ FRAME_BYTES_MAX = 1 << 20
 UPGRADE_BYTES_MAX = 16 << 10
 RESERVED_IN_FLIGHT = 8
 """So many of the requests that a peer allows in flight are kept for urgent ones."""
-DELAYED_NANOS = 1_000_000_000
-"""A peer reports overload once a connection has waited for so long."""
-OVERDUE_NANOS = 7_000_000_000
-"""An overloaded peer closes a connection that it has not admitted after 8 s, and under TLS it can
-give no other sign. A peer that hangs does not, and wrong settings fail at once."""
+QUEUED_NANOS = 7_000_000_000
+"""An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can
+give no other sign. A peer that hangs does neither, and wrong settings fail at once."""
 JOB_OPTIONS_LEVEL = 9
 CREDENTIAL_ERRORS = ("unauthorized", "forbidden")
 
@@ -195,15 +193,15 @@ class Connection(asyncio.Protocol):
     def failed(self, error: BaseException | None, why: str) -> None:
         """The socket has ended, or could not be opened."""
         self.error = error
-        if self._was_queued(OVERDUE_NANOS):
+        if self._was_queued():
             self._owner.overloaded(self)
             why = f"the cluster is overloaded or not answering: {why}"
         self.close(why)
 
-    def _was_queued(self, nanos: int) -> bool:
+    def _was_queued(self) -> bool:
         """Whether a handshake that the peer ends now has waited in its queue."""
         is_pending = self.state.is_connected and not self.welcome and not self.closed.done()
-        return is_pending and now_nanos() - self.state.dialed_at >= nanos
+        return is_pending and now_nanos() - self.state.dialed_at >= QUEUED_NANOS
 
     def data_received(self, data: bytes) -> None:
         self.state.heard(now_nanos())
@@ -293,7 +291,7 @@ class Connection(asyncio.Protocol):
             )
         else:
             self._handshake.cancel()
-            if self._was_queued(DELAYED_NANOS):
+            if self._was_queued():
                 self._owner.overloaded(self)
             self._in_flight_max = max(
                 1, reply["limits"]["requestsInFlightMax"] - RESERVED_IN_FLIGHT

@@ -22,6 +22,7 @@ from ._search_times import (
     NEVER,
     PROBE_INTERVAL,
     RECONNECT_MIN,
+    WELCOME_LATE,
     SearchTimes,
     dial_backoff,
 )
@@ -75,6 +76,9 @@ class Search:
         """Of two attempts that have reached one peer, only the later is known to work."""
         self._close(lambda it: it.peer == peer)
         attempt.welcomed(peer, time)
+        # Only the first welcome counts, or a slow link would hide a cluster that is down.
+        if self._last_used is None and time - attempt.dialed_at >= WELCOME_LATE:
+            self.overloaded(time)
         self.leader_named(attempt, named)
 
     def answered(self, attempt: PeerConnection, kind: Kind, is_refusal: bool, time: int) -> bool:

@@ -15,6 +15,8 @@ INITIAL_TIMEOUT = 1_000 * MILLI
 """The initial timeout of RFC 6298, for a client that knows little about its cluster."""
 RECONNECT_MIN = 10 * MILLI
 """A peer or proxy that closes every connection after one answer must not cause a busy loop."""
+WELCOME_LATE = 1_000 * MILLI
+"""A peer reports overload once a connection has waited for so long."""
 DRAIN = 5_000 * MILLI
 """For how long a peer that has sent the client away is left although it serves."""
 BUDGET_DIALS = 16

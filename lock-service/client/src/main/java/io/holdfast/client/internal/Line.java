@@ -29,14 +29,11 @@ final class Line implements Connector.Listener {
   /** The number of every probe; other requests are numbered above it. */
   static final long PROBE_ID = 2;
 
-  /** A peer reports overload once a connection has waited for so long. */
-  private static final long DELAYED_NANOS = 1_000_000_000L;
-
   /**
-   * An overloaded peer closes a connection that it has not admitted after 8 s, and under TLS it can
-   * give no other sign. A peer that hangs does not, and wrong settings fail at once.
+   * An overloaded peer admits or closes a connection after 8 s at the latest, and under TLS it can
+   * give no other sign. A peer that hangs does neither, and wrong settings fail at once.
    */
-  private static final long OVERDUE_NANOS = 7_000_000_000L;
+  private static final long QUEUED_NANOS = 7_000_000_000L;
 
   /** Needs a quorum, but no session and no permission, and changes nothing. */
   private static final Request PROBE = new Request.KeepAlive(Limits.PROBE_SESSION);
@@ -268,7 +265,7 @@ final class Line implements Connector.Listener {
 
   private void welcomed(Reply.Welcome welcome) {
     stopTimer();
-    if (wasQueued(DELAYED_NANOS)) {
+    if (wasQueued()) {
       owner.overloaded(this);
     }
     ready = true;
@@ -283,7 +280,7 @@ final class Line implements Connector.Listener {
 
   @Override
   public void closed(String reason) {
-    if (wasQueued(OVERDUE_NANOS)) {
+    if (wasQueued()) {
       owner.overloaded(this);
       die("the cluster is overloaded or not answering: " + reason, null);
     } else {
@@ -292,8 +289,11 @@ final class Line implements Connector.Listener {
   }
 
   /** Whether a handshake that the peer ends now has waited in its queue. */
-  private boolean wasQueued(long nanos) {
-    return !ready && !dead && connection.isConnected && owner.now() - connection.dialedAt >= nanos;
+  private boolean wasQueued() {
+    return !ready
+        && !dead
+        && connection.isConnected
+        && owner.now() - connection.dialedAt >= QUEUED_NANOS;
   }
 
   private void stopTimer() {

@@ -88,6 +88,10 @@ final class Search {
   void welcomed(PeerConnection attempt, String peer, @Nullable LeaderHint named, long time) {
     close(it -> peer.equals(it.peer));
     attempt.welcomed(peer, time);
+    // Only the first welcome counts, or a slow link would hide a cluster that is down.
+    if (lastUsed == null && time - attempt.dialedAt >= SearchTimes.WELCOME_LATE) {
+      overloaded(time);
+    }
     leaderNamed(attempt, named);
   }
 

@@ -23,6 +23,9 @@ final class SearchTimes {
   /** A peer or proxy that closes every connection after one answer must not cause a busy loop. */
   static final long RECONNECT_MIN = 10 * MILLI;
 
+  /** A peer reports overload once a connection has waited for so long. */
+  static final long WELCOME_LATE = 1_000 * MILLI;
+
   /** For how long a peer that has sent the client away is left although it serves. */
   static final long DRAIN = 5_000 * MILLI;
 
