@@ -217,7 +217,7 @@ func (c *Client) acquire(ctx context.Context, t *terms) ([]*Lease, error) {
 		var leases []*Lease
 		s, err := c.liveSession(ctx, t.standsBy)
 		if err == nil {
-			leases, err = (&acquisition{terms: t, client: c, session: s}).run(ctx)
+			leases, err = (&acquisition{terms: t, client: c, session: s}).runUntilClose(ctx)
 		}
 		if err != nil && retries.pauseAfter(ctx, err) {
 			again = again || errors.Is(err, ErrOutcomeUnknown)

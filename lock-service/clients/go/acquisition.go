@@ -22,6 +22,8 @@ type acquisition struct {
 	// Events may overtake the answers that they belong to.
 	outcome chan *message
 	recheck chan struct{} // asks a queued request to repeat itself
+	// Closed when its withdrawal has ended; nil without one.
+	withdrawn chan struct{}
 
 	// Guarded by session.mu.
 	dropped []grant // holds of its locks that must not become leases
@@ -51,9 +53,9 @@ func (a *acquisition) run(ctx context.Context) ([]*Lease, error) {
 
 	granted, err := a.ask(ctx)
 	if a.call.uncertain {
-		withdrawn := make(chan struct{})
-		a.named.addLeftover(withdrawn)
-		go a.withdraw(withdrawn)
+		a.withdrawn = make(chan struct{})
+		a.named.addLeftover(a.withdrawn)
+		go a.withdraw(a.withdrawn)
 	} else {
 		s.closeNumber(a.number)
 	}
@@ -106,7 +108,8 @@ func (a *acquisition) takeLocked(base context.Context, granted *message) []*Leas
 	s, grants := a.session, granted.grants(a.locks[0])
 	spent := a.spentLocked(granted.Index)
 	isDropped := func(g grant) bool { return slices.Contains(a.dropped, g) }
-	if !granted.stands() || a.timed && spent >= a.maxHold || slices.ContainsFunc(grants, isDropped) {
+	isTooLate := a.timed && spent >= a.maxHold || a.period != nil && s.closing.Err() != nil
+	if !granted.stands() || isTooLate || slices.ContainsFunc(grants, isDropped) {
 		a.giveBackLocked(grants)
 		return nil
 	}

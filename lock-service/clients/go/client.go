@@ -169,6 +169,7 @@ func parseEndpoints(endpoints []string) ([]string, error) {
 // Close ends all leases and pending calls, and then the session at the service. If that is not
 // confirmed within a third of the timeout, it returns the cause; the session then expires.
 // Before that, it waits up to one timeout for releases that keep their lock or report an outcome.
+// A period whose work has not begun is given back.
 func (c *Client) Close() (err error) {
 	c.closing.Do(func() {
 		defer c.link.log.flush()
@@ -177,33 +178,11 @@ func (c *Client) Close() (err error) {
 		c.closed = true
 		s := c.session
 		c.mu.Unlock()
-		if s != nil && s.endAfterKeeps(c.config.Timeout) {
-			err = c.closeSession(s)
+		if s != nil {
+			err = s.close()
 		}
 	})
 	return err
-}
-
-func (c *core) closeSession(s *session) error {
-	ctx, cancel := withTimeout(context.Background(), c.config.Timeout/3)
-	defer cancel()
-	otherCluster := make(chan struct{})
-	reply, err := c.link.do(ctx, &call{
-		build: fixed(fields{"op": "closeSession", "session": s.id}),
-		ended: otherCluster,
-		enter: func(conn *conn) {
-			if conn.welcome.Cluster != s.cluster {
-				close(otherCluster)
-			}
-		},
-	})
-	switch {
-	case err == errSessionEnded:
-		return nil
-	case err != nil || reply.OK || reply.Error == "session-expired":
-		return err
-	}
-	return failure(reply, false)
 }
 
 func (c *core) liveSession(ctx context.Context, standsBy bool) (*session, error) {

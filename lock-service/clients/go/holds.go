@@ -120,26 +120,6 @@ func (s *session) startReleaseLocked(g grant, p parting) *release {
 	return r
 }
 
-// endAfterKeeps ends the session for Close, and reports whether it was alive. It first waits for the
-// releases that keep their lock or report an outcome, which the end of the session would overtake.
-func (s *session) endAfterKeeps(timeout time.Duration) bool {
-	end := time.Now().Add(timeout)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for g, r := s.nextKeepLocked(); r != nil && s.remainingLocked() > 0; g, r = s.nextKeepLocked() {
-		if time.Until(end) <= 0 {
-			s.link.log.warn("closing although a keep or an outcome is not confirmed; its work may run again", "lock", g.Lock)
-			break
-		}
-		s.mu.Unlock()
-		sleep(time.Until(end), r.done, nil)
-		s.mu.Lock()
-	}
-	alive := s.remainingLocked() > 0
-	s.endLocked(Closed)
-	return alive
-}
-
 func (s *session) nextKeepLocked() (grant, *release) {
 	for g, r := range s.releases {
 		if r.parting != (parting{}) {

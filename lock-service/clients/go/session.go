@@ -24,6 +24,9 @@ type session struct {
 	ttl     time.Duration
 	ended   chan struct{}
 	need    *need
+	// Close cancels closing, and so withdraws the acquires of periods.
+	closing    context.Context
+	beginClose context.CancelFunc
 
 	mu               sync.Mutex
 	loss             LossReason // set before ended is closed
@@ -37,6 +40,7 @@ type session struct {
 	unconfirmed      map[grant]bool // holds of lost leases that the application has yet to release
 	pending          map[int64]*acquisition
 	releases         map[grant]*release
+	periodRequests   map[chan struct{}]bool // each is closed when its acquire has a lease, a release or no grant
 	lastNumber       int64
 	openNumbers      map[int64]bool
 	lowestOpen       int64
@@ -57,6 +61,8 @@ func startSession(l *link, opened *message, c *conn, sent time.Time) *session {
 		releases:    map[grant]*release{},
 		openNumbers: map[int64]bool{},
 	}
+	s.periodRequests = map[chan struct{}]bool{}
+	s.closing, s.beginClose = context.WithCancel(context.Background())
 	s.need = l.need(s.keepAliveDeadline())
 	go func() {
 		sleep(s.renewAfter()-time.Since(sent), c.closed, s.ended) // The opening counts as a keep-alive.

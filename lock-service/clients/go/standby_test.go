@@ -117,6 +117,41 @@ func TestAStandbyThatIsStoppedDuringItsStartGivesThePeriodBack(t *testing.T) {
 	is(t, await(t, done), context.Canceled)
 }
 
+func TestCloseGivesBackAGrantInFlight(t *testing.T) {
+	s := newScript(t)
+	s.takeOver("closeSession")
+	done := s.runHourly(background, Wait(0))
+	s.expect("acquire")
+	closed := inBackground(s.client.Close)
+	s.expect("release").refuse("invalid-request")
+	s.expect("cancelWait").answer(fields{"outcome": "granted", "grants": []fields{{"lock": "a", "token": 1}},
+		"held": true, "period": noon, "attempt": 1})
+	s.expectOutcome(RunGivenBack).answer(nil)
+	s.expect("closeSession").answer(nil)
+	must(t, await(t, closed))
+	is(t, await(t, done), ErrClosed)
+}
+
+func TestCloseGivesBackAStartThatIsBeingConfirmed(t *testing.T) {
+	s := newScript(t)
+	s.takeOver("closeSession")
+	done := s.runHourly(background, StandBy())
+	s.offer(s.expect("acquire"), 1)
+	closed := inBackground(s.client.Close)
+	s.expectOutcome(RunGivenBack).answer(nil)
+	s.expect("closeSession").answer(nil)
+	must(t, await(t, closed))
+	is(t, await(t, done), ErrClosed)
+}
+
+func TestCloseWithAGrantInFlightEndsWithoutAnAnswer(t *testing.T) {
+	s := newScriptWith(t, longTTL, 1500*time.Millisecond)
+	done := s.runHourly(background, StandBy())
+	s.expect("acquire")
+	equal(t, isCurable(await(t, inBackground(s.client.Close))), true)
+	is(t, await(t, done), ErrClosed)
+}
+
 func TestAGrantThatEndsAWaitIsConfirmedToo(t *testing.T) {
 	s := newScript(t)
 	done := s.runHourly(background)

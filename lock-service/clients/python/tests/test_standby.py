@@ -117,6 +117,45 @@ class StandbyTest(ScriptedTest):
         self.accept("given-back")
         self.assertIsInstance(standby.exception(TIMEOUT), holdfast.ClientClosedError)
 
+    def test_closing_gives_back_a_grant_in_flight(self) -> None:
+        self.peer.manual = {"closeSession"}
+        trying = self.stand_by(wait=0, stand_by=False)
+        acquire = self.peer.expect("acquire")
+        closing = self.threads.submit(self.client.close)
+        use_up = self.peer.expect("release")
+        self.assertEqual([use_up["requestId"], use_up["acknowledged"]], [acquire["requestId"]] * 2)
+        self.peer.refuse(use_up, "invalid-request")
+        cancel = self.peer.expect("cancelWait")
+        self.peer.answer(cancel, outcome="granted", grants=[{"lock": "a", "token": 1}], **GRANT)
+        self.accept("given-back")
+        self.peer.answer(self.peer.expect("closeSession"))
+        closing.result(TIMEOUT)
+        self.assertIsInstance(trying.exception(TIMEOUT), holdfast.ClientClosedError)
+
+    def test_closing_gives_back_a_lease_that_the_application_has_not_received(self) -> None:
+        def grant_and_close() -> None:
+            self.grant(1, **GRANT)
+            self.lease("next", 2)  # The client has read the grant.
+            closing = self.threads.submit(self.client.close)
+            self.accept("given-back")
+            closing.result(TIMEOUT)
+
+        async def receive_late() -> None:
+            asking = asyncio.create_task(self.job(stand_by=False).acquire_async())
+            await asyncio.sleep(0)
+            self.threads.submit(grant_and_close).result(TIMEOUT)  # This blocks the caller's loop.
+            with self.assertRaises(holdfast.ClientClosedError):
+                await asking
+
+        asyncio.run(receive_late())
+
+    def test_closing_with_a_grant_in_flight_ends_without_an_answer(self) -> None:
+        self.connect(timeout=1.5)
+        standby = self.stand_by()
+        self.peer.expect("acquire")
+        self.threads.submit(self.client.close).result(TIMEOUT)
+        self.assertIsInstance(standby.exception(TIMEOUT), holdfast.ClientClosedError)
+
     def test_a_standby_that_is_cancelled_during_its_start_gives_the_period_back(self) -> None:
         async def cancel() -> None:
             standby = asyncio.create_task(self.job().acquire_async())

@@ -9,11 +9,11 @@ from ._connection import CREDENTIAL_ERRORS, Message
 from ._cycles import Cycles
 from ._errors import AcquireTimeoutError, HoldfastError, deadlock
 from ._holds import Grant, Hold, Keep, Pending, grants_in
-from ._link import Call, Moment, SessionEndedError, failure
+from ._link import Call, Moment, Scope, SessionEndedError, failure
 from ._loop import first
 from ._periods import instant_in
 from ._session import Session
-from ._threads import log
+from ._threads import Outcome, log
 
 WAIT_SECONDS_MAX = 24 * 60 * 60
 NO_TOKEN = 2**63 - 1
@@ -113,6 +113,8 @@ class Acquisition:
         """Returns None if the acquire must be repeated, because its grant or session has ended."""
         session = self._session
         session.holds.pending[self._number] = self._pending
+        if self._terms.has_period:
+            session.period_requests[self._number] = self
         omitted = session.lost_omitted
         try:
             reply = await self._ask(deadline)
@@ -146,6 +148,7 @@ class Acquisition:
             holds = [session.holds.add(grant, seconds) for grant in grants]
             if self._terms.has_period:
                 holds[0].period, holds[0].attempt = instant_in(reply, "period"), reply["attempt"]
+                holds[0].received = Outcome()
             return holds
         for grant in grants:
             self._give_back(grant)
@@ -212,7 +215,7 @@ class Acquisition:
             if time.monotonic() >= until:
                 return reply
 
-    async def _settle(self, deadline: float) -> Message | None:
+    async def _settle(self, deadline: float, scope: Scope | None = None) -> Message | None:
         """Makes sure that no attempt waits or will run. Returns a grant or skip that one got."""
         session, number = self._session, self._number
         refusal = None
@@ -222,13 +225,13 @@ class Acquisition:
                 lambda: session.request("release", number, lock=self._locks[0], token=NO_TOKEN)
             )
             use_up.uncertain = True
-            reply, _ = await session.call(use_up, deadline)
+            reply, _ = await session.call(use_up, deadline, scope)
             if reply.get("error") == "not-holder":
                 return None
             if reply.get("error") in CREDENTIAL_ERRORS:
                 refusal = reply  # It has not reached the log, so the id may still be unused.
         cancel = {"op": "cancelWait", "session": session.id, "requestId": number}
-        reply, _ = await session.call(Call(lambda: cancel, uncertain=True), deadline)
+        reply, _ = await session.call(Call(lambda: cancel, uncertain=True), deadline, scope)
         if reply["ok"]:
             if refusal and reply.get("outcome") == "ended":
                 raise failure(refusal, True)
@@ -238,6 +241,17 @@ class Acquisition:
         ):
             raise failure(reply, True)
         return None  # The stored answer to the acquire; or its id is forgotten, so holds nothing.
+
+    def may_be_granted(self) -> bool:
+        """Whether it may have a hold, now or later, that the client has not heard of."""
+        return self._call.uncertain
+
+    async def withdraw_at_close(self, deadline: float, scope: Scope) -> None:
+        """Ends the wait for a period, and gives back a grant. The session has ended here."""
+        for grant in grants_in(await self._settle(deadline, scope) or {}):
+            fields = grant._asdict() | {"outcome": "given-back"}
+            with self._session.numbered_call("release", **fields) as call:
+                await self._session.call(call, deadline, scope)
 
     async def _withdraw(self) -> None:
         """The caller has gone: ends the wait, and gives back a grant."""

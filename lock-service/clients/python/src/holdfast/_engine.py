@@ -152,12 +152,16 @@ class Engine:
         """Ends the leases at once, because a loop that has failed may not run again."""
         session = self._session if self._session and self._session.is_alive() else None
         keeps = session.holds.unconfirmed_releases() if session else []
+        requests = session.period_requests.values() if session else ()
+        unanswered = [it for it in requests if it.may_be_granted()]
         if session:
             session.end("closed")
-        return self._close(session, keeps)
+        return self._close(session, keeps, unanswered)
 
-    async def _close(self, session: Session | None, keeps: list[Message]) -> None:
-        """Ends the session at the service if it answers soon."""
+    async def _close(
+        self, session: Session | None, keeps: list[Message], unanswered: list[Acquisition]
+    ) -> None:
+        """Ends the session at the service if it answers soon. That uses up no unseen attempt."""
         try:
             await self.loop.cancel_tasks()
             if session:
@@ -165,6 +169,10 @@ class Engine:
                     farewell = _Farewell(session)
                     await self._confirm(keeps, session, farewell)
                     deadline = time.monotonic() + self._settings.timeout / 3
+                    await asyncio.gather(
+                        *(it.withdraw_at_close(deadline, farewell) for it in unanswered),
+                        return_exceptions=True,  # The session is closed all the same.
+                    )
                     call = Call(lambda: {"op": "closeSession", "session": session.id})
                     await self.link.call(call, deadline, farewell)
         finally:
@@ -188,12 +196,12 @@ class Engine:
 
 
 class _Farewell:
-    """The scope of the request that closes a session: it must not reach another cluster."""
+    """The scope of the requests that close a session: they must not reach another cluster."""
 
     def __init__(self, session: Session) -> None:
         self._cluster = session.cluster
         self.ended: asyncio.Future[None] = session.link.loop.create_future()
 
     def enter(self, connection: Connection) -> None:
-        if connection.welcome["cluster"] != self._cluster:
+        if connection.welcome["cluster"] != self._cluster and not self.ended.done():
             self.ended.set_result(None)

@@ -72,6 +72,8 @@ class Hold:
     attempt: int = 0
     outcome: RunOutcome | None = None
     """What the release reports of the period."""
+    received: Outcome[bool] | None = None
+    """With a period: whether the application got the lease before the client was closed."""
     release: "asyncio.Task[HoldfastError | None] | None" = None
     gone: Outcome[None] = field(default_factory=Outcome)
     """Set when the release is confirmed, or the session has ended."""
@@ -112,6 +114,13 @@ class Hold:
         parting = {"keepMillis": math.ceil(self.kept_for * 1000), "outcome": self.outcome}
         given = {} if self.loss() else {name: it for name, it in parting.items() if it}
         return self.grant._asdict() | given
+
+    def is_received(self, unless_decided: bool) -> bool:
+        """The application and the closing client both ask, and the first decides. Any thread."""
+        if self.received is None:
+            return True
+        self.received.set(unless_decided)
+        return self.received.value()
 
     def is_confirmed(self) -> bool:
         """Whether the service has accepted the release."""
@@ -168,6 +177,9 @@ class Holds:
 
     def unconfirmed_releases(self) -> list[Message]:
         """The releases that the end of the session must not overtake."""
+        for hold in self.leases.values():
+            if not hold.is_received(unless_decided=False):
+                hold.outcome = "given-back"
         holds = [*self.leases.values(), *self._releasing.values()]
         releases = [hold.release_fields() for hold in holds]
         return [it for it in releases if it.keys() & {"keepMillis", "outcome"}]

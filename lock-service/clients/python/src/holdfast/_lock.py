@@ -21,6 +21,7 @@ from ._loop import Job
 from ._names import Names
 from ._period_lock import PeriodLock
 from ._periods import JobPeriod
+from ._threads import closed
 from ._turn import Turn, guard_of
 from ._waiter import Claim
 from ._wrappers import Kind, kind_of
@@ -201,6 +202,8 @@ class Acquirable(Generic[H]):
 
     def _granted(self, holds: list[Hold]) -> H:
         for hold in holds:
+            if not hold.is_received(unless_decided=True):
+                raise closed(hold.session.link.loop.end_cause)
             hold.client = self._engine
             hold.keep = self._terms.keep
         return self._holding(holds)

@@ -11,14 +11,18 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
+from typing import TYPE_CHECKING
 
 from ._connection import Connection, Message
 from ._connections import Need
 from ._errors import LossReason, RefusedError
 from ._holds import CLOCK_SECONDS_MAX, Grant, Holds, grants_in
-from ._link import Call, Link, Moment, SessionEndedError
+from ._link import Call, Link, Moment, Scope, SessionEndedError
 from ._loop import first
 from ._threads import log
+
+if TYPE_CHECKING:
+    from ._acquire import Acquisition
 
 # Fractions of the TTL.
 RENEW_AFTER = 1 / 3
@@ -57,6 +61,8 @@ class Session:
         self.lost_omitted = 0
         self._last_number = 0
         self._open_numbers: dict[int, None] = {}
+        self.period_requests: dict[int, Acquisition] = {}
+        """The acquires of periods whose request ids are open."""
         link.loop.spawn(self._keep_alive(connection))
         link.loop.spawn(self._watch_clock())
 
@@ -236,7 +242,9 @@ class Session:
         return self._last_number
 
     def close_number(self, number: int) -> None:
-        del self._open_numbers[number]
+        if not self.ended.done():  # Otherwise the closing client may ask for the answer.
+            del self._open_numbers[number]
+            self.period_requests.pop(number, None)
 
     @contextmanager
     def numbered_call(self, op: str, **fields: object) -> Iterator[Call]:
@@ -250,8 +258,11 @@ class Session:
         ids = {"requestId": number, "acknowledged": next(iter(self._open_numbers))}
         return {"op": op, "session": self.id, **ids, **fields}
 
-    async def call(self, call: Call, deadline: float) -> tuple[Message, Connection]:
-        reply, connection = await self.link.call(call, deadline, self)
+    async def call(
+        self, call: Call, deadline: float, scope: Scope | None = None
+    ) -> tuple[Message, Connection]:
+        """With a `scope` of its own, the call outlasts the local end of the session."""
+        reply, connection = await self.link.call(call, deadline, scope or self)
         if reply.get("error") == "session-expired":
             self.end("session-ended")
             raise SessionEndedError

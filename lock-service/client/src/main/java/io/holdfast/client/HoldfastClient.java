@@ -305,7 +305,8 @@ public final class HoldfastClient implements AutoCloseable {
    * request timeout at most; if a close gets lost, its session ends with its TTL. May be called
    * again, and by several threads: each returns when the client is closed and its threads have
    * ended. It waits for running callbacks for a second at most. A pending {@link
-   * Lease#release(Duration)} takes effect before its session is closed.
+   * Lease#release(Duration)} takes effect before its session is closed, and a period whose work has
+   * not begun is given back.
    */
   @Override
   public void close() {

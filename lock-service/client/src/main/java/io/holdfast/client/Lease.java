@@ -512,6 +512,9 @@ public final class Lease implements AutoCloseable {
   }
 
   void releaseUnheard() {
+    if (core instanceof LeaseCore hold) {
+      hold.unclaimRun();
+    }
     endsAs(RunOutcome.GIVEN_BACK);
     calls.inside(() -> release(0, Ignored.INSTANCE));
   }

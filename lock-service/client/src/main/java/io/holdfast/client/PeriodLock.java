@@ -157,7 +157,7 @@ public final class PeriodLock {
         List.of(result.lease()),
         Keep.NONE,
         lease -> {
-          PeriodWork.run(lease, work);
+          PeriodWork.run(result, work);
           return result;
         });
   }
@@ -192,7 +192,7 @@ public final class PeriodLock {
    * @throws InterruptedException if interrupted; the wait is withdrawn
    */
   public PeriodResult acquire(Duration wait) throws InterruptedException {
-    return new Ask(terms, wait).await();
+    return PeriodWork.claimed(new Ask(terms, wait).await());
   }
 
   /**
@@ -201,7 +201,7 @@ public final class PeriodLock {
    */
   public CompletableFuture<PeriodResult> acquireAsync(Duration wait) {
     Ask ask = new Ask(terms, wait);
-    return ask.competition.start(ask::result);
+    return ask.competition.start(found -> PeriodWork.claimed(ask.result(found)));
   }
 
   private static PeriodResult logged(PeriodResult result) {

@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientLog;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
@@ -14,7 +15,21 @@ import java.util.function.Function;
 final class PeriodWork {
   private PeriodWork() {}
 
-  static <E extends Exception> void run(Lease lease, LockedAction<? super Lease, E> work) throws E {
+  /**
+   * From now on the work of a granted period may begin, so a close no longer gives it back.
+   *
+   * @throws ClientClosedException if a close came first
+   */
+  static PeriodResult claimed(PeriodResult result) {
+    if (result.granted() && !result.lease().hold().claimRun()) {
+      throw Failures.exception(CallFailure.closed());
+    }
+    return result;
+  }
+
+  static <E extends Exception> void run(PeriodResult granted, LockedAction<? super Lease, E> work)
+      throws E {
+    Lease lease = claimed(granted).lease();
     work.run(lease);
     if (lease.isReleased()) {
       warnIfFailed(lease);
@@ -27,7 +42,7 @@ final class PeriodWork {
 
   static CompletionStage<PeriodResult> start(
       PeriodResult granted, Function<? super Lease, ? extends CompletionStage<?>> work) {
-    Lease lease = granted.lease();
+    Lease lease = claimed(granted).lease();
     CompletionStage<?> started = work.apply(lease);
     return Objects.requireNonNull(started, "the work of runAsync returned null instead of a future")
         .thenCompose(LockedWork::succeeds)

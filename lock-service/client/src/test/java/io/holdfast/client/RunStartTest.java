@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.Attempt;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
+import io.holdfast.api.Grant;
 import io.holdfast.api.JobOptions;
 import io.holdfast.api.PeriodRequest;
 import io.holdfast.api.Reply;
@@ -15,6 +16,8 @@ import io.holdfast.api.RunOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +27,10 @@ class RunStartTest {
   private static final Instant MONDAY = Instant.parse("2027-01-04T03:00:00Z");
   private static final JobPeriod WEEKDAYS = JobPeriod.cron("0 3 * * 1-5", ZoneOffset.UTC);
   private static final Duration WAIT = Duration.ofHours(1);
+  private static final Attempt FIRST_ATTEMPT = new Attempt(FRIDAY.toEpochMilli(), 1);
+  private static final Reply FOUND =
+      new Reply.WaitCancelled(
+          Reply.CancelOutcome.GRANTED, List.of(new Grant("x", 4)), 100, true, FIRST_ATTEMPT, null);
 
   private final Script script = new Script();
   private final HoldfastClient client = script.client("a:1");
@@ -103,6 +110,101 @@ class RunStartTest {
     assertFails(asked, ClientClosedException.class);
     assertThat(sent(Request.Release.class).outcome()).isEqualTo(RunOutcome.GIVEN_BACK);
     assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
+  }
+
+  private void assertGivesBackAndThenCloses() {
+    assertThat(sent(Request.Release.class))
+        .extracting(Request.Release::token, Request.Release::outcome)
+        .containsExactly(4L, RunOutcome.GIVEN_BACK);
+    assertThat(script.line().all(Request.CloseSession.class)).isEmpty();
+    script.line().answer(Request.Release.class, new Reply.Released("x"));
+    assertThat(script.line().all(Request.CloseSession.class)).hasSize(1);
+  }
+
+  @Test
+  void aCloseGivesBackAGrantInFlight() {
+    CompletableFuture<PeriodResult> asked = job.acquireAsync(Duration.ZERO);
+
+    CompletableFuture<Void> unused = client.closeAsync();
+
+    assertFails(asked, ClientClosedException.class);
+    assertThat(sent(Request.Release.class).requestId())
+        .isEqualTo(sent(Request.Acquire.class).requestId());
+    script.line().answer(Request.Release.class, Reply.Failed.of(ErrorCode.INVALID_REQUEST, "used"));
+    script.line().answer(Request.CancelWait.class, FOUND);
+    assertGivesBackAndThenCloses();
+  }
+
+  @Test
+  void aCloseGivesBackAStartThatAPlainWaitIsConfirming() {
+    CompletableFuture<PeriodResult> asked = grantedFromTheQueue(job);
+
+    CompletableFuture<Void> unused = client.closeAsync();
+
+    assertFails(asked, ClientClosedException.class);
+    script.line().answer(Request.CancelWait.class, FOUND);
+    assertGivesBackAndThenCloses();
+  }
+
+  @Test
+  void aCloseGivesBackALeaseThatTheApplicationHasNotReceived() {
+    List<Runnable> callbacks = new ArrayList<>();
+    script.callbacks = callbacks::add;
+    HoldfastClient slow = script.client("a:1");
+    CompletableFuture<PeriodResult> asked =
+        slow.lock("x").oncePer(JobPeriod.beginningAt(FRIDAY)).acquireAsync(WAIT);
+    script
+        .line()
+        .answer(
+            Request.Acquire.class,
+            new Reply.Granted("x", 4, SESSION, 100, false, null, false, FIRST_ATTEMPT));
+
+    CompletableFuture<Void> unused = slow.closeAsync();
+    while (!callbacks.isEmpty()) {
+      callbacks.remove(0).run();
+    }
+
+    assertFails(asked, ClientClosedException.class);
+    assertGivesBackAndThenCloses();
+  }
+
+  @Test
+  void aCloseDoesNotGiveBackWorkThatMayHaveBegun() {
+    CompletableFuture<PeriodResult> unusedRun = grantedFromTheQueue(job);
+    script.line().answer(Request.Start.class, new Reply.Started("x"));
+
+    CompletableFuture<Void> unused = client.closeAsync();
+
+    assertThat(script.line().all(Request.Release.class)).isEmpty();
+    assertThat(script.line().all(Request.CloseSession.class)).hasSize(1);
+  }
+
+  @Test
+  void aCloseWithAGrantInFlightEndsAfterOneRequestTimeout() {
+    CompletableFuture<PeriodResult> unused = job.acquireAsync(WAIT);
+    script.failure = peer -> Script.Failure.HUNG;
+
+    CompletableFuture<Void> closed = client.closeAsync();
+    script.advanceMillis(8_500);
+
+    assertThat(closed).isCompleted();
+  }
+
+  @Test
+  void aCloseSendsNothingOfItsSessionToAnotherCluster() {
+    script.cluster = "first";
+    CompletableFuture<PeriodResult> unused = job.acquireAsync(WAIT);
+    script.line().answer(Request.Acquire.class, new Reply.Queued("x", 1, SESSION));
+    script.unreachable.add("a:1");
+    script.reconnect();
+
+    CompletableFuture<Void> closed = client.closeAsync();
+    script.cluster = "second";
+    script.unreachable.clear();
+    script.advanceMillis(2_000);
+
+    assertThat(closed).isCompleted();
+    assertThat(script.line().received).allMatch(it -> it.request().session() == 0);
   }
 
   @Test

@@ -697,6 +697,14 @@ public final class Acquisition implements PendingAcquire {
     }
   }
 
+  /** The session is closing. A period that it may be granted must be given back. */
+  void leaveTo(SessionClosing closing) {
+    boolean hasArrived = phase != AcquirePhase.SENT;
+    if (wish.period() != null && (hasArrived || session.sequence().mayTakeEffect(sequence))) {
+      closing.withdraw(RequestId.of(sequence), wish.locks().get(0), owner, !hasArrived);
+    }
+  }
+
   private void cancelAtService() {
     enter(AcquirePhase.CANCELLING);
     RequestSequence requests = session.sequence();

@@ -50,9 +50,13 @@ final class EarlierAttempts {
     if (lock == null) {
       outcome.failed(refusal);
     } else {
-      Request useUp = new Request.Release(request.session(), id, lock, "none", NO_TOKEN);
-      submit.accept(call.followedBy(useUp, new UsedUp()));
+      submit.accept(call.followedBy(useUp(request.session(), id, lock), new UsedUp()));
     }
+  }
+
+  /** A request that changes nothing, and is answered with {@code not-holder} if its id was free. */
+  static Request useUp(long session, RequestId id, String lock) {
+    return new Request.Release(session, id, lock, "none", NO_TOKEN);
   }
 
   /** Null if the request changes nothing, or may be repeated at will. */

@@ -11,6 +11,7 @@ import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,9 @@ public final class LeaseCore implements Holding {
   private long keepMillis;
   private volatile @Nullable Attempt attempt;
 
+  /** With a period: whether its work has yet to be started, or given back by a close. */
+  private volatile @Nullable AtomicBoolean unstarted;
+
   /** What the release will report of the run; null counts as a failure. */
   private @Nullable RunOutcome outcome;
 
@@ -114,7 +118,35 @@ public final class LeaseCore implements Holding {
   }
 
   void setAttempt(@Nullable Attempt granted) {
-    attempt = granted;
+    if (granted != null) {
+      attempt = granted;
+      unstarted = new AtomicBoolean(true);
+    }
+  }
+
+  /**
+   * Claims the period for its work. Any thread.
+   *
+   * @return false if it has none, or if the closing session gives it back
+   */
+  public boolean claimRun() {
+    AtomicBoolean flag = unstarted;
+    return flag != null && flag.getAndSet(false);
+  }
+
+  /** The work will not begin after all. Any thread. */
+  public void unclaimRun() {
+    AtomicBoolean flag = unstarted;
+    if (flag != null) {
+      flag.set(true);
+    }
+  }
+
+  /** The session is closing. A period whose work nobody has claimed is given back. */
+  void leaveTo(SessionClosing closing) {
+    if (claimRun()) {
+      closing.giveBack(grant, owner);
+    }
   }
 
   /** The period that it was granted for, or null. Any thread. */

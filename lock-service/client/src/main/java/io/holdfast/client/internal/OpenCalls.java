@@ -365,7 +365,7 @@ final class OpenCalls {
     for (Call call : List.copyOf(open)) {
       Request request = call.request();
       boolean bound =
-          request instanceof Request.CloseSession
+          request.session() != 0
               || (call.hasUnknownOutcome() && !(request instanceof Request.OpenSession));
       if (bound && open.contains(call)) {
         forget(call);

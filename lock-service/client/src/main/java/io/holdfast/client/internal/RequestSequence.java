@@ -46,6 +46,11 @@ final class RequestSequence {
     return last + 1;
   }
 
+  /** The id for a request that is sent after the session has ended here. */
+  RequestId take() {
+    return RequestId.of(++last);
+  }
+
   /**
    * Sends a request.
    *

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -471,51 +470,21 @@ public final class SessionCore {
     holds.release(new Release(this, grant, owner, waiter, terms, completion));
   }
 
-  /**
-   * Ends the session here at once, and at the service as soon as it can be reached. Pending
-   * releases that keep their locks or report an outcome are answered first, because the end of the
-   * session would free those, and record their runs as lost.
-   */
+  /** Ends the session here at once, and {@linkplain SessionClosing then} at the service. */
   public void close(Completion<Reply> completion) {
-    boolean wasOpen = state == State.OPEN;
-    Queue<Supplier<Request>> keeps = new ArrayDeque<>(holds.lastingReleases());
-    end(Loss.CLOSED, CallFailure.sessionLost("the session was closed"));
-    if (!wasOpen) {
+    CallFailure closed = CallFailure.sessionLost("the session was closed");
+    if (state != State.OPEN) {
+      end(Loss.CLOSED, closed);
       completion.succeeded(new Reply.SessionClosed(Math.max(1, id)));
       return;
     }
-    closeAfter(keeps, runtime.nanoTime(), completion);
-  }
-
-  /** All requests share one timeout. If a release gets no answer, the session ends with its TTL. */
-  private void closeAfter(
-      Queue<Supplier<Request>> keeps, long startedNanos, Completion<Reply> completion) {
-    Supplier<Request> keep = keeps.poll();
-    if (keep == null) {
-      submit(() -> new Request.CloseSession(id), startedNanos, completion);
-      return;
-    }
-    submit(
-        keep,
-        startedNanos,
-        new Completion<>() {
-          @Override
-          public void succeeded(Reply reply) {
-            closeAfter(keeps, startedNanos, completion);
-          }
-
-          @Override
-          public void failed(CallFailure failure) {
-            switch (failure.kind()) {
-              case REFUSED, SESSION_LOST -> closeAfter(keeps, startedNanos, completion);
-              case UNAVAILABLE, UNKNOWN, CLOSED -> completion.failed(failure);
-            }
-          }
-        });
-  }
-
-  private void submit(Supplier<Request> request, long startedNanos, Completion<Reply> completion) {
-    link.submit(new Call(request, true, startedNanos, settings.requestTimeoutNanos(), completion));
+    SessionClosing closing =
+        new SessionClosing(this, link, settings.requestTimeoutNanos(), completion);
+    holds.lastingReleases().forEach(closing::release);
+    leases.all().forEach(lease -> lease.leaveTo(closing));
+    waits.leaveTo(closing);
+    end(Loss.CLOSED, closed);
+    closing.start();
   }
 
   private void end(Loss why, CallFailure failure) {

@@ -29,6 +29,10 @@ final class SessionWaits {
     acquisitions.clear();
   }
 
+  void leaveTo(SessionClosing closing) {
+    acquisitions.values().forEach(it -> it.leaveTo(closing));
+  }
+
   /** The peer's keep-alives do not say how far the log has come. */
   void confirmTimedWaits() {
     List.copyOf(acquisitions.values()).forEach(Acquisition::confirmTimedWait);

@@ -38,7 +38,7 @@ final class StartConfirmation implements Completion<Reply> {
     session.sequence().send((id, below) -> start, Call.NO_DEADLINE, true, this);
   }
 
-  /** Ends without the answer, so that a closing client gives the period back before it leaves. */
+  /** Ends without the answer, so that a stopping JVM gives the period back before it exits. */
   void abandon() {
     if (session.sequence().isOpen(sequence)) {
       session.sequence().settled(sequence);

@@ -33,10 +33,6 @@ final class LostRuns {
       world.coverage().exempt("period: attempt lost by a fault or an administrator");
     } else if (closed && worked && start.reported == null) {
       world.coverage().mark("period: client closed during the work");
-    } else if (closed && !worked && (hold.confirmedIndex == 0 || !start.standsBy)) {
-      // periods.md: an attempt counts if its session ends between an immediate grant or a
-      // confirmation, and the work. A standby withdraws first, and gives a confirmed one back.
-      world.coverage().exempt("period: client closed before it heard that its attempt counts");
     } else {
       world.violate(
           "period",

@@ -1,0 +1,130 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Grant;
+import io.holdfast.api.Reply;
+import io.holdfast.api.Request;
+import io.holdfast.api.RequestId;
+import io.holdfast.api.RunOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes a session at the service after it has ended here. That frees kept locks and records runs
+ * as lost, so <b>whatever must end differently is settled first</b>: a pending release that keeps
+ * its lock or reports an outcome, and every period that the application has not received.
+ *
+ * <p>All requests share one timeout. If one gets no answer, the session ends with its TTL.
+ */
+final class SessionClosing {
+  private final SessionCore session;
+  private final Link link;
+  private final long startedNanos;
+  private final long timeoutNanos;
+  private final Completion<Reply> completion;
+  private final List<Runnable> firstSteps = new ArrayList<>();
+  private int unanswered = 1;
+  private @Nullable CallFailure unsettled;
+
+  SessionClosing(SessionCore session, Link link, long timeoutNanos, Completion<Reply> completion) {
+    this.session = session;
+    this.link = link;
+    this.startedNanos = session.nanoTime();
+    this.timeoutNanos = timeoutNanos;
+    this.completion = completion;
+  }
+
+  /** Adds a release. */
+  void release(Supplier<Request> release) {
+    firstSteps.add(() -> send(release, reply -> {}, refusal -> {}));
+  }
+
+  /** Adds a hold whose work will not begin. */
+  void giveBack(Grant hold, String owner) {
+    release(givingBack(hold, owner));
+  }
+
+  /**
+   * Adds an acquire of a period, whose outcome is unknown.
+   *
+   * @param mayArrive whether it may still be on its way; then its id is used up first
+   */
+  void withdraw(RequestId id, String lock, String owner, boolean mayArrive) {
+    Runnable cancel = () -> cancel(id, owner);
+    Consumer<CallFailure> cancelIfItRan =
+        refusal -> {
+          if (refusal.detail().error() != ErrorCode.NOT_HOLDER) {
+            cancel.run();
+          }
+        };
+    Supplier<Request> useUp = () -> EarlierAttempts.useUp(session.id(), id, lock);
+    firstSteps.add(mayArrive ? () -> send(useUp, reply -> cancel.run(), cancelIfItRan) : cancel);
+  }
+
+  /** Sends all that was added at once, and closes the session after the last answer. */
+  void start() {
+    firstSteps.forEach(Runnable::run);
+    answered();
+  }
+
+  private void cancel(RequestId id, String owner) {
+    send(
+        () -> new Request.CancelWait(session.id(), id),
+        reply -> {
+          for (Grant hold : ((Reply.WaitCancelled) reply).grants()) {
+            send(givingBack(hold, owner), released -> {}, refusal -> {});
+          }
+        },
+        refusal -> {});
+  }
+
+  private Supplier<Request> givingBack(Grant hold, String owner) {
+    RequestId id = session.sequence().take();
+    Request release =
+        new Request.Release(
+            session.id(), id, 0, hold.lock(), owner, hold.token(), 0, RunOutcome.GIVEN_BACK);
+    return () -> release;
+  }
+
+  private void send(
+      Supplier<Request> request, Consumer<Reply> onReply, Consumer<CallFailure> onRefusal) {
+    unanswered++;
+    submit(
+        request,
+        new Completion<>() {
+          @Override
+          public void succeeded(Reply reply) {
+            onReply.accept(reply);
+            answered();
+          }
+
+          @Override
+          public void failed(CallFailure failure) {
+            if (failure.kind() == CallFailure.Kind.REFUSED) {
+              onRefusal.accept(failure);
+            } else {
+              unsettled = failure;
+            }
+            answered();
+          }
+        });
+  }
+
+  private void answered() {
+    if (--unanswered > 0) {
+      return;
+    }
+    if (unsettled == null) {
+      submit(() -> new Request.CloseSession(session.id()), completion);
+    } else {
+      completion.failed(unsettled);
+    }
+  }
+
+  private void submit(Supplier<Request> request, Completion<Reply> answer) {
+    link.submit(new Call(request, true, startedNanos, timeoutNanos, answer));
+  }
+}
