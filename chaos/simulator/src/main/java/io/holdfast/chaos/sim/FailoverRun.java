@@ -55,7 +55,7 @@ final class FailoverRun {
     failover = Failover.draw(world.random(), options, ttlMillis);
     cluster = Cluster.withDefaultLimits(world, failover.plan());
     cluster.clientNetwork().entrance().configure(failover);
-    check = new FailoverCheck(world, cluster.ledger(), failover.notificationMillisMax());
+    check = new FailoverCheck(world, cluster, failover.notificationMillisMax());
     cluster.ledger().listen(check);
     cluster.clientNetwork().tap(new LoadCheck(world, cluster.clientNetwork(), false));
     habits = new Habits(world, cluster, failover, options.kept(), check);
@@ -67,15 +67,8 @@ final class FailoverRun {
 
   /** The same with a given TTL, which may be too short for the promise. */
   static SimOutcome run(long seed, SimOptions options, long ttlMillis) {
-    SimRun.silenceClients();
     FailoverRun run = new FailoverRun(seed, options, ttlMillis);
-    try {
-      run.live();
-    } catch (RuntimeException uncaught) {
-      run.world.violate("I17", "uncaught " + uncaught);
-    } finally {
-      run.habits.exit();
-    }
+    SimRun.play(run.world, run::live, run.habits::exit);
     return run.outcome(seed);
   }
 

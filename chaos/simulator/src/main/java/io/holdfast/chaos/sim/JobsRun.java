@@ -63,15 +63,8 @@ final class JobsRun {
   }
 
   static SimOutcome run(long seed, SimOptions options) {
-    SimRun.silenceClients();
     JobsRun run = new JobsRun(seed, options);
-    try {
-      run.live();
-    } catch (RuntimeException uncaught) {
-      run.world.violate("I17", "uncaught " + uncaught);
-    } finally {
-      run.hosts.exit();
-    }
+    SimRun.play(run.world, run::live, run.hosts::exit);
     return run.outcome(seed);
   }
 

@@ -68,7 +68,7 @@ public final class SimRun {
   private static final Logger CLIENT_LOG = Logger.getLogger("io.holdfast.client");
 
   static {
-    silenceClients();
+    CLIENT_LOG.setLevel(Level.OFF);
   }
 
   private final long seed;
@@ -129,8 +129,19 @@ public final class SimRun {
     return numbers;
   }
 
-  static void silenceClients() {
-    CLIENT_LOG.setLevel(Level.OFF);
+  /**
+   * Plays a run of any attack, in which an uncaught exception is a violation.
+   *
+   * @param exit ends the threads of its clients
+   */
+  static void play(SimWorld world, Runnable life, Runnable exit) {
+    try {
+      life.run();
+    } catch (RuntimeException uncaught) {
+      world.violate("I17", "uncaught " + uncaught);
+    } finally {
+      exit.run();
+    }
   }
 
   private Generation add(Stage stage) {
@@ -143,19 +154,17 @@ public final class SimRun {
   }
 
   private SimOutcome run() {
-    try {
-      if (stages.size() == 1 || external != null) {
-        last().start();
-        last().live();
-      } else {
-        new Succession(world, time, this::add).run(last(), stages.subList(1, stages.size()));
-      }
-    } catch (RuntimeException uncaught) {
-      world.violate("I17", "uncaught " + uncaught);
-    } finally {
-      generations.forEach(Generation::exit);
-    }
+    play(world, this::live, () -> generations.forEach(Generation::exit));
     return outcome();
+  }
+
+  private void live() {
+    if (stages.size() == 1 || external != null) {
+      last().start();
+      last().live();
+    } else {
+      new Succession(world, time, this::add).run(last(), stages.subList(1, stages.size()));
+    }
   }
 
   private SimOutcome outcome() {

@@ -15,30 +15,47 @@ import io.holdfast.raft.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
- * A period runs out of attempts only after so many whose work may have begun. It counts what the
- * hosts did, and relies neither on the record nor on what their requests asked the service for.
+ * Compares what the hosts did and asked for with what they get. A period runs out of attempts only
+ * after so many whose work may have begun, a host stands by for its whole wait, and the log has the
+ * job's own options. The other checks go by the record and the requests in the log.
  */
 public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
+  /** Clients and peers count in whole milliseconds. */
+  private static final long ROUNDING_MILLIS = 3;
+
   private final SimWorld world;
+  private final Fleet fleet;
   private final List<Stake> holds = new ArrayList<>();
 
   /** Immediate grants, those whose start a client has confirmed, and those with work. */
   private final Set<Grant> mayHaveBegun = new HashSet<>();
 
-  AttemptCheck(SimWorld world) {
+  AttemptCheck(SimWorld world, Fleet fleet) {
     this.world = world;
+    this.fleet = fleet;
   }
 
   @Override
   public void began(Stake stake, Ledger.Entry entry) {
+    fleet.jobs().stream()
+        .filter(job -> job.lock().equals(stake.lock.value()))
+        .forEach(job -> requireOptions(job, Objects.requireNonNull(stake.asked.period())));
     if (stake.isHold()) {
       holds.add(stake);
       if (Asked.by(entry.command()).filter(stake.asked::equals).isPresent()) {
         mayHaveBegun.add(grantOf(stake));
       }
+    }
+  }
+
+  private void requireOptions(Fleet.Job job, PeriodClaim claim) {
+    long delayMillis = claim.terms() == null ? 0 : claim.terms().retryDelayMillis();
+    if (claim.maxAttempts() != job.maxAttempts() || delayMillis != job.retryDelayMillis()) {
+      world.violate("job-run", "a host asks for %s, but the log has %s".formatted(job, claim));
     }
   }
 
@@ -59,11 +76,27 @@ public final class AttemptCheck implements Ledger.Listener, ClientNetwork.Tap {
   }
 
   /** A host is told that it need not run the job. */
-  public void skipped(Fleet.Job job, PeriodResult answer) {
-    if (answer.status() != PeriodResult.Status.DONE
-        || answer.run().orElseThrow().outcome() == JobRun.Outcome.SUCCEEDED) {
-      return;
+  public void skipped(Fleet.Job job, JobStart start, PeriodResult answer) {
+    if (answer.status() == PeriodResult.Status.RUNNING) {
+      requireWholeWait(start, answer);
+    } else if (answer.status() == PeriodResult.Status.DONE
+        && answer.run().orElseThrow().outcome() != JobRun.Outcome.SUCCEEDED) {
+      requireAllAttempts(job, answer);
     }
+  }
+
+  private void requireWholeWait(JobStart start, PeriodResult answer) {
+    long waitedMillis = (world.now() - start.askedNanos) / 1_000_000;
+    if (!start.leftWithDelay
+        && (start.waitMillis < 0 || waitedMillis + ROUNDING_MILLIS < start.waitMillis)) {
+      world.violate(
+          "job-run",
+          "%s has a wait of %d ms, but after %d ms it is told: %s"
+              .formatted(start, start.waitMillis, waitedMillis, answer));
+    }
+  }
+
+  private void requireAllAttempts(Fleet.Job job, PeriodResult answer) {
     long attempts =
         holds.stream()
             .filter(it -> it.lock.value().equals(job.lock()) && isOf(it, answer))

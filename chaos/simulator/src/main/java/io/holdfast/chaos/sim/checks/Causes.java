@@ -10,7 +10,7 @@ interface Causes {
    */
   boolean explain(ClientHost host, long sinceNanos);
 
-  /** The same, including faults that may cost time, but neither a lease nor a try. */
+  /** The same for a bounded wait whose time is up, which has no time left to find another peer. */
   default boolean explainDelay(ClientHost host, long sinceNanos) {
     return explain(host, sinceNanos);
   }

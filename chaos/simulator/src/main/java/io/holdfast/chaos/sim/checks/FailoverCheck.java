@@ -1,6 +1,8 @@
 package io.holdfast.chaos.sim.checks;
 
 import io.holdfast.chaos.sim.cluster.ClientHost;
+import io.holdfast.chaos.sim.cluster.Cluster;
+import io.holdfast.chaos.sim.cluster.Entrance;
 import io.holdfast.chaos.sim.cluster.Ledger;
 import io.holdfast.client.ClientListener;
 import io.holdfast.client.HoldfastException;
@@ -9,8 +11,10 @@ import io.holdfast.client.LockChange;
 import io.holdfast.client.WatchListener;
 import io.holdfast.raft.sim.EventQueue;
 import io.holdfast.raft.sim.SimWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * While only one peer has failed, a client loses no session and no lease, none of its calls fails,
@@ -30,8 +35,12 @@ public final class FailoverCheck implements Ledger.Listener {
 
   private static final String CHECK = "failover";
 
+  /** A new client with time to spare gives this to a failed peer and an unreachable member. */
+  private static final long DETOUR_MILLIS = 2_500;
+
   private final SimWorld world;
   private final Ledger ledger;
+  private final Entrance entrance;
   private final long boundMillis;
   private final Set<Object> pending = new LinkedHashSet<>();
 
@@ -39,14 +48,16 @@ public final class FailoverCheck implements Ledger.Listener {
   private final Map<String, Due> waits = new HashMap<>();
 
   private final List<Watcher> watchers = new ArrayList<>();
+  private final Set<String> clientsWithSession = new HashSet<>();
   private long leases;
 
   /**
    * @param boundMillis for a waiter's request to reach the log, and for a grant to reach clients
    */
-  public FailoverCheck(SimWorld world, Ledger ledger, long boundMillis) {
+  public FailoverCheck(SimWorld world, Cluster cluster, long boundMillis) {
     this.world = world;
-    this.ledger = ledger;
+    this.ledger = cluster.ledger();
+    this.entrance = cluster.clientNetwork().entrance();
     this.boundMillis = boundMillis;
     ledger.follow(CONTENDED);
   }
@@ -54,14 +65,34 @@ public final class FailoverCheck implements Ledger.Listener {
   /** Something that must happen within the bound. */
   private final class Due {
     private final String what;
-    private final EventQueue.Planned deadline;
+    private final LongSupplier millisMax;
+    private long allowedMillis;
+    private EventQueue.Planned deadline;
 
     private Due(String what) {
+      this(what, () -> boundMillis);
+    }
+
+    /**
+     * @param millisMax may grow meanwhile
+     */
+    private Due(String what, LongSupplier millisMax) {
       this.what = what;
-      this.deadline =
-          world.afterMillis(
-              boundMillis, () -> violate("not within " + boundMillis + " ms: " + what));
+      this.millisMax = millisMax;
+      this.allowedMillis = millisMax.getAsLong();
+      this.deadline = world.afterMillis(allowedMillis, this::expire);
       pending.add(this);
+    }
+
+    private void expire() {
+      long moreMillis = millisMax.getAsLong() - allowedMillis;
+      if (moreMillis == 0) {
+        violate("not within " + allowedMillis + " ms: " + what);
+      } else {
+        world.coverage().mark("failover: new client passed to the failed peer again");
+        allowedMillis += moreMillis;
+        deadline = world.afterMillis(moreMillis, this::expire);
+      }
     }
 
     private void met() {
@@ -101,6 +132,11 @@ public final class FailoverCheck implements Ledger.Listener {
       @Override
       public void disconnected(String address, String reason) {
         world.note(client, () -> "lost its connection to " + address + ": " + reason);
+      }
+
+      @Override
+      public void sessionOpened(long session, Duration ttl) {
+        clientsWithSession.add(client);
       }
 
       @Override
@@ -145,8 +181,11 @@ public final class FailoverCheck implements Ledger.Listener {
   }
 
   /** A client begins to wait for {@link #CONTENDED}, under an owner of this request alone. */
-  public void waits(String owner) {
-    waits.put(owner, new Due("the request of " + owner + " reaches the log"));
+  public void waits(ClientHost host, String owner) {
+    long detourMillis = clientsWithSession.contains(host.name()) ? 0 : DETOUR_MILLIS;
+    LongSupplier millisMax =
+        () -> boundMillis + detourMillis * Math.max(0, entrance.timesPassedToFailed(host) - 1);
+    waits.put(owner, new Due("the request of " + owner + " reaches the log", millisMax));
   }
 
   /** The listener of a watch of {@link #CONTENDED} that begins at {@link #nextIndex}. */

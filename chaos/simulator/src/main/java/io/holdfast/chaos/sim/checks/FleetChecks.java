@@ -26,8 +26,10 @@ public final class FleetChecks {
   private final AttemptCheck attempts;
   private final ReportCheck reports;
   private final List<ClientHost> hosts = new ArrayList<>();
+  private final long tryNanos;
   private long recoveredNanos = Long.MIN_VALUE;
   private long peerRecoveredNanos = Long.MIN_VALUE;
+  private long allMovedNanos = Long.MIN_VALUE;
 
   private final class Outages implements Causes {
     @Override
@@ -37,7 +39,8 @@ public final class FleetChecks {
 
     @Override
     public boolean explainDelay(ClientHost host, long sinceNanos) {
-      return sinceNanos <= peerRecoveredNanos || explain(host, sinceNanos);
+      boolean mayBeMoving = world.now() <= Math.max(allMovedNanos, sinceNanos + tryNanos);
+      return (sinceNanos <= peerRecoveredNanos && mayBeMoving) || explain(host, sinceNanos);
     }
   }
 
@@ -45,6 +48,7 @@ public final class FleetChecks {
   public FleetChecks(SimWorld world, Cluster cluster, Fleet fleet) {
     this.world = world;
     Plan plan = fleet.plan();
+    tryNanos = plan.client().requestTimeoutMillis() * 1_000_000 / 3;
     Ledger ledger = cluster.ledger();
     ClientNetwork network = cluster.clientNetwork();
     Causes causes = new Outages();
@@ -53,7 +57,7 @@ public final class FleetChecks {
     ProgressCheck progress = new ProgressCheck(world, network, plan, calm, causes);
     periods = new PeriodCheck(world, cluster, calm, causes, sessions, progress);
     releases = new ReleaseCheck(world, ledger, calm, sessions, periods::isUnwanted);
-    attempts = new AttemptCheck(world);
+    attempts = new AttemptCheck(world, fleet);
     reports = new ReportCheck(world, cluster, fleet, periods);
     LoadCheck load = new LoadCheck(world, network, fleet.isBurst());
     cluster.listen(new ReplicaCheck(world, false));
@@ -67,8 +71,13 @@ public final class FleetChecks {
     recoveredNanos = Math.max(recoveredNanos, world.now() + lastsNanos + RECOVERY_NANOS);
   }
 
-  /** For this time, one peer has failed. */
-  public void peerIsAway(long lastsNanos) {
+  /**
+   * For this time, one peer has failed.
+   *
+   * @param notificationMillis the promised time for its waiters to reach another
+   */
+  public void peerIsAway(long lastsNanos, long notificationMillis) {
+    allMovedNanos = world.now() + notificationMillis * 1_000_000;
     peerRecoveredNanos = world.now() + lastsNanos + RECOVERY_NANOS;
   }
 

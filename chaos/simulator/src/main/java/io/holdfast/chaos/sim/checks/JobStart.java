@@ -46,6 +46,9 @@ public final class JobStart {
   /** When the log refused its latest request; 0 if it has not. */
   long refusedNanos;
 
+  /** Whether a later period has ended a retry delay for which it was waiting. */
+  boolean leftWithDelay;
+
   /** Its latest wait or hold in the log. */
   @Nullable Stake stake;
 

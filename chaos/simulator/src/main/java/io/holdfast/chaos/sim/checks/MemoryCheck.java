@@ -29,6 +29,7 @@ public final class MemoryCheck {
 
   private static final Set<String> OF_REQUESTS =
       Set.of(
+          "ClientQueue",
           "ClientTurns",
           "DeadlineQueue",
           "Forwarder",

@@ -189,8 +189,8 @@ public final class PeriodCheck {
     } else if (!(failure instanceof LeaseLostException)) {
       progress.waited(start.host, start.askedNanos, start.waitMillis);
       long lastTryNanos = start.standsBy ? world.now() - RETRY_NANOS_MAX : 0;
-      progress.tried(
-          start.host, Math.max(start.askedNanos, lastTryNanos), start.waitMillis, failure);
+      long sinceNanos = Math.max(start.askedNanos, lastTryNanos);
+      progress.tried(start.host, start.askedNanos, sinceNanos, start.waitMillis, failure);
     }
   }
 

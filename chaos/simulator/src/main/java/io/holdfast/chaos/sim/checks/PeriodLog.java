@@ -147,6 +147,7 @@ final class PeriodLog implements Ledger.Listener {
                 .anyMatch(it -> claimOf(it.asked).periodMillis() > period);
     if (leaves) {
       world.coverage().mark("period: retry delay ended by a later period");
+      starts.apply(wait.asked).leftWithDelay = true;
       answerRunning(wait.asked);
     }
     return leaves;
@@ -189,7 +190,13 @@ final class PeriodLog implements Ledger.Listener {
   private void endRun(Stake hold, Entry entry) {
     RunOutcome outcome = outcomeOf(hold, entry);
     modelOf(hold.asked).end(hold.token, outcome);
-    modelOf(hold.asked).delayAfter(claimOf(hold.asked), world.now());
+    long delayMillis = modelOf(hold.asked).delayAfter(claimOf(hold.asked), world.now());
+    if (hold.keepMillis != delayMillis) {
+      world.violate(
+          CHECK,
+          "%s ends as %s, and is kept for %d ms instead of %d"
+              .formatted(hold, outcome, hold.keepMillis, delayMillis));
+    }
     world.coverage().mark("period: run " + outcome.wireName());
     world.note("log", () -> entry.index() + " ends " + hold + " as " + outcome);
     JobStart start = starts.apply(hold.asked);
@@ -283,11 +290,18 @@ final class PeriodLog implements Ledger.Listener {
     if (isRefused(asked, "start")) {
       return;
     }
-    if (cluster.ledger().open().stream()
-        .noneMatch(it -> it.lock.equals(asked.items().get(0).lock()))) {
+    if (!isTakenFor(asked)) {
       world.violate(CHECK, starts.apply(asked) + " is skipped, but open and its lock is free");
     }
     answerRunning(asked);
+  }
+
+  /** A retry delay never holds up a later period. */
+  private boolean isTakenFor(Asked asked) {
+    long period = claimOf(asked).periodMillis();
+    return cluster.ledger().open().stream()
+        .filter(it -> it.isHold() && it.lock.equals(asked.items().get(0).lock()))
+        .anyMatch(it -> !it.isKept() || claimOf(it.asked).periodMillis() >= period);
   }
 
   private void reset(Command.ResetJob reset, CommandResult result) {
@@ -308,6 +322,9 @@ final class PeriodLog implements Ledger.Listener {
     if (refusal != null) {
       world.violate(
           CHECK, "%s outlasts entry %d in spite of %s".formatted(stake, entry.index(), refusal));
+    } else if (claim != null && !isTakenFor(stake.asked)) {
+      world.violate(
+          CHECK, "%s waits for a free lock after entry %d".formatted(stake, entry.index()));
     }
   }
 

@@ -98,14 +98,19 @@ final class PeriodModel {
     return latest(it -> it.periodMillis() == periodMillis && it.outcome() != RunOutcome.GIVEN_BACK);
   }
 
-  /** The attempt of this claim has just ended. A failure that is not the last delays the next. */
-  void delayAfter(PeriodClaim claim, long nowNanos) {
+  /**
+   * The attempt of this claim has just ended. A failure that is not the last delays the next.
+   *
+   * @return the delay in milliseconds
+   */
+  long delayAfter(PeriodClaim claim, long nowNanos) {
     Try last = Objects.requireNonNull(lastAttempt());
     long millis = claim.terms() == null ? 0 : claim.terms().retryDelayMillis();
     boolean delays =
         millis > 0 && last.outcome() == RunOutcome.FAILED && last.number() != claim.maxAttempts();
     // Peers count in whole milliseconds.
     delayedUntilNanos = delays ? nowNanos + (millis - 1) * 1_000_000 : 0;
+    return delays ? millis : 0;
   }
 
   /** The end of the retry delay after the last attempt, if that was of this period; otherwise 0. */

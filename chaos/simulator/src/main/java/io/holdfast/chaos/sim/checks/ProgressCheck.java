@@ -90,16 +90,33 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     requireService(host, call, causes.explain(host, beganNanos), failure);
   }
 
+  /** A try or a bounded wait has ended. */
+  public void tried(
+      ClientHost host, long beganNanos, long waitMillis, @Nullable Throwable failure) {
+    tried(host, beganNanos, beganNanos, waitMillis, failure);
+  }
+
   /**
-   * A try or a bounded wait has ended. Only a try has the time to outlast the failure of a peer.
+   * A delay excuses a failure only once the wait is over. Only a try always has the time to outlast
+   * the failure of a peer.
    *
    * @param sinceNanos from when on service would have been in time
    */
-  public void tried(
-      ClientHost host, long sinceNanos, long waitMillis, @Nullable Throwable failure) {
+  void tried(
+      ClientHost host,
+      long beganNanos,
+      long sinceNanos,
+      long waitMillis,
+      @Nullable Throwable failure) {
+    // A tenth covers fast clocks.
+    boolean isOver = world.now() - beganNanos >= waitMillis * MILLI * 9 / 10;
     boolean metFault =
-        waitMillis == 0 ? causes.explain(host, sinceNanos) : causes.explainDelay(host, sinceNanos);
-    if (metFault || plan.isFastEnoughFor(waitMillis, network.delayNanosMax(host.number()))) {
+        waitMillis > 0 && isOver
+            ? causes.explainDelay(host, sinceNanos)
+            : causes.explain(host, sinceNanos);
+    if (metFault
+        || !isOver
+        || plan.isFastEnoughFor(waitMillis, network.delayNanosMax(host.number()))) {
       requireService(host, "bounded acquire", metFault, failure);
     } else if (isUnserved(failure)) {
       world.coverage().exempt("progress: bounded acquire too short for the disks and links");

@@ -60,17 +60,18 @@
  *       by the entry that decides its period. After every entry, the record matches a model that
  *       keeps all attempts, so it survives eviction and restore. A run has the outcome that its
  *       application reported, and an unseen grant is given back. An unconfirmed grant never costs
- *       an attempt, and a retry delay never ends early. An attempt is lost only by a fault, by an
- *       administrator, or by a close that comes during its work or before its client has heard that
- *       it counts.
+ *       an attempt. A retry delay follows only a failure, never ends early, and holds up no later
+ *       period. No standby waits for a free lock. An attempt is lost only by a fault, by an
+ *       administrator, or by a close during its work.
  *   <li>{@code period-answer}: What a start is told is what the log decided, and a steady client
  *       learns it within 3 s. No work begins unconfirmed, and no transient failure ends a {@code
  *       standBy()} early. A period is refused only for its feature level or a clock. A success is
  *       confirmed only if it is recorded, reported as unrecorded only if it never is, and retried
  *       until the session ends or a peer refuses it; only a fault or an administrator leaves it
  *       unrecorded. A steady start is never out of the queue for 15 s.
- *   <li>{@code job-run}: Every start ends, and a period is out of attempts only after so many whose
- *       work may have begun.
+ *   <li>{@code job-run}: Every start ends, none is skipped as running before its wait is over, and
+ *       the log has the options that the host has set. A period is out of attempts only after so
+ *       many whose work may have begun.
  *   <li>{@code job-report}: A job's state and history are those that its attempts and an
  *       independent calendar give.
  *   <li>{@code load}: A client keeps its budgets of dials and probes, and gives a slow handshake

@@ -316,7 +316,7 @@ public final class Habits {
 
     private void waitRepeatedly() {
       String owner = host.name() + "-" + ++requests;
-      check.waits(owner);
+      check.waits(host, owner);
       acquire(
           host.client().lock(FailoverCheck.CONTENDED).owner(owner),
           lease ->

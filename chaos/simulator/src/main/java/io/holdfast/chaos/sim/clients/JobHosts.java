@@ -186,7 +186,7 @@ public final class JobHosts implements ClientNetwork.Tap {
               start,
               this::work,
               skip -> {
-                skip.ifPresent(answer -> checks.attempts().skipped(job, answer));
+                skip.ifPresent(answer -> checks.attempts().skipped(job, start, answer));
                 if (--calls == 0) {
                   close();
                 }

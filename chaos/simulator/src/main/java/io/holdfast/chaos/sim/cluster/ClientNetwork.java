@@ -309,7 +309,7 @@ public final class ClientNetwork {
     }
     ServicePeer peer =
         address.equals(Entrance.BALANCER)
-            ? entrance.balance(List.copyOf(peers.values()), this::connectionsTo)
+            ? entrance.balance(client, List.copyOf(peers.values()), this::connectionsTo)
             : peers.get(address);
     if (peer == null) {
       return new Nowhere().refused(client, listener);

@@ -25,7 +25,8 @@ public final class Entrance {
 
   private static final long NOTICE_NANOS_MAX = 30_000 * MILLI;
 
-  private enum Policy {
+  /** How the balancer chooses a peer. */
+  public enum Policy {
     ROUND_ROBIN,
     LEAST_CONNECTIONS,
     RANDOM
@@ -33,22 +34,28 @@ public final class Entrance {
 
   private final SimWorld world;
   private final RandomGenerator random;
-  private final Policy policy;
   private final Map<ServicePeer, Long> busyUntilNanos = new HashMap<>();
   private final Map<ServicePeer, Long> readingUntilNanos = new HashMap<>();
+  private final Map<ClientHost, Integer> passedToFailed = new HashMap<>();
+  private Policy policy = Policy.ROUND_ROBIN;
   private Failover.Route route = Failover.Route.DIRECT;
   private long handshakeNanos;
   private long requestNanos;
   private int turn;
+  private @Nullable ServicePeer failed;
   private @Nullable ServicePeer unhealthy;
 
   Entrance(SimWorld world) {
     this.world = world;
     this.random = world.random().of("entrance", 0);
-    this.policy = SeededRandom.oneOf(random, Policy.values());
   }
 
   public void configure(Failover failover) {
+    configure(failover, SeededRandom.oneOf(random, Policy.values()));
+  }
+
+  public void configure(Failover failover, Policy chosen) {
+    policy = chosen;
     route = failover.route();
     handshakeNanos = failover.handshakeMillis() * MILLI;
     if (route != Failover.Route.DIRECT) {
@@ -75,6 +82,8 @@ public final class Entrance {
 
   /** The balancer stops using this peer, if its health check notices the failure in time. */
   public void failed(ServicePeer peer, long lastsNanos) {
+    failed = peer;
+    world.after(lastsNanos, () -> failed = null);
     long noticeNanos = SeededRandom.between(random, NOTICE_NANOS_MIN, NOTICE_NANOS_MAX);
     if (noticeNanos < lastsNanos) {
       world.after(noticeNanos, () -> unhealthy = peer);
@@ -82,12 +91,18 @@ public final class Entrance {
     }
   }
 
+  /** How many connections of a client the balancer has passed to a failed peer. */
+  public int timesPassedToFailed(ClientHost client) {
+    return passedToFailed.getOrDefault(client, 0);
+  }
+
   boolean dropsPacketsTo(String address) {
     return route == Failover.Route.BALANCER_ONLY && !address.equals(BALANCER);
   }
 
   /** The peer to which the balancer passes its next connection. */
-  ServicePeer balance(List<ServicePeer> peers, ToLongFunction<ServicePeer> connections) {
+  ServicePeer balance(
+      ClientHost client, List<ServicePeer> peers, ToLongFunction<ServicePeer> connections) {
     List<ServicePeer> pool = peers.stream().filter(it -> it != unhealthy).toList();
     if (policy == Policy.LEAST_CONNECTIONS) {
       // It retries a refused connection. Otherwise a dead peer would attract every connection.
@@ -98,6 +113,9 @@ public final class Entrance {
     ServicePeer chosen =
         pool.get(policy == Policy.RANDOM ? random.nextInt(pool.size()) : turn++ % pool.size());
     world.note("balancer", () -> Failover.title(policy) + " chooses " + chosen.id());
+    if (chosen == failed) {
+      passedToFailed.merge(client, 1, Integer::sum);
+    }
     return chosen;
   }
 

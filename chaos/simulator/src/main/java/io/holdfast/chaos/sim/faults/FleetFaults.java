@@ -86,13 +86,11 @@ public final class FleetFaults {
     List<Failover.Outage> outages =
         Arrays.stream(Failover.Outage.values()).filter(it -> it.fault() == fault).toList();
     Failover.Outage outage = outages.get(random.nextInt(outages.size()));
-    checks.peerIsAway(lastsNanos);
     boolean ofLeader = random.nextInt(3) != 0;
-    new PeerOutage(
-            world,
-            cluster,
-            new Failover(plan, Optional.of(outage), ofLeader, false, 0, Failover.Route.DIRECT, 0))
-        .begin(outage, lastsNanos);
+    Failover failover =
+        new Failover(plan, Optional.of(outage), ofLeader, false, 0, Failover.Route.DIRECT, 0);
+    checks.peerIsAway(lastsNanos, failover.notificationMillisMax());
+    new PeerOutage(world, cluster, failover).begin(outage, lastsNanos);
     return lastsNanos;
   }
 }
