@@ -42,13 +42,16 @@ type search struct {
 	served                     int64
 	probingSince               moment
 	overloadedUntil            moment
-	budgetFullAt, probesFullAt moment // when the budgets of dials and of probes will be full again
+	dials, probes              budget
 	now, deadline              moment // of the last advance
 	wakeAt                     moment // when to call advance again, even without an event
 }
 
 func newSearch(endpoints *endpoints, times *searchTimes, jitter func() float64) *search {
-	return &search{endpoints: endpoints, times: times, jitter: jitter, state: stateConnecting, wakeAt: never}
+	return &search{
+		endpoints: endpoints, times: times, jitter: jitter, state: stateConnecting, wakeAt: never,
+		dials: budget{interval: budgetInterval}, probes: budget{interval: probeInterval},
+	}
 }
 
 // welcomed closes an earlier attempt at the same peer, because only the later is known to work.
@@ -221,12 +224,12 @@ func (s *search) timeoutAt() moment {
 
 // probe lets repetitions leave half of the budget to the probes that are more likely to be served.
 func (s *search) probe(p *peerConnection) {
-	burst := moment(budgetProbes)
+	burst := budgetProbes
 	if p.refusals > 0 && p.probeAt > 0 {
 		burst /= 2
 	}
-	if !p.isProbing && s.hasComeOrWake(max(p.probeAt, s.probesFullAt-(burst-1)*probeInterval)) {
-		s.probesFullAt = max(s.probesFullAt, s.now) + probeInterval
+	if !p.isProbing && s.hasComeOrWake(max(p.probeAt, s.probes.allowsAt(burst))) {
+		s.probes.spend(s.now)
 		p.sent(kindProbe, s.now)
 		s.actions = append(s.actions, action{doProbe, p})
 	}
@@ -288,7 +291,7 @@ func (s *search) budgetAt() moment {
 	if !s.isAnyOpen() {
 		return 0
 	}
-	return s.budgetFullAt - (budgetDials-1)*budgetInterval
+	return s.dials.allowsAt(budgetDials)
 }
 
 func (s *search) isAnyOpen() bool { return s.used != nil || len(s.attempts) > 0 }
@@ -320,7 +323,7 @@ func (s *search) nextAddress() string {
 
 func (s *search) dial(address string) *peerConnection {
 	if s.isAnyOpen() {
-		s.budgetFullAt = max(s.budgetFullAt, s.now) + budgetInterval
+		s.dials.spend(s.now)
 	}
 	p := &peerConnection{address: address, dialedAt: s.now, jitter: s.jitter(), silentSince: never, unservedSince: never}
 	s.lastDialed, s.attempts = p, append(s.attempts, p)

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from enum import Enum, auto
 from typing import NamedTuple
 
+from ._budget import Budget
 from ._endpoints import Endpoints
 from ._peer_connection import Kind, LeaderHint, PeerConnection
 from ._search_state import CONNECTING, PROBING, SEARCHING, SERVING, Signal
@@ -65,8 +66,8 @@ class Search:
         """The leader that any peer has named last."""
         self._served = 0
         self._probing_since = self._overloaded_until = 0
-        self._budget_full_at = self._probes_full_at = 0
-        """When the budgets of dials and of probes will be full again."""
+        self._dials = Budget(BUDGET_INTERVAL)
+        self._probes = Budget(PROBE_INTERVAL)
         self._now = self._deadline = 0
         """The arguments of the last `advance`."""
 
@@ -215,9 +216,9 @@ class Search:
     def _probe(self, attempt: PeerConnection) -> None:
         """Repetitions leave half of the budget to the probes that are more likely to be served."""
         burst = BUDGET_PROBES // 2 if attempt.refusals and attempt.probe_at else BUDGET_PROBES
-        allowed_at = self._probes_full_at - (burst - 1) * PROBE_INTERVAL
+        allowed_at = self._probes.allows_at(burst)
         if not attempt.is_probing and self._has_come_or_wake(max(attempt.probe_at, allowed_at)):
-            self._probes_full_at = max(self._probes_full_at, self._now) + PROBE_INTERVAL
+            self._probes.spend(self._now)
             attempt.sent(Kind.PROBE, self._now)
             self._actions.append(Action(Verb.PROBE, attempt))
 
@@ -271,9 +272,7 @@ class Search:
         return at
 
     def _budget_at(self) -> int:
-        if not self._is_any_open():
-            return 0
-        return self._budget_full_at - (BUDGET_DIALS - 1) * BUDGET_INTERVAL
+        return self._dials.allows_at(BUDGET_DIALS) if self._is_any_open() else 0
 
     def _is_any_open(self) -> bool:
         return self._used is not None or bool(self._attempts)
@@ -314,7 +313,7 @@ class Search:
 
     def _dial(self, address: str) -> None:
         if self._is_any_open():
-            self._budget_full_at = max(self._budget_full_at, self._now) + BUDGET_INTERVAL
+            self._dials.spend(self._now)
         attempt = self._last_dialed = PeerConnection(address, self._now, self._jitter())
         self._attempts.append(attempt)
         self._endpoints.dialed(address)

@@ -42,6 +42,8 @@ final class Search {
   private final List<PeerConnection> attempts = new ArrayList<>();
 
   private final List<Action> actions = new ArrayList<>();
+  private final Budget dials = new Budget(SearchTimes.BUDGET_INTERVAL);
+  private final Budget probes = new Budget(SearchTimes.PROBE_INTERVAL);
   private SearchState state = SearchState.CONNECTING;
   private @Nullable PeerConnection used;
   private @Nullable PeerConnection lastUsed;
@@ -53,12 +55,6 @@ final class Search {
   private long served;
   private long probingSince;
   private long overloadedUntil;
-
-  /** When the budget of dials will be full again. */
-  private long budgetFullAt;
-
-  /** The same for probes. */
-  private long probesFullAt;
 
   /** The arguments of the last {@link #advance}. */
   private long now;
@@ -270,9 +266,8 @@ final class Search {
   private void probe(PeerConnection attempt) {
     boolean isRepetition = attempt.refusals > 0 && attempt.probeAt > 0;
     int burst = SearchTimes.BUDGET_PROBES / (isRepetition ? 2 : 1);
-    long allowedAt = probesFullAt - (burst - 1) * SearchTimes.PROBE_INTERVAL;
-    if (!attempt.isProbing && hasComeOrWake(Math.max(attempt.probeAt, allowedAt))) {
-      probesFullAt = Math.max(probesFullAt, now) + SearchTimes.PROBE_INTERVAL;
+    if (!attempt.isProbing && hasComeOrWake(Math.max(attempt.probeAt, probes.allowsAt(burst)))) {
+      probes.spend(now);
       attempt.sent(Kind.PROBE, now);
       actions.add(new Action(Verb.PROBE, attempt));
     }
@@ -341,9 +336,7 @@ final class Search {
   }
 
   private long budgetAt() {
-    return isAnyOpen()
-        ? budgetFullAt - (SearchTimes.BUDGET_DIALS - 1) * SearchTimes.BUDGET_INTERVAL
-        : 0;
+    return isAnyOpen() ? dials.allowsAt(SearchTimes.BUDGET_DIALS) : 0;
   }
 
   private boolean isAnyOpen() {
@@ -377,7 +370,7 @@ final class Search {
 
   private PeerConnection dial(String address) {
     if (isAnyOpen()) {
-      budgetFullAt = Math.max(budgetFullAt, now) + SearchTimes.BUDGET_INTERVAL;
+      dials.spend(now);
     }
     PeerConnection attempt = new PeerConnection(address, now, jitter.getAsDouble());
     lastDialed = attempt;
