@@ -116,7 +116,7 @@ final class Calls {
   }
 
   private void stopStandbys() {
-    inside(() -> core.stopStandbys(CallFailure.shuttingDown()));
+    inside(() -> core.jvmShutsDown());
   }
 
   /** Ends all sessions and the connection. */

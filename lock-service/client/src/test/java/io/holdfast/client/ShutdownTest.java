@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Attempt;
 import io.holdfast.api.Reply;
 import io.holdfast.api.Request;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,22 +23,74 @@ class ShutdownTest {
   @Test
   void standbysOfAStoppingJvmWithdrawAndStartNoWork() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Process process =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  Application.class.getName(),
-                  "localhost:" + silent.getLocalPort())
-              .redirectErrorStream(true)
-              .start();
-
-      assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
+      assertThat(outputOf(Application.class, "localhost:" + silent.getLocalPort()))
           .contains(
               "waiting: the JVM is shutting down",
               "new: the JVM is shutting down",
               "granted: the JVM is shutting down",
               "outcome=GIVEN_BACK");
+    }
+  }
+
+  @Test
+  void aPlainAcquireThatRetriesForOverloadIsNotStopped() throws Exception {
+    assertThat(outputOf(Overloaded.class))
+        .contains("standby: the JVM is shutting down", "plain: ")
+        .doesNotContain("plain: the JVM is shutting down");
+  }
+
+  private static String outputOf(Class<?> program, String... args) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            program.getName());
+    builder.command().addAll(List.of(args));
+    Process process = builder.redirectErrorStream(true).start();
+    return new String(process.getInputStream().readAllBytes(), UTF_8);
+  }
+
+  /** Stops while a plain acquire and a standby of one client wait for an overloaded peer. */
+  static final class Overloaded {
+    public static void main(String[] args) throws IOException {
+      ServerSocket peer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+      new Thread(() -> refuseAll(peer)).start();
+      CompletableFuture<String> retrying = new CompletableFuture<>();
+      HoldfastClient client =
+          HoldfastClient.builder()
+              .endpoints("localhost:" + peer.getLocalPort())
+              .requestTimeout(Duration.ofSeconds(2))
+              .listener(
+                  new ClientListener() {
+                    @Override
+                    public void standbyRetries(String lock, String why) {
+                      retrying.complete(why);
+                    }
+                  })
+              .build();
+      CompletableFuture<String> plain =
+          client.lock("y").acquireAsync().handle((lease, failure) -> failure.getMessage());
+      CompletableFuture.anyOf(retrying, plain).join();
+      CompletableFuture<String> standby = Application.standBy(client);
+      Runnable drain =
+          () -> {
+            System.out.println("standby: " + standby.join());
+            System.out.println("plain: " + plain.getNow("waits"));
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(drain));
+      System.exit(0);
+    }
+
+    private static void refuseAll(ServerSocket peer) {
+      while (!peer.isClosed()) {
+        try (Socket socket = peer.accept()) {
+          socket.getOutputStream().write("HTTP/1.1 503 Cluster Overloaded\r\n\r\n".getBytes(UTF_8));
+          socket.getInputStream().readAllBytes();
+        } catch (IOException reset) {
+          // The client dials again.
+        }
+      }
     }
   }
 

@@ -141,6 +141,11 @@ public final class ClientCore implements Link.Owner {
                 failure.kind() == CallFailure.Kind.UNAVAILABLE && link.isOverloaded();
             return (standsBy || isOverload) && !closed && (session == null || !session.hasEnded());
           }
+
+          @Override
+          public boolean standsBy() {
+            return standsBy;
+          }
         };
     Standby standby = new Standby(runtime, listener, standbys, source, wish, completion);
     if (standsBy) {
@@ -153,6 +158,11 @@ public final class ClientCore implements Link.Owner {
   @Override
   public void stopStandbys(CallFailure why) {
     List.copyOf(standbys).forEach(standby -> standby.stop(why));
+  }
+
+  /** Stops the acquires that {@link #standBy} has started. */
+  public void jvmShutsDown() {
+    List.copyOf(standbys).forEach(Standby::jvmShutsDown);
   }
 
   /** Sends a request without a session, repeatedly until it has an answer. */

@@ -23,6 +23,9 @@ final class Standby implements PendingAcquire {
 
     /** Whether to retry a failure that time can cure. */
     boolean retries(CallFailure failure);
+
+    /** False for a plain acquire, which retries only during overload. */
+    boolean standsBy();
   }
 
   private final ClientRuntime runtime;
@@ -124,6 +127,13 @@ final class Standby implements PendingAcquire {
   void stop(CallFailure why) {
     withdrawRequest();
     fail(why);
+  }
+
+  /** A plain acquire goes on, because the application may need it to finish its work. */
+  void jvmShutsDown() {
+    if (source.standsBy()) {
+      stop(CallFailure.shuttingDown());
+    }
   }
 
   private void withdrawRequest() {
