@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  * {@link Monitors} go first, so that a burst does not make the peer look dead.
  *
  * <p>The bottleneck may also be the clients' machine, or a proxy in front of them. So an address
- * gets no further connection while many of its streams have yet to say hello. Other addresses are
- * not delayed by that.
+ * gets only one connection per {@link #OWING_TRICKLE_NANOS} while many of its streams have yet to
+ * say hello. All such addresses share that interval, and the others are not delayed by it.
  *
  * <p>Runs on the acceptor's thread.
  */
