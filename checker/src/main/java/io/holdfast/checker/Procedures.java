@@ -113,7 +113,8 @@ final class Procedures {
           why.minimal(),
           false,
           why.prefix(),
-          why.refusals());
+          why.refusals(),
+          why.inferred());
     }
   }
 

@@ -132,6 +132,7 @@ final class JsonOutput {
     json.writeEndArray();
     writeIds(json, "contradicting", why.contradicting());
     json.writeNumberField("decisive", why.decisive());
+    json.writeNumberField("inferred", why.inferred());
     writeIds(json, "minimal", why.minimal());
     json.writeBooleanField("minimalProven", why.minimalProven());
     json.writeNumberField("goodPrefix", why.prefix().order().length);

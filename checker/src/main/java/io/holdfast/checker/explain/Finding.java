@@ -65,25 +65,29 @@ public final class Finding {
   /** The same, where the operations are described by the model of a part of the object. */
   public <S> Counterexample counterexample(
       Model<S> model, Model<S> part, History history, int[] ids, Replay.Route route) {
-    int[] prefix = route.order();
-    Replay<S> replay = Replay.of(model, history, route);
-    Narrator narrator = new Narrator(part, history);
+    Inference.Account account =
+        new Inference<>(part, history, ids, accused).account(cause, route, part.equals(model));
+    Cause why = account.cause();
+    int[] prefix = account.route().order();
+    Replay<S> replay = Replay.of(model, history, account.route());
+    Narrator narrator = new Narrator(part, history).inferring(account.inferred());
     IntStream told =
         isMinimal || core.length <= STORY_MAX ? Arrays.stream(core) : IntStream.empty();
     int[] story =
-        IntStream.concat(told, IntStream.of(accused, cause.decisive(), cause.source()))
+        IntStream.concat(told, IntStream.of(accused, why.decisive(), why.source()))
             .filter(id -> id >= 0)
             .sorted()
             .distinct()
             .toArray();
     return new Counterexample(
-        cause.violation(),
-        narrator.summary(accused, cause.reason(), cause.decisive()),
-        narrator.steps(story, accused, cause.reason(), cause.decisive(), cause.source()),
-        cause.decisive(),
+        why.violation(),
+        narrator.summary(accused, why.reason(), why.decisive()),
+        narrator.steps(story, accused, why.reason(), why.decisive(), why.source()),
+        why.decisive(),
         core,
         isMinimal,
         new GoodPrefix(prefix, replay.describe()),
-        replay.refusals(history, ids, prefix, history.returnedAt(accused)));
+        replay.refusals(history, ids, prefix, history.returnedAt(accused)),
+        account.inferred());
   }
 }

@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
 
 /** Describes a history's operations in sentences. Safe for use by many threads. */
 public final class Narrator {
+  /** Follows the description of an operation of unknown outcome that is taken to have happened. */
+  public static final String INFERRED = " (effect inferred)";
+
   /** A longer story is not read. */
   private static final int STEPS_MAX = 5;
 
@@ -40,17 +43,34 @@ public final class Narrator {
   /** Whether the history is so short that seconds would say nothing. */
   private final boolean isBrief;
 
+  /** Id of the operation of unknown outcome that the contradiction rests on, or -1. */
+  private final int inferred;
+
   /** Describes this history's operations in the model's words. */
   public Narrator(Model<?> model, History history) {
+    this(model, history, -1);
+  }
+
+  private Narrator(Model<?> model, History history, int inferred) {
+    this.inferred = inferred;
     this.model = model;
     this.history = history;
     start = history.originNanos();
     isBrief = history.size() == 0 || history.invokedNanos(history.size() - 1) - start < BRIEF_NANOS;
   }
 
+  /** The same for a contradiction that rests on this operation of unknown outcome; -1 for none. */
+  public Narrator inferring(int id) {
+    return new Narrator(model, history, id);
+  }
+
   /** The process and its operation, without times. */
   public String brief(int id) {
-    return who(id) + describe(history.operation(id));
+    return who(id) + caption(id);
+  }
+
+  private String caption(int id) {
+    return describe(history.operation(id)) + (id == inferred ? INFERRED : "");
   }
 
   private String describe(Operation operation) {
@@ -59,7 +79,8 @@ public final class Narrator {
 
   /** The process and its operation, with times. */
   public String full(int id) {
-    return brief(id) + " (" + when(id) + ")";
+    String mark = id == inferred ? "effect inferred; " : "";
+    return who(id) + describe(history.operation(id)) + " (" + mark + when(id) + ")";
   }
 
   private String when(int id) {
@@ -110,10 +131,17 @@ public final class Narrator {
   /** The contradiction and its reason in one sentence; the decisive operation may be -1. */
   public String summary(int accused, String reason, int decisive) {
     String cause =
-        decisive < 0
+        decisive < 0 || decisive == inferred
             ? ""
             : " (" + inSentence(who(decisive) + asked(decisive)) + ", " + when(decisive) + ")";
-    return impossible(full(accused), accused, reason) + cause + ".";
+    return impossible(full(accused), accused, reason) + cause + assumption() + ".";
+  }
+
+  private String assumption() {
+    return inferred < 0
+        ? ""
+        : "; this is inferred, and assumes that %s of unknown outcome took effect (%s)"
+            .formatted(inSentence(who(inferred) + asked(inferred)), when(inferred));
   }
 
   private String impossible(String told, int accused, String reason) {
@@ -167,12 +195,12 @@ public final class Narrator {
     }
     int before = -1;
     for (int id : told) {
-      String caption = describe(history.operation(id));
-      steps.add(new Moment(id, caption, after(before, id) + "."));
+      steps.add(new Moment(id, caption(id), after(before, id) + "."));
       before = id;
     }
     String last = impossible(after(before, accused), accused, reason);
-    steps.add(new Moment(accused, named(reason), last + "."));
+    String caption = (inferred < 0 ? "" : "inferred: ") + named(reason);
+    steps.add(new Moment(accused, caption, last + assumption() + "."));
     return List.copyOf(steps);
   }
 

@@ -57,6 +57,11 @@ public final class Replay<S> {
     public int[] order() {
       return order;
     }
+
+    /** Another order with the same guide. */
+    Route with(int[] other) {
+      return new Route(other, guide);
+    }
   }
 
   /** Starts at the model's initial state. */

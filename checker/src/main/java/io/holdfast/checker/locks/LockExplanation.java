@@ -79,15 +79,18 @@ public final class LockExplanation<S> {
     PartitionSearch.Core core = core(involved, soon);
     int decisive = decisive();
     int[] story = involved.stream().mapToInt(Integer::intValue).toArray();
+    int inferred = decisive >= 0 && history.outcome(decisive) == Outcome.UNKNOWN ? decisive : -1;
+    Narrator teller = narrator.inferring(inferred);
     return new Counterexample(
         violation,
-        narrator.summary(ids[accused], reason, decisive),
-        narrator.steps(story, ids[accused], reason, decisive),
+        teller.summary(ids[accused], reason, decisive),
+        teller.steps(story, ids[accused], reason, decisive),
         decisive,
         core.ids(),
         core.proven(),
         new GoodPrefix(prefix, replay.describe()),
-        refusals(replay, placed));
+        refusals(replay, placed),
+        inferred);
   }
 
   private PartitionSearch.Core core(SortedSet<Integer> involved, Deadline soon) {

@@ -2,9 +2,11 @@ package io.holdfast.checker.report;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.holdfast.checker.explain.Narrator;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
+import io.holdfast.checker.history.Outcome;
 import io.holdfast.checker.input.Note;
 import io.holdfast.checker.input.Review;
 import io.holdfast.checker.leases.LeaseUnits;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +108,7 @@ public final class HtmlReport {
       json.writeEndArray();
       writeKeys(json, operations);
       writeProcessNames(json, operations);
-      writeOperations(json, operations);
+      writeOperations(json, operations, inferred(partitions));
       writeDetails(json, partitions, operations);
       writeMarks(json);
       json.writeFieldName("plots");
@@ -192,7 +195,24 @@ public final class HtmlReport {
     json.writeEndObject();
   }
 
-  private static void writeCounterexample(JsonGenerator json, Evidence.Counterexample why)
+  /** The operations of unknown outcome that take effect in the orders that were found. */
+  private BitSet inferred(List<PartitionVerdict> partitions) {
+    BitSet inferred = new BitSet();
+    for (PartitionVerdict partition : partitions) {
+      if (partition.evidence() instanceof Evidence.Witness witness) {
+        unknownOf(witness.order()).forEach(inferred::set);
+      } else if (partition.evidence() instanceof Evidence.Counterexample why) {
+        unknownOf(why.prefix().order()).forEach(inferred::set);
+      }
+    }
+    return inferred;
+  }
+
+  private IntStream unknownOf(int[] order) {
+    return Arrays.stream(order).filter(id -> history.outcome(id) == Outcome.UNKNOWN);
+  }
+
+  private void writeCounterexample(JsonGenerator json, Evidence.Counterexample why)
       throws IOException {
     json.writeStringField("violation", why.violation().title());
     json.writeStringField("summary", shorten(why.summary(), SENTENCE_MAX));
@@ -207,6 +227,7 @@ public final class HtmlReport {
     json.writeBooleanField("minimalProven", why.minimalProven());
     int[] prefix = why.prefix().order();
     json.writeNumberField("prefixLength", prefix.length);
+    json.writeNumberField("prefixInferred", unknownOf(prefix).count());
     writeIds(json, "prefix", lastOf(prefix, PREFIX_SHOWN_MAX));
     json.writeStringField("prefixState", shorten(why.prefix().state()));
     json.writeArrayFieldStart("refusals");
@@ -218,7 +239,8 @@ public final class HtmlReport {
   }
 
   /** One array per operation keeps the file small; the script names the fields. */
-  private void writeOperations(JsonGenerator json, BitSet shown) throws IOException {
+  private void writeOperations(JsonGenerator json, BitSet shown, BitSet inferred)
+      throws IOException {
     json.writeArrayFieldStart("operations");
     for (int id = shown.nextSetBit(0); id >= 0; id = shown.nextSetBit(id + 1)) {
       Operation operation = history.operation(id);
@@ -232,7 +254,8 @@ public final class HtmlReport {
           operation.outcome().name().toLowerCase(Locale.ROOT),
           operation.invokedNanos(),
           returned ? operation.returnedNanos() : null,
-          shorten(history.withRecordedName(id, model.describe(operation))),
+          shorten(history.withRecordedName(id, model.describe(operation)))
+              + (inferred.get(id) ? Narrator.INFERRED : ""),
           history.invokedLine(id),
           operation.invokedAt(),
           operation.isPending() ? operation.invokedAt() : operation.returnedAt());

@@ -29,6 +29,7 @@ public sealed interface Evidence {
    * @param minimalProven whether no operation can be left out of {@code minimal}
    * @param prefix the longest good prefix found
    * @param refusals why none of the operations that could come next fits
+   * @param inferred id of the operation of unknown outcome whose effect the summary assumes, or -1
    */
   record Counterexample(
       Violation violation,
@@ -38,8 +39,22 @@ public sealed interface Evidence {
       int[] minimal,
       boolean minimalProven,
       GoodPrefix prefix,
-      List<Refusal> refusals)
+      List<Refusal> refusals,
+      int inferred)
       implements Evidence {
+    /** A counterexample that assumes no effect of an operation of unknown outcome. */
+    public Counterexample(
+        Violation violation,
+        String summary,
+        List<Moment> steps,
+        int decisive,
+        int[] minimal,
+        boolean minimalProven,
+        GoodPrefix prefix,
+        List<Refusal> refusals) {
+      this(violation, summary, steps, decisive, minimal, minimalProven, prefix, refusals, -1);
+    }
+
     /** The steps as sentences. */
     public List<String> sentences() {
       return steps.stream().map(Moment::text).toList();
@@ -57,7 +72,7 @@ public sealed interface Evidence {
     /** The same explanation, with another good prefix and what cannot follow it. */
     public Counterexample after(GoodPrefix other, List<Refusal> reasons) {
       return new Counterexample(
-          violation, summary, steps, decisive, minimal, minimalProven, other, reasons);
+          violation, summary, steps, decisive, minimal, minimalProven, other, reasons, inferred);
     }
 
     /** Id of the operation that cannot be. */

@@ -180,6 +180,7 @@ function writeEvidence(partition) {
     element("h3", { textContent: "Longest linearizable prefix" }),
     element("p", { className: "quiet", textContent: partition.prefixLength + " operations are linearizable in this order" +
       (partition.prefixLength > partition.prefix.length ? " (the last " + partition.prefix.length + " are shown)" : "") +
+      (partition.prefixInferred ? ". The effect of " + partition.prefixInferred + " of them is inferred, and the state and reasons below assume it" : "") +
       ". After them: " + partition.prefixState }),
     prefix);
   // What matters is how far the order came.

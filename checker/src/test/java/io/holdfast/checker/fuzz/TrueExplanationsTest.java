@@ -159,7 +159,9 @@ class TrueExplanationsTest {
       }
     }
     Operation accused = history.operation(why.accused());
-    String reason = why.steps().get(why.steps().size() - 1).caption();
+    String caption = why.steps().get(why.steps().size() - 1).caption();
+    String reason = why.inferred() < 0 ? caption : caption.substring("inferred: ".length());
+    judgeInference(history, reason, why);
     S state = states.iterator().next();
     if (WHOLE.contains(model.name())
         || model.name().equals("set")
@@ -182,6 +184,25 @@ class TrueExplanationsTest {
         judgeHolder(history, reason);
         judgeNeverReleased(history, reason, why.decisive());
       }
+    }
+  }
+
+  /** What is said of an operation or a holder without any answer is marked as inferred. */
+  private static void judgeInference(History history, String reason, Counterexample why) {
+    assertThat(why.summary().contains("this is inferred")).isEqualTo(why.inferred() >= 0);
+    if (why.inferred() >= 0) {
+      assertThat(history.outcome(why.inferred())).isEqualTo(Outcome.UNKNOWN);
+      return;
+    }
+    if (why.decisive() >= 0) {
+      assertThat(history.outcome(why.decisive())).isNotEqualTo(Outcome.UNKNOWN);
+    }
+    Matcher stated = HOLDER.matcher(reason);
+    if (stated.find()) {
+      long process = Long.parseLong(stated.group(stated.group(1) != null ? 1 : 2));
+      assertThat(history.operations())
+          .as("the answered operations of the holder")
+          .anyMatch(it -> it.process() == process && it.outcome() == Outcome.OK);
     }
   }
 
