@@ -1,5 +1,6 @@
 package io.holdfast.chaos.report;
 
+import io.holdfast.chaos.report.RunRecord.Call;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -18,6 +19,13 @@ final class EarlierRecords {
     return problems == null
         ? List.of()
         : problems.stream().map(it -> Finding.ofSentence(it.split(":", 2)[0], it)).toList();
+  }
+
+  /** Only a token regression had a decisive pair: its last two operations. */
+  static List<Call> decisive(String title, List<Call> operations) {
+    return title.equals("token regression")
+        ? operations.subList(Math.max(0, operations.size() - 2), operations.size())
+        : List.of();
   }
 
   /** The first time that a sentence names; -1 if it names none. */

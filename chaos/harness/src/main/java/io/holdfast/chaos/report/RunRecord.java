@@ -662,9 +662,22 @@ public record RunRecord(
    *
    * @param title the kind of anomaly, such as "stale read"
    * @param operations those that contradict each other; the last one exposes the anomaly
+   * @param decisive the two of them between which the anomaly arose; empty if it may have arisen
+   *     between any
    */
-  public record Violation(String key, String title, String summary, List<Call> operations) {
-    /** From the first to the last event of its operations. */
+  public record Violation(
+      String key, String title, String summary, List<Call> operations, List<Call> decisive) {
+    /** Completes the records of earlier versions. */
+    public Violation {
+      decisive = decisive == null ? EarlierRecords.decisive(title, operations) : decisive;
+    }
+
+    /** A counterexample as earlier versions recorded it. */
+    public Violation(String key, String title, String summary, List<Call> operations) {
+      this(key, title, summary, operations, EarlierRecords.decisive(title, operations));
+    }
+
+    /** From the first to the last event of its decisive pair, or else of all its operations. */
     public Finding finding() {
       return ViolationTimes.finding(this);
     }

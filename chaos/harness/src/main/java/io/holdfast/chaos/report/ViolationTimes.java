@@ -12,13 +12,12 @@ final class ViolationTimes {
   private ViolationTimes() {}
 
   /**
-   * The span covers every operation, because any fault between them may be the cause. A token
-   * regression happened between its last two.
+   * Without a decisive pair the span covers every operation, because any fault between them may be
+   * the cause.
    */
   static Finding finding(Violation violation) {
-    List<Call> all = violation.operations();
-    boolean isRegression = violation.title().equals("token regression");
-    List<Call> calls = isRegression ? all.subList(Math.max(0, all.size() - 2), all.size()) : all;
+    boolean hasPair = !violation.decisive().isEmpty();
+    List<Call> calls = hasPair ? violation.decisive() : violation.operations();
     double from = calls.stream().mapToDouble(Call::invokedMillis).min().orElseThrow();
     double at =
         calls.stream()
@@ -27,7 +26,7 @@ final class ViolationTimes {
             .orElseThrow();
     String check = violation.key() + ": " + violation.title();
     Call exposing =
-        isRegression
+        hasPair
             ? Collections.max(calls, Comparator.comparingDouble(Call::invokedMillis))
             : calls.get(calls.size() - 1);
     return new Finding(check, (long) from, Math.round(at), exposing.peer(), violation.summary());

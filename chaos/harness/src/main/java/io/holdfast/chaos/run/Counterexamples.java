@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** Converts the checker's counterexamples for the record of a run. */
@@ -66,38 +67,51 @@ final class Counterexamples {
   }
 
   List<Violation> violations(Model<?> model) {
-    Narrator narrator = new Narrator(model, history);
     List<Violation> violations = new ArrayList<>();
     for (PartitionVerdict partition : verdict.partitions()) {
       if (partition.evidence() instanceof Evidence.Counterexample why
           && why.accused() >= 0
           && violations.size() < KEPT_MAX) {
-        List<Call> calls = operations(why).mapToObj(id -> call(narrator, why, id)).toList();
+        Narrator narrator = new Narrator(model, history).inferring(why.inferred());
+        IntFunction<Call> call = id -> call(narrator, why, id);
         violations.add(
-            new Violation(partition.key(), why.violation().title(), why.summary(), calls));
+            new Violation(
+                partition.key(),
+                why.violation().title(),
+                why.summary(),
+                operations(why).mapToObj(call).toList(),
+                Arrays.stream(decisivePair(why)).mapToObj(call).toList()));
       }
     }
     return violations;
   }
 
+  /** Those of the explanation, with the decisive pair last. */
+  private IntStream operations(Evidence.Counterexample why) {
+    int[] pair = decisivePair(why);
+    return IntStream.concat(
+        Arrays.stream(why.contradicting())
+            .filter(id -> Arrays.stream(pair).allMatch(it -> it != id)),
+        Arrays.stream(pair));
+  }
+
   /**
    * The checker may show any larger token that came before a small one. Tokens went back after the
-   * last such grant, so a token regression ends with that grant and the small token's operation.
+   * last such grant, so the pair of a token regression is that grant and the small token's
+   * operation. Other violations have none.
    */
-  private IntStream operations(Evidence.Counterexample why) {
-    int[] shown = why.contradicting();
+  private int[] decisivePair(Evidence.Counterexample why) {
     if (why.violation() != TOKEN_REGRESSION) {
-      return Arrays.stream(shown);
+      return new int[0];
     }
+    int[] shown = why.contradicting();
     for (int low : Arrays.stream(shown).sorted().toArray()) {
       OptionalInt high = lastLargerGrant(low);
       if (high.isPresent()) {
-        return IntStream.concat(
-            Arrays.stream(shown).filter(id -> id != low && id != high.getAsInt()),
-            IntStream.of(high.getAsInt(), low));
+        return new int[] {high.getAsInt(), low};
       }
     }
-    return Arrays.stream(shown);
+    return Arrays.copyOfRange(shown, Math.max(0, shown.length - 2), shown.length);
   }
 
   private OptionalInt lastLargerGrant(int id) {

@@ -137,6 +137,29 @@ class RunPageTest {
   }
 
   @Test
+  void decisivePairPlacesAViolationWhateverItsTitle(@TempDir Path stored) throws Exception {
+    RunRecord.Call first = new RunRecord.Call("token 1", 100, 200, "3", 1);
+    RunRecord.Call high = new RunRecord.Call("token 9", 650, 700, "1", 3);
+    RunRecord.Call low = new RunRecord.Call("token 2", 1_500, 1_600, "2", 5);
+    List<RunRecord.Call> all = List.of(first, high, low);
+    Path file = stored.resolve("violation.json");
+
+    RunFolder.writeJson(file, new RunRecord.Violation("k", "t", "", all, List.of(high, low)));
+    assertThat(RunFolder.readJson(file, RunRecord.Violation.class).finding())
+        .isEqualTo(new Finding("k: t", 650, 1_600, "2", ""));
+
+    RunFolder.writeJson(file, new RunRecord.Violation("k", "token regression", "", all, List.of()));
+    assertThat(RunFolder.readJson(file, RunRecord.Violation.class).finding().fromMillis())
+        .isEqualTo(100);
+
+    RunFolder.writeJson(
+        file, Map.of("key", "k", "title", "token regression", "summary", "", "operations", all));
+    assertThat(RunFolder.readJson(file, RunRecord.Violation.class).finding())
+        .as("a record of an earlier version")
+        .isEqualTo(new Finding("k: token regression", 650, 1_600, "2", ""));
+  }
+
+  @Test
   void problemsOfAnEarlierVersionBecomeFindings() throws Exception {
     RunFolder.writeJson(folder.record(), record("invalid", true));
     Files.writeString(
