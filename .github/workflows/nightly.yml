@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [crash, network, disk, machine, members, five, recovery, healing, overlap, aimed, neighbour, split-vote, clients, cached, load, upgrade]
+        group: [crash, network, disk, machine, members, five, recovery, healing, overlap, aimed, neighbour, split-vote, clients, cached, load, failover, upgrade]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -3,10 +3,12 @@ package io.holdfast.chaos.cli;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.nemesis.Testbed;
+import io.holdfast.chaos.report.FailoverTable;
 import io.holdfast.chaos.report.IndexPage;
 import io.holdfast.chaos.report.Night;
 import io.holdfast.chaos.report.Night.Attempt;
 import io.holdfast.chaos.report.ResultsPage;
+import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.cli.text.Durations;
 import io.holdfast.cli.text.InUnits;
@@ -18,9 +20,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -318,15 +322,23 @@ final class NightlyCommand implements Callable<Integer> {
     long start = System.nanoTime();
     List<Attempt> attempts = new ArrayList<>();
     spec.commandLine().getErr().println("nightly: seed " + plan.seed());
+    List<String> errors = new ArrayList<>();
     boolean more = true;
     while (more) {
       int done = attempts.size();
       NightlyGroup group = usable.get(done % usable.size());
       int round = done / usable.size() + 1;
-      write(plan, attempts, group.name());
+      write(plan, attempts, group.name(), errors);
       spec.commandLine().getErr().println("nightly: group " + group.name() + ", round " + round);
       spec.commandLine().getErr().flush();
-      attempts.add(runs.attempt(group.name(), round, plan.arguments(group)));
+      NightlyRuns.Result result = runs.attempt(group.name(), round, plan.arguments(group));
+      attempts.add(result.attempt());
+      if (result.lacksImage()) {
+        errors.add(
+            "Error: the night stopped at the group %s: %s"
+                .formatted(group.name(), result.attempt().reason()));
+        break;
+      }
       boolean isRoundOver = attempts.size() % usable.size() == 0;
       // If no run of a round even starts, as without Docker, another round would not either.
       boolean isHopeless = isRoundOver && attempts.stream().allMatch(it -> it.record() == null);
@@ -335,31 +347,56 @@ final class NightlyCommand implements Callable<Integer> {
               ? !isRoundOver
               : !isHopeless && System.nanoTime() - start < TimeUnit.MINUTES.toNanos(minutes);
     }
-    return write(plan, attempts, null);
+    return write(plan, attempts, null, errors);
   }
 
   /**
    * @param running the group that runs now; null when the night is over
+   * @param stops why the night has stopped early; empty if it has not
    */
-  private Night write(Plan plan, List<Attempt> attempts, @Nullable String running)
+  private Night write(
+      Plan plan, List<Attempt> attempts, @Nullable String running, List<String> stops)
       throws IOException {
     List<Fact> notRun = new ArrayList<>();
+    String ended = stops.isEmpty() ? "not started within --minutes" : "the night stopped before it";
     for (NightlyGroup group : plan.usable()) {
       if (attempts.stream().noneMatch(it -> it.group().equals(group.name()))) {
-        String why = running == null ? "not started within --minutes" : "no result yet";
-        notRun.add(new Fact("group " + group.name(), why));
+        notRun.add(new Fact("group " + group.name(), running == null ? ended : "no result yet"));
       }
     }
     notRun.addAll(plan.untested());
-    Night night = Night.of(plan.system(), attempts, notRun, running).withSeed(plan.seed());
+    List<String> errors = new ArrayList<>(stops);
+    // Options for a whole night, such as other timeouts, may rule the check out on purpose.
+    boolean isOptional = !overrides.isEmpty() && !names.contains(NightlyGroup.FAILOVER);
+    Optional<String> unenforced = unenforcedWhy(attempts);
+    if (unenforced.isPresent() && isOptional) {
+      notRun.add(new Fact("check " + FailoverTable.CHECK, unenforced.get()));
+    } else if (unenforced.isPresent()) {
+      errors.add("Error: " + unenforced.get() + ".");
+    }
+    Night night =
+        Night.of(plan.system(), attempts, notRun, running).withSeed(plan.seed()).withErrors(errors);
     Files.writeString(out.resolve("junit.xml"), night.junitXml());
     Files.writeString(out.resolve("summary.md"), night.markdown());
     Files.writeString(out.resolve("index.html"), IndexPage.of(out, night));
     Files.writeString(
         out.resolve("results.md"),
-        night.unfinishedWhy().map(why -> why + "\n\n").orElse("")
-            + ResultsPage.of(IndexPage.entries(out)));
+        night.alertsInMarkdown() + ResultsPage.of(IndexPage.entries(out)));
     return night;
+  }
+
+  /** Present if the group {@code failover} has records, and none of them enforced its check. */
+  private static Optional<String> unenforcedWhy(List<Attempt> attempts) {
+    List<RunRecord> records =
+        attempts.stream()
+            .filter(it -> it.group().equals(NightlyGroup.FAILOVER))
+            .flatMap(it -> Stream.ofNullable(it.record()))
+            .toList();
+    return records.isEmpty() || records.stream().anyMatch(FailoverTable::isEnforced)
+        ? Optional.empty()
+        : Optional.of(
+            "the group %s did not enforce that one failed peer costs no lease (%s)"
+                .formatted(NightlyGroup.FAILOVER, FailoverTable.unenforcedWhy(records.get(0))));
   }
 
   /** A failure of the hook is reported, and does not change the exit code. */

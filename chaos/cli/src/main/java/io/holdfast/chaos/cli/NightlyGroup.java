@@ -1,12 +1,14 @@
 package io.holdfast.chaos.cli;
 
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
+import io.holdfast.chaos.holdfast.containers.ContainerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +20,9 @@ import java.util.stream.Stream;
  * @param untested what it leaves out, with the reason: itself, or some of its faults
  */
 record NightlyGroup(String name, List<String> faults, List<String> options, List<Fact> untested) {
+  /** The group that must enforce that one failed peer costs no lease. */
+  static final String FAILOVER = "failover";
+
   private static final List<String> DEFAULTS =
       List.of("--workload all --time-limit 240s --every 15s --rate 20 --clients 3".split(" "));
 
@@ -75,6 +80,14 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
               "kill kill-all pause partition",
               "--workload cached-locks,availability --every 30s --rate 50 --clients 5"),
           of("load", "kill pause partition", "--workload many-locks --rate 1000 --clients 16"),
+          // One fault at a time and a light load, as the promise requires.
+          of(
+              FAILOVER,
+              "kill pause partition oneway poweroff powercut disk-hang rolling-restart",
+              "--workload fenced-lock --shapes spaced"
+                  + ContainerSettings.shippedDefaults().stream()
+                      .map(setting -> " " + PEER_SET + " " + setting)
+                      .collect(Collectors.joining())),
           // A cluster is upgraded once.
           of(Offer.UPGRADE, Offer.UPGRADE, "--on processes --every 24h"));
 
@@ -106,6 +119,8 @@ record NightlyGroup(String name, List<String> faults, List<String> options, List
         }
         if (!options.get(at).equals(PEER_SET) || offer.takesSetting(options.get(at + 1))) {
           kept.addAll(options.subList(at, at + 2));
+        } else if (name.equals(FAILOVER)) {
+          return leftOut("it tests the default settings of Holdfast");
         }
       }
       List<String> all = Stream.concat(subject.stream(), mixed.stream()).toList();

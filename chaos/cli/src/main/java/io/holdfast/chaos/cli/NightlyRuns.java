@@ -20,6 +20,18 @@ import java.util.stream.Stream;
 
 /** Starts the runs of a night. Each leaves a folder with its log, and its record or the cause. */
 record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long nightSeed) {
+  /**
+   * How a run ended.
+   *
+   * @param lacksImage whether it could not start because an image is not available
+   */
+  record Result(Attempt attempt, boolean lacksImage) {}
+
+  /** The file by which a run reports that its failure is that of an image. */
+  static Path noImageMarker(Path failureFile) {
+    return Path.of(failureFile + ".image");
+  }
+
   /** Depends on no other run, so that a night with fewer groups repeats the same runs. */
   private int seedOf(String group, int round) {
     long mixed =
@@ -34,7 +46,7 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long n
    *
    * @param options of {@code chaos run}, apart from directory and seed
    */
-  Attempt attempt(String group, int round, List<String> options)
+  Result attempt(String group, int round, List<String> options)
       throws IOException, InterruptedException {
     String seed = Integer.toString(seedOf(group, round));
     List<Path> earlier = foldersOf(seed);
@@ -57,6 +69,7 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long n
       cause = String.valueOf(e.getMessage());
     }
     Files.deleteIfExists(failure);
+    boolean lacksImage = Files.deleteIfExists(noImageMarker(failure));
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
 
     String stamp = RunCommand.STAMP.format(startedAt.atZone(ZoneOffset.UTC));
@@ -70,7 +83,8 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long n
     Files.move(log, folder.log(), StandardCopyOption.REPLACE_EXISTING);
     if (Files.exists(folder.record())) {
       try {
-        return Attempt.of(group, round, millis, folder.read(), relative(folder.report()));
+        String report = relative(folder.report());
+        return new Result(Attempt.of(group, round, millis, folder.read(), report), false);
       } catch (IOException e) {
         cause += "; its record cannot be read: " + e.getMessage();
       }
@@ -81,7 +95,7 @@ record NightlyRuns(NightlyCommand.Runner runner, Path out, String system, long n
     FailedRun failed =
         new FailedRun(startedAt.toString(), system, group, command, cause, relative(folder.log()));
     failed.write(path);
-    return Attempt.of(round, millis, failed);
+    return new Result(Attempt.of(round, millis, failed), lacksImage);
   }
 
   private List<Path> foldersOf(String seed) throws IOException {

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.cli;
 
+import io.holdfast.chaos.containers.ImageException;
 import io.holdfast.chaos.descriptor.SystemFile;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.Nemesis;
@@ -271,6 +272,9 @@ final class RunCommand implements Callable<Integer> {
       return RunExit.of(record);
     } catch (InterruptedException | IOException broken) {
       noteFailure(brokenOff.get() ? "the run was interrupted" : broken.getMessage());
+      if (failureFile != null && broken instanceof ImageException && !brokenOff.get()) {
+        Files.writeString(NightlyRuns.noImageMarker(failureFile), "");
+      }
       err.println(
           brokenOff.get()
               ? interrupted(new RunFolder(settings.folder()))

@@ -38,6 +38,8 @@ import picocli.CommandLine;
 
 class NightlyCommandTest {
   private static final String UNSUPPORTED = "unsupported";
+  private static final List<String> REPORTS =
+      List.of("junit.xml", "summary.md", "index.html", "results.md");
 
   @TempDir private Path out;
   private final StringWriter err = new StringWriter();
@@ -46,6 +48,7 @@ class NightlyCommandTest {
   private List<Fact> facts = List.of();
   private String made = "kill";
   private List<RunRecord.Fault> injected = List.of();
+  private List<RunRecord.Judged> judged = List.of();
 
   @Test
   void everyFaultOfEveryTestbedIsInAGroupWhoseOptionsAreAccepted() {
@@ -166,6 +169,74 @@ class NightlyCommandTest {
   }
 
   @Test
+  void failoverGroupRunsWithTheShippedDefaultsAndSaysThatItEnforcedThePromise() {
+    judged =
+        List.of(
+            new RunRecord.Judged(
+                "healthy-clients", "no lost lease", true, "valid", 3, "h", null, List.of()));
+
+    assertThat(nightly(Map.of("failover", "valid"), "--group", "failover")).isZero();
+
+    assertThat(started.get(0))
+        .containsSequence("--on", "containers")
+        .contains(
+            "raft.heartbeat-millis=50",
+            "raft.election-timeout-min-millis=300",
+            "raft.election-timeout-max-millis=600");
+    assertThat(out.resolve("summary.md"))
+        .content()
+        .contains("no lease\" was enforced in 1 run, on 3 leases");
+  }
+
+  @Test
+  void nightWhoseFailoverGroupEnforcedNothingIsUnknownInEveryReport() throws Exception {
+    Map<String, String> valid = Map.of("failover", "valid");
+
+    assertThat(nightly(valid, "--group", "failover", "--", "--time-limit", "9s")).isEqualTo(3);
+
+    assertThat(junit().getAttribute("errors")).isEqualTo("1");
+    for (String report : REPORTS) {
+      assertThat(out.resolve(report)).content().contains("Error: the group failover did not");
+    }
+  }
+
+  @Test
+  void onlyOptionsForAWholeNightMayRuleOutTheFailoverCheck() {
+    Map<String, String> valid = new HashMap<>();
+    NightlyGroup.all(new Offer(new Holdfast(), new Meteors(), List.of(), false))
+        .forEach(group -> valid.put(group.name(), "valid"));
+    assertThat(nightly(valid)).isEqualTo(3);
+
+    assertThat(nightly(valid, "--", "--peer-set", "raft.heartbeat-millis=100")).isZero();
+
+    assertThat(out.resolve("summary.md"))
+        .content()
+        .containsSubsequence("## Not tested", "check healthy-clients: the group failover did not");
+  }
+
+  @Test
+  void nightStopsAtAnImageThatCannotBeBuilt() throws Exception {
+    NightlyCommand.Runner runner =
+        (arguments, log) -> {
+          started.add(arguments);
+          Path failure = Path.of(arguments.get(arguments.indexOf(RunCommand.FAILURE_FILE) + 1));
+          Files.writeString(failure, "the image could not be built:\nno such package");
+          Files.createFile(NightlyRuns.noImageMarker(failure));
+          return RunExit.UNKNOWN;
+        };
+
+    assertThat(nightly(runner, "--minutes", "60", "--on-failure", hook())).isEqualTo(3);
+
+    assertThat(started).hasSize(1);
+    for (String report : REPORTS) {
+      assertThat(out.resolve(report))
+          .content()
+          .contains("the night stopped at the group crash", "no such package");
+    }
+    assertThat(out.resolve("called")).content().contains("group disk: the night stopped before it");
+  }
+
+  @Test
   void summaryOfANightInProgressHasNoVerdict() {
     nightly(Map.of("crash", "valid", "disk", "valid"), "--group", "crash,disk");
 
@@ -187,7 +258,7 @@ class NightlyCommandTest {
         "crash");
 
     assertThat(junit().getAttribute("errors")).isEqualTo("1");
-    for (String report : List.of("junit.xml", "summary.md", "index.html", "results.md")) {
+    for (String report : REPORTS) {
       assertThat(out.resolve(report)).content().contains("Error: the night has no verdict");
     }
   }
@@ -507,6 +578,6 @@ class NightlyCommandTest {
             "containers", 3, List.of("w"), faults, unsupported, 1, 9, 1, 1, 1, facts),
         new RunRecord.Outcome(1, 9, 10, 3, 3, 0, 0, 2, 5, 1, List.of(), "equal", 1L),
         injected,
-        List.of());
+        judged);
   }
 }

@@ -95,7 +95,7 @@ public class ContainerCluster implements ClusterUnderTest {
   }
 
   private void assemble() throws IOException, InterruptedException {
-    String name = system.image();
+    String name = Images.of(system);
     image = Images.resolve(name);
     Map<String, String> labels = Labels.of(run);
     String prefix = makeNetwork(labels);

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.containers;
 
 import com.github.dockerjava.api.exception.NotFoundException;
+import io.holdfast.chaos.system.SystemUnderTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,15 @@ public final class Images {
             .formatted(String.join(" ", packages), USER));
   }
 
+  /** The name of a system's image, which the system may have to build. */
+  static String of(SystemUnderTest system) throws ImageException, InterruptedException {
+    try {
+      return system.image();
+    } catch (IOException e) {
+      throw new ImageException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
   /** The image with the tools that inject network, disk and clock faults. */
   static String tools() throws IOException {
     try (InputStream in = Objects.requireNonNull(Images.class.getResourceAsStream("Dockerfile"))) {
@@ -65,7 +75,7 @@ public final class Images {
       String local = exists(engine, image) ? image : pull(image);
       return engine.client().inspectImageCmd(local).exec().getId();
     } catch (RuntimeException e) {
-      throw new IOException("the image " + image + " is not available: " + e.getMessage(), e);
+      throw new ImageException("the image " + image + " is not available: " + e.getMessage(), e);
     }
   }
 
@@ -90,7 +100,7 @@ public final class Images {
           .withBuildArg("BASE", base)
           .get();
     } catch (RuntimeException e) {
-      throw new IOException(
+      throw new ImageException(
           "the image %s could not be built on %s: %s".formatted(image, base, e.getMessage()), e);
     }
   }

@@ -7,12 +7,51 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /** The leases and tries of healthy clients under the faults of a single peer. */
 public final class FailoverTable {
+  /** The name of the check that one failed peer costs a healthy client no lease. */
+  public static final String CHECK = "healthy-clients";
+
   private FailoverTable() {}
+
+  /** Whether the run held a lease under the system's promise, so that its loss was a violation. */
+  public static boolean isEnforced(RunRecord record) {
+    return record.judged().stream().anyMatch(it -> it.workload().equals(CHECK));
+  }
+
+  /** Why a run did not enforce the promise. */
+  public static String unenforcedWhy(RunRecord record) {
+    return record.failovers().stream()
+        .flatMap(it -> it.notes().stream())
+        .findFirst()
+        .orElse("no healthy client held a lease while a single peer had failed");
+  }
+
+  /** A sentence about those of the runs that enforced the promise; empty if none did. */
+  static Optional<String> enforcement(List<RunRecord> records) {
+    List<RunRecord> enforcing = records.stream().filter(FailoverTable::isEnforced).toList();
+    List<Failover> all = enforcing.stream().flatMap(it -> it.failovers().stream()).toList();
+    int covered =
+        enforcing.stream()
+            .flatMap(it -> it.judged().stream())
+            .filter(it -> it.workload().equals(CHECK))
+            .mapToInt(RunRecord.Judged::operations)
+            .sum();
+    int violations = sum(all, Failover::violations);
+    return enforcing.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "\"One failed peer costs no lease\" was enforced in %s, on %s: %s. Losses outside its conditions: %s."
+                .formatted(
+                    Captions.count(enforcing.size(), "run"),
+                    Captions.count(covered, "lease"),
+                    Captions.count(violations, "violation"),
+                    sum(all, Failover::leasesLost) - violations));
+  }
 
   /** For a terminal: a line for each kind of fault, then each note once. */
   public static List<String> lines(RunRecord record) {

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** The page over all runs of a folder, with verdicts and the trend of their figures. */
@@ -48,17 +47,17 @@ public final class IndexPage {
    * @param untested what the latest night did not test
    */
   public static String of(Path root, String link, List<Fact> untested) throws IOException {
-    return page(entries(root), FailedRun.below(root), link, untested, Optional.empty());
+    return page(entries(root), FailedRun.below(root), link, untested, List.of());
   }
 
   /** The page over the runs below a folder, in which a night has written its own. */
   public static String of(Path root, Night night) throws IOException {
-    return page(entries(root), FailedRun.below(root), "", night.skipped(), night.unfinishedWhy());
+    return page(entries(root), FailedRun.below(root), "", night.skipped(), night.alerts());
   }
 
   /** The page over these runs, which are oldest first. */
   static String page(List<Entry> entries, String link) {
-    return page(entries, List.of(), link, List.of(), Optional.empty());
+    return page(entries, List.of(), link, List.of(), List.of());
   }
 
   private static String page(
@@ -66,7 +65,7 @@ public final class IndexPage {
       List<FailedRun> failed,
       String link,
       List<Fact> untested,
-      Optional<String> error) {
+      List<String> alerts) {
     Map<String, Integer> counts = new TreeMap<>();
     long operations = 0;
     long millis = 0;
@@ -88,7 +87,7 @@ public final class IndexPage {
     body.append(" in simulation");
     body.append(failed.isEmpty() ? "" : ", " + failed.size() + " without a verdict");
     body.append("</p></div></header>\n<main>\n");
-    error.ifPresent(
+    alerts.forEach(
         why ->
             body.append(
                 Html.format("<section class=\"card unknown\"><h2>%s</h2></section>\n", why)));

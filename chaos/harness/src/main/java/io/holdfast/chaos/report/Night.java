@@ -13,6 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,15 +24,27 @@ import org.jspecify.annotations.Nullable;
  * @param skipped what was not tested, with the reason: groups, faults and workloads
  * @param running the group that runs now; null when the night is over
  * @param seed from which those of its runs derive; null if it is not known
+ * @param errors sentences that say why the night is not valid, even if all of its runs are
  */
 public record Night(
     String system,
     List<Attempt> attempts,
     List<Fact> skipped,
     @Nullable String running,
-    @Nullable Long seed) {
+    @Nullable Long seed,
+    List<String> errors) {
   private static final int FAILURES_LISTED_MAX = 10;
   private static final String HOLDFAST = "holdfast";
+
+  /** A night without errors of its own. */
+  public Night(
+      String system,
+      List<Attempt> attempts,
+      List<Fact> skipped,
+      @Nullable String running,
+      @Nullable Long seed) {
+    this(system, attempts, skipped, running, seed, List.of());
+  }
 
   /** A night without a seed. */
   public Night(
@@ -40,7 +54,22 @@ public record Night(
 
   /** The same with its seed. */
   public Night withSeed(long nightSeed) {
-    return new Night(system, attempts, skipped, running, nightSeed);
+    return new Night(system, attempts, skipped, running, nightSeed, errors);
+  }
+
+  /** The same with errors of its own. */
+  public Night withErrors(List<String> sentences) {
+    return new Night(system, attempts, skipped, running, seed, List.copyOf(sentences));
+  }
+
+  /** What each report begins with: the night's errors, and that it is unfinished. */
+  public List<String> alerts() {
+    return Stream.concat(unfinishedWhy().stream(), errors.stream()).toList();
+  }
+
+  /** The same as paragraphs of Markdown. */
+  public String alertsInMarkdown() {
+    return alerts().stream().map(it -> inline(it) + "\n\n").collect(Collectors.joining());
   }
 
   /** Why the night has no verdict; empty when it is over. */
@@ -146,12 +175,12 @@ public record Night(
     return attempts.stream().filter(it -> it.conclusion().equals(conclusion)).count();
   }
 
-  /** The worst conclusion of its runs; unknown if there was none, or if it is not over. */
+  /** The worst conclusion of its runs; unknown if there was none, or if it has alerts. */
   public String conclusion() {
     if (count("invalid") > 0) {
       return "invalid";
     }
-    return count("unknown") > 0 || attempts.isEmpty() || running != null ? "unknown" : "valid";
+    return count("unknown") > 0 || attempts.isEmpty() || !alerts().isEmpty() ? "unknown" : "valid";
   }
 
   /** One test case for each run. The names contain no seeds, so that CI can track them. */
@@ -163,7 +192,9 @@ public record Night(
         xml.add(name, run.millis(), run.conclusion(), run.reason(), run.details());
       }
     }
-    unfinishedWhy().ifPresent(why -> xml.add("night", 0, "unknown", why, why));
+    if (!alerts().isEmpty()) {
+      xml.add("night", 0, "unknown", alerts().get(0), String.join("\n", alerts()));
+    }
     skipped.forEach(it -> xml.skip(it.name(), it.value()));
     return xml.toString();
   }
@@ -171,11 +202,11 @@ public record Night(
   /** A summary with one row for each group, then the failures. */
   public String markdown() {
     List<RunRecord> records = records(attempts);
-    String result =
-        attempts.stream().allMatch(Attempt::isSkipped) ? "nothing tested" : conclusion();
+    boolean isIdle = errors.isEmpty() && attempts.stream().allMatch(Attempt::isSkipped);
+    String result = isIdle ? "nothing tested" : conclusion();
     String state = running == null ? result : "unfinished, at the group " + running;
     StringBuilder text = new StringBuilder("# Nightly chaos: " + state + "\n\n");
-    unfinishedWhy().ifPresent(why -> text.append(why).append("\n\n"));
+    text.append(alertsInMarkdown());
     text.append(
         "%s: %s valid, %s invalid, %s unknown. Tested: %s, %s.\n\n"
             .formatted(
@@ -186,6 +217,7 @@ public record Night(
                 system,
                 records.isEmpty() ? "version unknown" : Captions.revision(records.get(0))));
     text.append(seed == null ? "" : "Seed of the night: " + seed + ".\n\n");
+    FailoverTable.enforcement(records).ifPresent(it -> text.append(it).append("\n\n"));
     text.append("| Group | Valid runs | Faults | Operations | Longest without a grant |\n");
     text.append("|---|---:|---:|---:|---:|\n");
     attempts.stream().map(Attempt::group).distinct().forEach(group -> text.append(row(group)));

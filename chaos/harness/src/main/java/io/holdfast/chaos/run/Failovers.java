@@ -29,7 +29,7 @@ import java.util.Set;
 /**
  * Counts what the {@link HealthyClients} lost under each fault of a single peer.
  *
- * <p>A loss belongs to the first such fault that was active during the TTL before it. It is a
+ * <p>A loss belongs to such a fault if that alone was active during the TTL before it. It is a
  * violation unless one of the conditions of the system's promise is seen not to hold, and the
  * report then names that condition.
  */
@@ -47,7 +47,6 @@ final class Failovers {
   private final List<Sample> samples;
   private final List<Failover> counts = new ArrayList<>();
   private final List<Finding> violations = new ArrayList<>();
-  private final Set<Lease> assigned = new HashSet<>();
   private int promisedLeases;
 
   /**
@@ -131,17 +130,21 @@ final class Failovers {
     int lost = 0;
     int blamed = 0;
     for (Lease lease : log.leases()) {
-      if (!lease.held().overlaps(active) || assigned.contains(lease)) {
+      if (!lease.held().overlaps(active)) {
+        continue;
+      }
+      boolean isLost = lease.lost() && lease.unrenewed().overlaps(active);
+      if (isLost && hasOtherFault(fault, lease.unrenewed())) {
+        notes.add("leases that were lost during two faults are left out");
         continue;
       }
       held++;
       if (uncovered.isEmpty() && tooShortWhy(lease).isEmpty()) {
         promisedLeases++;
       }
-      if (lease.lost() && lease.unrenewed().overlaps(active)) {
-        assigned.add(lease);
+      if (isLost) {
         lost++;
-        Optional<String> excuse = uncovered.isEmpty() ? excuse(lease, fault, single) : uncovered;
+        Optional<String> excuse = uncovered.isEmpty() ? excuse(lease, single) : uncovered;
         if (excuse.isEmpty()) {
           blamed++;
           violations.add(violation(lease, fault));
@@ -153,7 +156,10 @@ final class Failovers {
     if (lost > 0 && isAnyLostWithoutFault()) {
       notes.add("leases were also lost while no fault was active");
     }
-    List<Try> tries = log.tries().stream().filter(it -> it.time().overlaps(active)).toList();
+    List<Try> tries =
+        log.tries().stream()
+            .filter(it -> it.time().overlaps(active) && !hasOtherFault(fault, it.time()))
+            .toList();
     return new Failover(
         fault.nemesis(),
         fault.startMillis(),
@@ -164,6 +170,10 @@ final class Failovers {
         (int) tries.stream().filter(it -> it.error() != null).count(),
         tries.stream().mapToLong(it -> it.time().millis()).max().orElse(-1),
         List.copyOf(notes));
+  }
+
+  private boolean hasOtherFault(Fault fault, Span time) {
+    return run.faults().stream().anyMatch(it -> !it.equals(fault) && activeTime(it).overlaps(time));
   }
 
   /** Why the promise does not cover this fault; empty if it does. */
@@ -204,13 +214,10 @@ final class Failovers {
   }
 
   /** Why the promise does not cover this loss under a fault that it covers. */
-  private Optional<String> excuse(Lease lease, Fault fault, PeerFault single) {
+  private Optional<String> excuse(Lease lease, PeerFault single) {
     Span unrenewed = lease.unrenewed();
     if (tooShortWhy(lease).isPresent()) {
       return tooShortWhy(lease);
-    } else if (run.faults().stream()
-        .anyMatch(other -> !other.equals(fault) && activeTime(other).overlaps(unrenewed))) {
-      return Optional.of("another fault was active within its TTL");
     } else if (single.peer() != OnePeer.EACH_IN_TURN && failedPeers(single, unrenewed) > 1) {
       return Optional.of("a second peer did not respond within its TTL");
     } else if (log.stalls().stream().mapToLong(it -> it.millisWithin(unrenewed)).sum()

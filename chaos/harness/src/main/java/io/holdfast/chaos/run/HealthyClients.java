@@ -9,6 +9,7 @@ import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockDriver.Hold;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.history.Outcomes;
+import io.holdfast.chaos.report.FailoverTable;
 import io.holdfast.chaos.run.HealthyLog.Lease;
 import io.holdfast.chaos.run.HealthyLog.PeerFault;
 import io.holdfast.chaos.run.HealthyLog.Span;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * does not outlast a much longer one. For the workloads' loop.
  */
 final class HealthyClients {
-  static final String NAME = "healthy-clients";
+  static final String NAME = FailoverTable.CHECK;
 
   private static final long TICK_MILLIS = 50;
   private static final long STALL_MILLIS_MIN = 100;

@@ -135,12 +135,39 @@ class FailoversTest {
   }
 
   @Test
-  void anotherFaultExcusesOnlyWithinTheTtl() throws IOException {
+  void lossWithAnotherFaultWithinItsTtlIsNotListedUnderOnePeer() throws IOException {
     faults.add(fault("client-pause", 4_000, 8_900));
     assertThat(judged().conclusion()).isEqualTo("invalid");
 
     faults.set(1, fault("client-pause", 4_000, 9_100));
-    assertOnlyCounted("another fault");
+    RunRecord run = judged();
+
+    assertThat(run.conclusion()).isEqualTo("valid");
+    assertThat(FailoverTable.lines(run))
+        .containsExactly(
+            "pause of one peer (1 time): healthy clients lost 0 of 1 lease; 1 of 2 tries failed",
+            "  leases that were lost during two faults are left out (pause)");
+  }
+
+  @Test
+  void secondFaultAlsoLeavesOutTriesAndLossesThatAreOnlyCounted() throws IOException {
+    terms = null;
+    faults.add(fault("kill-all", 12_000, 13_000));
+
+    Failover count = judged().failovers().get(0);
+
+    assertThat(List.of(count.leasesLost(), count.triesFailed(), count.tries()))
+        .containsExactly(0, 0, 1);
+  }
+
+  @Test
+  void runSaysWhetherItEnforcedThePromise() throws IOException {
+    lease = new Lease("kept-too", 5_000, new Span(1_000, 30_000), false);
+    assertThat(FailoverTable.isEnforced(judged())).isTrue();
+
+    terms = new Terms(5_000, List.of("pause"), "other timeouts");
+    assertThat(FailoverTable.isEnforced(judged())).isFalse();
+    assertThat(FailoverTable.unenforcedWhy(judged())).contains("other timeouts");
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.holdfast.chaos.nemesis.Testbed;
 import io.holdfast.chaos.processes.ProcessTestbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
+import io.holdfast.server.config.ConfigKey;
 import io.holdfast.server.config.ConfigKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,12 +44,11 @@ public final class Holdfast implements SystemUnderTest {
           "oneway",
           "disk-hang");
 
-  private static final List<String> DEFAULTS_OF_THE_PROMISE =
+  private static final List<ConfigKey<Integer>> DEFAULTS_OF_THE_PROMISE =
       List.of(
-          "raft.election-timeout-min-millis",
-          "raft.election-timeout-max-millis",
-          "raft.heartbeat-millis",
-          "session.ttl-max-millis");
+          ConfigKeys.RAFT_ELECTION_TIMEOUT_MIN_MILLIS,
+          ConfigKeys.RAFT_ELECTION_TIMEOUT_MAX_MILLIS,
+          ConfigKeys.RAFT_HEARTBEAT_MILLIS);
 
   /** For {@link java.util.ServiceLoader}. */
   public Holdfast() {}
@@ -109,12 +109,25 @@ public final class Holdfast implements SystemUnderTest {
   public Optional<FailoverPromise> failoverPromise(ClusterUnderTest cluster) {
     Optional<String> voidWhy =
         cluster instanceof HoldfastCluster own
-            ? DEFAULTS_OF_THE_PROMISE.stream()
-                .filter(key -> own.configured(key).isPresent())
-                .findFirst()
-                .map(key -> "the peers of this run set " + key)
+            ? failoverVoidWhy(own)
             : Optional.of("the settings of the peers are not known");
     return Optional.of(new FailoverPromise(LEAST_TTL, REQUEST_TIMEOUT, PEER_FAILURES, voidWhy));
+  }
+
+  /** Goes by the values in effect, whether they were set or not. */
+  private static Optional<String> failoverVoidWhy(HoldfastCluster cluster) {
+    for (ConfigKey<Integer> key : DEFAULTS_OF_THE_PROMISE) {
+      long shipped = Long.parseLong(key.defaultText().orElseThrow());
+      long value = cluster.configured(key.name()).map(Long::parseLong).orElse(shipped);
+      if (value != shipped) {
+        return Optional.of("%s is %s, and not its default of %s".formatted(key, value, shipped));
+      }
+    }
+    String ceiling = ConfigKeys.SESSION_TTL_MAX_MILLIS.name();
+    return cluster
+        .configured(ceiling)
+        .filter(value -> Long.parseLong(value) < LEAST_TTL.toMillis())
+        .map(value -> "%s is %s, below the promise's least TTL".formatted(ceiling, value));
   }
 
   @Override

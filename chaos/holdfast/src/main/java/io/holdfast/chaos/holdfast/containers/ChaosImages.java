@@ -1,9 +1,12 @@
 package io.holdfast.chaos.holdfast.containers;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** The images of a cluster under attack, built by docker/build-images.sh. */
@@ -11,6 +14,7 @@ public final class ChaosImages {
   private static final String PEER = "holdfast/attacked";
 
   private static final String SCRIPT = "docker/build-images.sh";
+  private static final int CAUSE_LINES_MAX = 5;
 
   private ChaosImages() {}
 
@@ -24,9 +28,18 @@ public final class ChaosImages {
             .start();
     try {
       // Copied, not inherited: Java may open the target again, which truncates a log file.
-      build.getErrorStream().transferTo(System.err);
+      Deque<String> last = new ArrayDeque<>();
+      BufferedReader errors = build.errorReader();
+      for (String line = errors.readLine(); line != null; line = errors.readLine()) {
+        System.err.println(line);
+        last.add(line);
+        if (last.size() > CAUSE_LINES_MAX) {
+          last.remove();
+        }
+      }
       if (build.waitFor() != 0) {
-        throw new IOException("the images could not be built by " + SCRIPT + "; see above");
+        throw new IOException(
+            "the images could not be built by " + SCRIPT + ":\n" + String.join("\n", last));
       }
       return PEER;
     } finally {

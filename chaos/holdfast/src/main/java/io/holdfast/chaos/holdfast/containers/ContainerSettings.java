@@ -1,6 +1,7 @@
 package io.holdfast.chaos.holdfast.containers;
 
 import io.holdfast.chaos.system.SystemUnderTest;
+import io.holdfast.server.config.ConfigKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,14 @@ public final class ContainerSettings {
           "snapshot.entries-kept", "200");
 
   private ContainerSettings() {}
+
+  /** As {@code KEY=VALUE}: Holdfast's own default for each key that containers change. */
+  public static List<String> shippedDefaults() {
+    return ConfigKeys.ALL.stream()
+        .filter(key -> DEFAULTS.containsKey(key.name()))
+        .map(key -> key.name() + "=" + key.defaultText().orElseThrow())
+        .toList();
+  }
 
   /** The harness's configuration keys, overridden by the user's. */
   static Map<String, String> configuration(Map<String, String> settings) {
