@@ -24,8 +24,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -266,9 +268,14 @@ class SecurityTest {
         assertThat(harness.peer.takeAsked().principal()).isEqualTo("worker");
       }
       for (SSLContext context : new SSLContext[] {server.trusted(), server.trustedBy(stranger)}) {
-        HttpClient unknown = HttpClient.newBuilder().sslContext(context).build();
-        assertThatThrownBy(() -> unknown.send(secure(harness), strings()))
-            .isInstanceOf(IOException.class);
+        // Java 17's HttpClient can wait forever on an HTTP/2 connection that has just been closed.
+        HttpsURLConnection unknown =
+            (HttpsURLConnection) secure(harness).uri().toURL().openConnection();
+        unknown.setSSLSocketFactory(context.getSocketFactory());
+        unknown.setReadTimeout(30_000);
+        assertThatThrownBy(unknown::getResponseCode)
+            .isInstanceOf(IOException.class)
+            .isNotInstanceOf(SocketTimeoutException.class);
       }
     }
   }
@@ -298,7 +305,7 @@ class SecurityTest {
 
   private static HttpRequest secure(GatewayHarness harness) {
     URI uri = URI.create("https://127.0.0.1:" + harness.gateway.port() + "/v1/cluster");
-    return HttpRequest.newBuilder(uri).build();
+    return HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(30)).build();
   }
 
   private static HttpResponse.BodyHandler<String> strings() {
