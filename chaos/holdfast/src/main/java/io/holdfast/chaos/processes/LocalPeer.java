@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One life of a peer process: from its start to its end. Used by one thread at a time. */
 final class LocalPeer extends ChildProcess {
@@ -70,6 +71,7 @@ final class LocalPeer extends ChildProcess {
     command.add(RunningJava.program());
     command.addAll(ProcessCluster.JVM_OPTIONS);
     String real = System.getProperty("java.class.path");
+    signedJars(real).ifPresent(jars -> command.add("-Xbootclasspath/a:" + jars));
     command.addAll(
         planted
             .map(first -> List.of("-cp", first + File.pathSeparator + real))
@@ -79,6 +81,16 @@ final class LocalPeer extends ChildProcess {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment);
     return new LocalPeer(place, plan, builder, exits);
+  }
+
+  /**
+   * Checking this library's signature takes a third of a peer's start. On the boot class path,
+   * where the launcher puts it too, it is not checked.
+   */
+  private static Optional<String> signedJars(String classPath) {
+    return Stream.of(classPath.split(File.pathSeparator))
+        .filter(jar -> new File(jar).getName().startsWith("eclipse-collections-"))
+        .reduce((first, next) -> first + File.pathSeparator + next);
   }
 
   private void readAnswers() {
