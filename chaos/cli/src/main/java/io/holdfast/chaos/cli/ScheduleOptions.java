@@ -11,11 +11,13 @@ import io.holdfast.chaos.run.RunSettings;
 import io.holdfast.chaos.run.Schedule;
 import io.holdfast.chaos.run.Shrinker;
 import io.holdfast.chaos.run.TrialProgress;
+import io.holdfast.cli.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -51,6 +53,13 @@ final class ScheduleOptions {
   private List<String> shapes = List.of();
 
   @Option(
+      names = "--scenes",
+      paramLabel = "TIME",
+      description =
+          "The part of the time limit, up to half, in which the leader is deposed repeatedly without other traffic; 0s for none. Default: a fifth, at most 20s; none on hosts or without the default shapes")
+  private @Nullable String scenes;
+
+  @Option(
       names = "--schedule",
       paramLabel = "FILE",
       description = "Replay the faults of a run's schedule.json instead of generating them.")
@@ -79,6 +88,9 @@ final class ScheduleOptions {
     if (file != null && !shapes.isEmpty()) {
       throw wrong("--schedule determines the shapes; remove --shapes");
     }
+    if (scenes != null && (simulated || file != null)) {
+      throw wrong("--scenes needs real peers and no --schedule, which determines the scenes");
+    }
     if (tries != null && tries < 1) {
       throw wrong("--shrink must be at least 1; it is " + tries);
     }
@@ -88,12 +100,20 @@ final class ScheduleOptions {
     try {
       schedule =
           file == null
-              ? new Schedule.Drawn(overlap, Shape.named(shapes))
+              ? new Schedule.Drawn(overlap, Shape.named(shapes), scenesTime())
               : new Schedule.Replayed(FaultPlan.read(file));
     } catch (IllegalArgumentException e) {
       throw wrong("--" + e.getMessage());
     } catch (IOException e) {
       throw wrong("--schedule " + file + ": " + e.getMessage());
+    }
+  }
+
+  private Optional<Duration> scenesTime() {
+    try {
+      return Optional.ofNullable(scenes).map(Durations::parse);
+    } catch (CommandLine.TypeConversionException e) {
+      throw wrong("--scenes: " + e.getMessage());
     }
   }
 
@@ -123,7 +143,8 @@ final class ScheduleOptions {
       return " --schedule " + file;
     }
     return (overlap == 1 ? "" : " --overlap " + overlap)
-        + (shapes.isEmpty() ? "" : " --shapes " + String.join(",", shapes));
+        + (shapes.isEmpty() ? "" : " --shapes " + String.join(",", shapes))
+        + (scenes == null ? "" : " --scenes " + ClientSetup.quoted(scenes));
   }
 
   /** Shrinks an invalid run, if that was asked for. The further runs are kept in its folder. */

@@ -35,6 +35,7 @@ final class Summary {
     lines.addAll(FailoverTable.lines(record));
     lines.add(counts(record));
     ShapeCounts.line(record).ifPresent(lines::add);
+    record.fact(RunRecord.SCENES).ifPresent(scenes -> lines.add("scenes: " + scenes));
     record.fact(RunRecord.EXITS).ifPresent(exits -> lines.add("server exits: " + exits));
     lines.add(durations(record));
     record.reasons().forEach(reason -> lines.add("  " + reason.replace("\n", "\n    ")));

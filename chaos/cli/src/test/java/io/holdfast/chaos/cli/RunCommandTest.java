@@ -107,5 +107,7 @@ class RunCommandTest {
         .contains("--shapes must be all or some of spaced, brief", "'round'");
     assertThat(refused("--schedule", "a.json", "--shapes", "all")).contains("remove --shapes");
     assertThat(refused("--on", "simulation", "--shapes", "all")).contains("needs real peers");
+    assertThat(refused("--scenes", "12")).contains("--scenes: '12' is not a duration");
+    assertThat(refused("--schedule", "a.json", "--scenes", "5s")).contains("no --schedule");
   }
 }

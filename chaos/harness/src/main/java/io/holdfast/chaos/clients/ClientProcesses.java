@@ -208,9 +208,20 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
    */
   public Optional<LockDriver> openAt(
       String endpoint, List<String> endpoints, ClientOptions options, Executor loop) {
-    return access.dialect() == null
-        ? Optional.empty()
-        : Optional.of(open(spared(), endpoints, endpoint::equals, options, loop));
+    return staysAtOnePeer()
+        ? Optional.of(openPinned(endpoint, endpoints, options, loop))
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean staysAtOnePeer() {
+    return access.dialect() != null;
+  }
+
+  @Override
+  public LockDriver openPinned(
+      String endpoint, List<String> endpoints, ClientOptions options, Executor loop) {
+    return open(spared(), endpoints, endpoint::equals, options, loop);
   }
 
   private LockDriver open(

@@ -77,6 +77,11 @@ public interface LockDriver {
      * or {@link #abandon}. If its client claims it again, {@link #remainingNanos} must show that.
      */
     default void retain() {}
+
+    /** Its session, if the driver can use that at any peer. Only pinned clients are asked. */
+    default Optional<PortableSession> portableSession() {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -100,6 +105,23 @@ public interface LockDriver {
      * @param loop the single-threaded executor on which the client is called
      */
     LockDriver open(List<String> endpoints, ClientOptions options, Executor loop);
+
+    /**
+     * Whether the clients of {@link #openPinned} send all requests to their peer. Only then can a
+     * run aim requests at a leader that has just been deposed.
+     */
+    default boolean staysAtOnePeer() {
+      return false;
+    }
+
+    /**
+     * Opens a client of the peer at {@code endpoint}, without blocking. By default that is a client
+     * which is given no other endpoint.
+     */
+    default LockDriver openPinned(
+        String endpoint, List<String> endpoints, ClientOptions options, Executor loop) {
+      return open(List.of(endpoint), options, loop);
+    }
 
     /**
      * Called once before the clock of a run starts, so that the start of a large client library

@@ -6,6 +6,8 @@ import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.chaos.driver.PortableSession;
+import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.history.Value;
 import io.holdfast.chaos.workload.Caller;
@@ -14,6 +16,7 @@ import io.holdfast.chaos.workload.WorkloadContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A holder or a rival. It must not acquire while it holds a lock: some drivers give up their whole
@@ -36,6 +39,7 @@ final class Contender {
   private final Runnable beforeAnswer;
   private boolean refused;
   private boolean declined;
+  private boolean hasRead;
   private long answerNanos;
 
   /**
@@ -86,6 +90,50 @@ final class Contender {
 
   CompletableFuture<Void> read(String lock) {
     return caller.read(lock);
+  }
+
+  /**
+   * Reads a lock, or tries for it if the service has no reads.
+   *
+   * @return whether the service answered
+   */
+  CompletableFuture<Boolean> look(String lock) {
+    return context.has(Capability.READS) && context.has(Capability.TOKENS)
+        ? read(lock).thenApply(done -> hasRead)
+        : contend(lock).thenApply(it -> it != Answer.NONE);
+  }
+
+  /** Ends the session of a hold at one peer. If that is confirmed, renews it at another. */
+  CompletableFuture<Void> endAndRenew(
+      Held held, PortableSession session, int endPeer, int renewPeer) {
+    return recorded(held, "release", endPeer, session::endAt)
+        .thenCompose(
+            isEnded ->
+                isEnded
+                    ? recorded(held, "keepAlive", renewPeer, session::renewAt)
+                    : completedFuture(false))
+        .thenRun(() -> {});
+  }
+
+  /** Returns whether the peer confirmed the request. */
+  private CompletableFuture<Boolean> recorded(
+      Held held, String function, int peer, Function<String, CompletableFuture<Void>> request) {
+    OpenOperation open =
+        context
+            .recorder()
+            .invoke(held.process(), function, held.hold().lock(), Value.token(held.token()))
+            .answeredBy(() -> Optional.of(peer));
+    return request
+        .apply(context.environment().endpoints().get(peer - 1))
+        .handle(
+            (done, failure) -> {
+              if (failure == null) {
+                open.ok(null);
+              } else {
+                open.failed(failure, context.environment()::isDefinite);
+              }
+              return failure == null;
+            });
   }
 
   /** Records for how long the hold is certain. */
@@ -141,7 +189,7 @@ final class Contender {
 
     @Override
     public CompletableFuture<Reading> read(String lock) {
-      return driver.read(lock);
+      return driver.read(lock).whenComplete((reading, thrown) -> hasRead = thrown == null);
     }
 
     @Override

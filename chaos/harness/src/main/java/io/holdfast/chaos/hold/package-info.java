@@ -1,4 +1,4 @@
-/** The contended holds that span the faults of a run, and their evidence in its history. */
+/** The contended holds and the scenes around the faults of a run, and their evidence. */
 @NullMarked
 package io.holdfast.chaos.hold;
 

@@ -60,6 +60,9 @@ public record RunRecord(
   /** Name of the fact that states the rule by which faults count; earlier versions have none. */
   public static final String COUNTING = "Counting rule";
 
+  /** Name of the fact that counts the scenes at changes of leader; earlier versions have none. */
+  public static final String SCENES = "Scenes";
+
   /** Where the peers of a simulation run. */
   public static final String SIMULATION = "simulation";
 

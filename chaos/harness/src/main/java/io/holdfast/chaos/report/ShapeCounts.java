@@ -16,6 +16,9 @@ public final class ShapeCounts {
   /** The recorded shape of a fault that was to hit the new leader, when none was known. */
   public static final String OTHER_PEER = "other-peer";
 
+  /** The recorded shape of a series of faults without other traffic than that of their scenes. */
+  public static final String SCENES = "scenes";
+
   /** Name of the fact that lists the shapes that the user selected; absent for the default. */
   static final String SELECTED = "Selected shapes";
 

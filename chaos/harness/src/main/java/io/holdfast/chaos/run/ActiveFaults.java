@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -134,6 +135,11 @@ final class ActiveFaults {
     if (entry.started) {
       recorder.mark("nemesis", entry.nemesis + "-stop", null);
     }
+  }
+
+  /** Identifies the present time between two faults; empty before the first, and during one. */
+  synchronized OptionalLong calm() {
+    return changes > 0 && started().isEmpty() ? OptionalLong.of(changes) : OptionalLong.empty();
   }
 
   /** The most faults that were active at once. */

@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.hold.SceneEvidence;
 import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunPage;
@@ -153,6 +154,9 @@ public final class Assessment {
     }
     for (HoldKind kind : counting.holdKinds()) {
       judged.add(judge.judge(kind));
+    }
+    if (draft.fact(RunRecord.SCENES).isPresent() && new SceneEvidence(history).isPresent()) {
+      judged.add(judge.judgeScenes());
     }
     Optional<Failovers> failovers = Failovers.of(folder, draft);
     failovers.flatMap(Failovers::verdict).ifPresent(judged::add);

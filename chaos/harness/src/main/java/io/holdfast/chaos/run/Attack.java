@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -99,7 +100,7 @@ public final class Attack {
 
   /** The most faults that are active at once. Default: 1. */
   public Attack overlap(int overlap) {
-    this.schedule = new Schedule.Drawn(overlap, schedule.shapes());
+    this.schedule = new Schedule.Drawn(overlap, schedule.shapes(), schedule.scenes());
     return this;
   }
 
@@ -109,7 +110,18 @@ public final class Attack {
    * @throws IllegalArgumentException if one is unknown
    */
   public Attack shapes(String... shapes) {
-    this.schedule = new Schedule.Drawn(schedule.overlap(), Shape.named(List.of(shapes)));
+    this.schedule =
+        new Schedule.Drawn(schedule.overlap(), Shape.named(List.of(shapes)), schedule.scenes());
+    return this;
+  }
+
+  /**
+   * The part of the time limit in which the leader is deposed repeatedly without other traffic, as
+   * in {@code --scenes}. Default: a fifth, in a run with the default shapes that is not on existing
+   * machines.
+   */
+  public Attack scenes(Duration time) {
+    this.schedule = new Schedule.Drawn(schedule.overlap(), schedule.shapes(), Optional.of(time));
     return this;
   }
 

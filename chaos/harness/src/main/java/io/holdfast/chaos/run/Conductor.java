@@ -17,6 +17,7 @@ import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.ShapeCounts;
+import io.holdfast.chaos.run.FaultPlan.Planned;
 import io.holdfast.chaos.system.SystemUnderTest.FailoverPromise;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.Problems.Problem;
@@ -33,12 +34,15 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
- * Runs one attack: warm-up, faults, healing, drain, final reads, comparison of the replicas,
- * judgement. It always ends the processes that it started. For one thread; interrupt it to stop the
- * run early.
+ * Runs one attack: warm-up, faults, healing, drain, final reads, scenes, comparison of the
+ * replicas, judgement. It always ends the processes that it started. For one thread; interrupt it
+ * to stop the run early.
  */
 public final class Conductor {
   private static final Duration START_PATIENCE = Duration.ofMinutes(10);
@@ -200,18 +204,29 @@ public final class Conductor {
       exits.follow(cluster, recovery::demand);
       FaultDriver driver =
           new FaultDriver(cluster, recorder, holds, recovery, environment::nowNanos, progress);
+      SceneDirector scenes = new SceneDirector(settings, cluster, recovery, clock, problems);
       try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos)) {
         workloads.start(driver::watch);
         long limit = settings.timeLimit().toMillis();
         long healed = Long.MAX_VALUE;
         String digest = "not compared";
         RecoveryWatch watch = new RecoveryWatch(recovery, this::stop);
-        try (watch) {
+        DigestWatch digests =
+            new DigestWatch(
+                cluster,
+                () -> recovery.isReady() ? driver.calm() : OptionalLong.empty(),
+                sentence -> problem(environment.nowNanos(), sentence));
+        try (watch;
+            digests) {
           warmUp(recorder, clock);
           // Some peers talk to each other only when they have clients.
           List<Nemesis> usable = usable(cluster, unsupported);
-          FaultPlan plan = plan(usable, Math.min(LEAD_MILLIS_MAX, limit / 6));
+          Draft draft = draft(usable, Math.min(LEAD_MILLIS_MAX, limit / 6));
+          FaultPlan plan = draft.plan().withTraffic();
+          limit -= draft.plan().scenes().stream().mapToLong(Planned::lastsMillis).sum();
           long began = clock.nowMillis();
+          driver.limit(draft, began + limit);
+          driver.accompany(() -> scenes.open(sampler.changes()));
           if (!hasLocks(recorder)) {
             holds.omit();
             facts.add(new Fact(Counting.NO_HOLDS, "the workloads ask for no lock"));
@@ -219,6 +234,9 @@ public final class Conductor {
             holds.startWithoutFaults();
           } else {
             holds.start(Duration.ofMillis(plan.longestMillis()));
+          }
+          if (hasLocks(recorder) && !plan.faults().isEmpty()) {
+            scenes.rehearse();
           }
           Optional<HealthyClients> healthy =
               hasLocks(recorder) && hitsPeers(usable)
@@ -229,7 +247,7 @@ public final class Conductor {
           if (hitsPeers(usable)) {
             recovery.demandGrants();
           }
-          makeFaults(plan, usable, driver, clock);
+          makeFaults(draft.plan(), usable, driver, clock);
           driver.awaitHolds(stop::isDone);
           clock.endIfStopped();
           // However slow the last fault and its recovery, the workloads get their time after it.
@@ -247,6 +265,7 @@ public final class Conductor {
           }
           boolean unused = clock.await(holds::finish, RunningWorkloads.FINISH_MILLIS_MAX);
           workloads.finish();
+          scenes.finish(draft.plan().scenes(), usable);
           cluster.lookForExits();
           while (!recovery.isReady()) {
             clock.waitUntil(clock.nowMillis() + RECOVERY_POLL_MILLIS);
@@ -255,7 +274,7 @@ public final class Conductor {
           // Recorded below.
         }
         if (!stop.isDone()) {
-          digest = new Digests(cluster, problems, clock::nowMillis).compare();
+          digest = new Digests(cluster, problems, clock::nowMillis).compare() + digests.clause();
           progress.say(digest);
         }
         cluster.lookForExits();
@@ -264,10 +283,13 @@ public final class Conductor {
         saveMetrics(cluster);
         facts.addAll(cluster.facts());
         driver.overlap().ifPresent(facts::add);
+        if (!driver.made().isEmpty()) {
+          facts.add(scenes.fact());
+        }
         return new Course(
             Math.min(healed, end),
             end,
-            driver.made(),
+            Stream.concat(driver.made().stream(), scenes.made().stream()).toList(),
             sampler.changes(),
             digest,
             unsupported,
@@ -321,22 +343,24 @@ public final class Conductor {
     return usable;
   }
 
-  private FaultPlan plan(List<Nemesis> usable, long lead) throws IOException {
+  private Draft draft(List<Nemesis> usable, long lead) throws IOException {
     List<String> names = usable.stream().map(Nemesis::name).toList();
-    FaultPlan plan;
+    Draft draft;
     if (schedule instanceof Schedule.Drawn drawn) {
-      plan = drawn.plan(usable, settings, lead);
+      draft = drawn.draft(usable, settings, lead);
       drawn.notice(usable, settings, lead).ifPresent(progress::say);
+      drawn.scenesNotice(usable, settings).ifPresent(progress::say);
     } else {
-      plan = ((Schedule.Replayed) schedule).plan();
-      List<String> missing = plan.nemeses().stream().filter(name -> !names.contains(name)).toList();
+      draft = Draft.whole(((Schedule.Replayed) schedule).plan());
+      List<String> missing =
+          draft.plan().nemeses().stream().filter(name -> !names.contains(name)).toList();
       if (!missing.isEmpty()) {
         throw new IOException("the schedule cannot be replayed without the faults " + missing);
       }
     }
-    RunFolder.writeJson(folder.schedule(), plan);
-    Aims.notice(plan).ifPresent(progress::say);
-    return plan;
+    RunFolder.writeJson(folder.schedule(), draft.plan());
+    Aims.notice(draft.plan()).ifPresent(progress::say);
+    return draft;
   }
 
   private void warmUp(Recorder recorder, RunClock clock) throws InterruptedException {
@@ -350,12 +374,19 @@ public final class Conductor {
   }
 
   private void makeFaults(FaultPlan plan, List<Nemesis> usable, FaultDriver driver, RunClock clock)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     try (driver) {
-      driver.start(plan, usable, schedule instanceof Schedule.Drawn);
+      driver.start(plan.withTraffic(), usable, schedule instanceof Schedule.Drawn);
       while (!driver.isDone()) {
         clock.waitUntil(clock.nowMillis() + RunClock.TICK_MILLIS);
       }
+    }
+    Set<Planned> omitted = driver.omitted();
+    if (!omitted.isEmpty()) {
+      progress.say("the time limit leaves out " + Captions.count(omitted.size(), "planned fault"));
+      RunFolder.writeJson(
+          folder.schedule(),
+          new FaultPlan(plan.faults().stream().filter(it -> !omitted.contains(it)).toList()));
     }
   }
 

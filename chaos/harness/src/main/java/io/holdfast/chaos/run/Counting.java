@@ -7,6 +7,7 @@ import io.holdfast.chaos.report.Figures;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Exposure;
 import io.holdfast.chaos.report.RunRecord.Fault;
+import io.holdfast.chaos.report.ShapeCounts;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.checker.history.History;
 import io.holdfast.checker.history.Outcome;
@@ -91,6 +92,9 @@ final class Counting {
     if (exposure.harmlessWhy() != null) {
       return fault.counted(false, exposure.harmlessWhy());
     }
+    if (isScenes(fault)) {
+      return fault.counted(true, "scenes were played at changes of leader");
+    }
     if (!byHolds) {
       // What a simulation sets up at time 0, such as a large state, shapes the whole run.
       boolean met =
@@ -109,6 +113,11 @@ final class Counting {
       case TAKEN -> fault.counted(true, "the rival got the lock while it was held");
       case KEPT -> fault.counted(true, "the hold spanned it, and the rival was refused");
     };
+  }
+
+  /** Such a fault meets no contended hold, so it does not stand in for others of its kind. */
+  static boolean isScenes(Fault fault) {
+    return ShapeCounts.SCENES.equals(fault.shape());
   }
 
   /** Why a hold ended during its fault. */
@@ -143,7 +152,7 @@ final class Counting {
   }
 
   private static List<Fault> ofType(List<Fault> faults, String name) {
-    return faults.stream().filter(it -> it.nemesis().equals(name)).toList();
+    return faults.stream().filter(it -> it.nemesis().equals(name) && !isScenes(it)).toList();
   }
 
   /** Why the faults and holds allow no verdict; empty if they do. */
@@ -159,7 +168,7 @@ final class Counting {
           ? List.of()
           : List.of("no hold was contended: the service never answered a rival of the holder");
     }
-    if (faults.stream().noneMatch(Fault::counts)) {
+    if (faults.stream().noneMatch(it -> it.counts() && !isScenes(it))) {
       String why = faults.isEmpty() ? "none was injected" : faults.get(0).note();
       return List.of("no fault counts: " + why);
     }

@@ -47,9 +47,7 @@ final class Digests {
         if (digest.isPresent()) {
           answers++;
           indexes.add(digest.get().appliedIndex());
-          byIndex
-              .computeIfAbsent(digest.get().appliedIndex(), index -> new TreeMap<>())
-              .put(peer, shortened(digest.get().digest()));
+          note(byIndex, peer, digest.get());
         }
       }
       Optional<String> conflict = conflict(byIndex);
@@ -73,12 +71,18 @@ final class Digests {
     return sentence;
   }
 
+  static void note(Map<Long, Map<Integer, String>> byIndex, int peer, StateDigest digest) {
+    byIndex
+        .computeIfAbsent(digest.appliedIndex(), index -> new TreeMap<>())
+        .put(peer, shortened(digest.digest()));
+  }
+
   /** Long enough to tell two states apart, and short enough to read. */
   private static String shortened(String digest) {
     return digest.substring(0, Math.min(12, digest.length()));
   }
 
-  private static Optional<String> conflict(Map<Long, Map<Integer, String>> byIndex) {
+  static Optional<String> conflict(Map<Long, Map<Integer, String>> byIndex) {
     for (Map.Entry<Long, Map<Integer, String>> entry : byIndex.entrySet()) {
       if (new HashSet<>(entry.getValue().values()).size() > 1) {
         return Optional.of(

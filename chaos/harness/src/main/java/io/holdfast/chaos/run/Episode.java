@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.hold.Holds;
+import io.holdfast.chaos.hold.Scene;
 import io.holdfast.chaos.nemesis.Aim;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,7 @@ final class Episode {
 
   private final @Nullable Episode first;
   private Optional<Aim> aim = Optional.empty();
+  private Optional<Scene> scene = Optional.empty();
   private boolean failed;
 
   /** Why it does not count, although nothing went wrong. */
@@ -106,7 +109,8 @@ final class Episode {
     span.ifPresent(it -> it.end().run());
   }
 
-  void run(Reservations reservations, boolean overlapping) throws InterruptedException {
+  void run(Reservations reservations, boolean overlapping, Supplier<Optional<Scene>> scenes)
+      throws InterruptedException {
     try (Reservations.Reservation reservation =
         reservations.reserve(nemesis.scope(), planned.seed(), this::begin)) {
       if (!stage.halted().get() && overlapping && nemesis.scope() == Scope.CLUSTER) {
@@ -121,12 +125,18 @@ final class Episode {
         stage.active().remove(entry);
         return;
       }
+      scene = scenes.get();
+      if (first == null && scene.isPresent()) {
+        scene.get().awaitPrepared();
+      }
       if (nemesis.takesShapes()) {
         aim = Aims.of(cluster, planned, first == null ? Optional.empty() : first.aim);
         aim.or(() -> Aims.atAll(cluster, planned, nemesis)).ifPresent(reservation::aimAt);
       }
       stage.recovery().faultBegan();
       injectAndHeal(reservation);
+    } finally {
+      scene.ifPresent(Scene::faultEnded);
     }
   }
 
@@ -156,7 +166,9 @@ final class Episode {
       if (!nemesis.scope().reservesTargets()) {
         begin();
       }
+      scene.ifPresent(Scene::faultBegins);
       injection = nemesis.inject(cluster, reservation);
+      scene.ifPresent(Scene::faultIsInPlace);
       begin();
       description = injection.description();
       stage.active().injected(entry, injection, reservation.targets(), ready);

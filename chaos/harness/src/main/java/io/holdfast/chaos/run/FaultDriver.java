@@ -4,6 +4,7 @@ import io.holdfast.chaos.cluster.ClusterUnderTest;
 import io.holdfast.chaos.cluster.ClusterUnderTest.Fact;
 import io.holdfast.chaos.history.Recorder;
 import io.holdfast.chaos.hold.Holds;
+import io.holdfast.chaos.hold.Scene;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Reservations;
 import io.holdfast.chaos.report.RunRecord.Exposure;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,6 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,9 @@ public final class FaultDriver implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final List<Leases> watched = new ArrayList<>();
   private final AtomicInteger dropped = new AtomicInteger();
+  private final Set<Planned> omitted = ConcurrentHashMap.newKeySet();
+  private Predicate<Planned> isTooLate = planned -> false;
+  private Supplier<Optional<Scene>> scenes = Optional::empty;
 
   FaultDriver(
       ClusterUnderTest cluster,
@@ -144,6 +151,32 @@ public final class FaultDriver implements AutoCloseable {
     watched.add(leases);
   }
 
+  /** Gives each fault a scene, if there is one. Call it before {@link #start}. */
+  void accompany(Supplier<Optional<Scene>> source) {
+    scenes = source;
+  }
+
+  /**
+   * From this time of the run's clock on, only the required faults begin. Call it before {@link
+   * #start}.
+   */
+  void limit(Draft draft, long endMillis) {
+    isTooLate =
+        planned ->
+            planned.atMillis() > draft.requiredUntilMillis()
+                && stage.nowMillis().getAsLong() > endMillis;
+  }
+
+  /** The planned faults that the time limit has left out. */
+  Set<Planned> omitted() {
+    return Set.copyOf(omitted);
+  }
+
+  /** As {@link ActiveFaults#calm}. */
+  OptionalLong calm() {
+    return stage.active().calm();
+  }
+
   /**
    * Starts the lanes.
    *
@@ -212,7 +245,9 @@ public final class FaultDriver implements AutoCloseable {
     try {
       for (List<Planned> series : FaultPlan.series(lane)) {
         Planned planned = series.get(0);
-        while (!stage.halted().get() && scheduleMillis() < planned.atMillis()) {
+        while (!stage.halted().get()
+            && !isTooLate.test(planned)
+            && scheduleMillis() < planned.atMillis()) {
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - scheduleMillis());
         }
         while (!stage.halted().get() && stage.active().isAnyOverdue(scheduleMillis())) {
@@ -220,6 +255,10 @@ public final class FaultDriver implements AutoCloseable {
         }
         if (stage.halted().get()) {
           return;
+        }
+        if (isTooLate.test(planned)) {
+          omitted.addAll(series);
+          continue;
         }
         boolean first = shared.begun().add(planned.nemesis());
         boolean missed = scheduleMillis() > planned.atMillis() + planned.lastsMillis();
@@ -245,10 +284,14 @@ public final class FaultDriver implements AutoCloseable {
     Episode last = null;
     try {
       for (Planned planned : series) {
+        Supplier<Optional<Scene>> scene = scenes;
         if (last != null) {
           if (stage.halted().get() || last.hasFailed()) {
             return;
           }
+          // The second fault of a pair does not wait for its scene, so that gets the gap.
+          Optional<Scene> early = scenes.get();
+          scene = () -> early;
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - last.planned().endMillis());
         }
         last =
@@ -257,7 +300,7 @@ public final class FaultDriver implements AutoCloseable {
                 Objects.requireNonNull(shared.nemeses().get(planned.nemesis())),
                 planned,
                 last);
-        last.run(shared.reservations(), shared.overlapping());
+        last.run(shared.reservations(), shared.overlapping(), scene);
       }
     } finally {
       if (last != null) {

@@ -44,6 +44,8 @@ public record FaultPlan(List<Planned> faults) {
    *     ready nor for overdue locks
    * @param follows whether it is the second of a pair. It then waits for nothing but the planned
    *     gap after the fault before it in its lane
+   * @param scenes whether it is instead a time for {@link QuietScenes} with this kind of fault,
+   *     which come when the workloads have ended
    */
   public record Planned(
       String nemesis,
@@ -52,7 +54,20 @@ public record FaultPlan(List<Planned> faults) {
       long seed,
       int lane,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Shape shape,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean follows) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean follows,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scenes) {
+    /** A fault while the workloads run. */
+    public Planned(
+        String nemesis,
+        long atMillis,
+        long lastsMillis,
+        long seed,
+        int lane,
+        @Nullable Shape shape,
+        boolean follows) {
+      this(nemesis, atMillis, lastsMillis, seed, lane, shape, follows, false);
+    }
+
     /** A fault in a plan of spaced faults only. */
     public Planned(String nemesis, long atMillis, long lastsMillis, long seed, int lane) {
       this(nemesis, atMillis, lastsMillis, seed, lane, null, false);
@@ -64,12 +79,12 @@ public record FaultPlan(List<Planned> faults) {
 
     /** The same at another time. */
     Planned at(long millis) {
-      return new Planned(nemesis, millis, lastsMillis, seed, lane, shape, follows);
+      return new Planned(nemesis, millis, lastsMillis, seed, lane, shape, follows, scenes);
     }
 
     /** The same without the fault that it follows. */
     Planned alone() {
-      return new Planned(nemesis, atMillis, lastsMillis, seed, lane, shape, false);
+      return new Planned(nemesis, atMillis, lastsMillis, seed, lane, shape, false, scenes);
     }
   }
 
@@ -157,6 +172,16 @@ public record FaultPlan(List<Planned> faults) {
   /** When its last fault ends. */
   public long endMillis() {
     return faults.stream().mapToLong(Planned::endMillis).max().orElse(0);
+  }
+
+  /** The faults while the workloads run. */
+  FaultPlan withTraffic() {
+    return new FaultPlan(faults.stream().filter(it -> !it.scenes()).toList());
+  }
+
+  /** The times for scenes without traffic. */
+  List<Planned> scenes() {
+    return faults.stream().filter(Planned::scenes).toList();
   }
 
   /** How long its longest fault or pair lasts. */

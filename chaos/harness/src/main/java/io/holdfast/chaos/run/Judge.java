@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.hold.Scenes;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
 import io.holdfast.chaos.report.RunRecord.Finding;
@@ -96,6 +97,13 @@ final class Judge {
     return judge(kind.title(), true, judgement, history, kind.title());
   }
 
+  /** Judges the scenes. */
+  Judged judgeScenes() throws IOException {
+    Judgement judgement = new Judgement.ByModel("", HoldKind.EXCLUSIVE.model());
+    History history = save(part(Scenes.PREFIX, judgement), judgement, Scenes.NAME);
+    return judge(Scenes.NAME, true, judgement, history, Scenes.NAME);
+  }
+
   /** The verdict in which a key has passed; empty if it has not passed every check of it. */
   Optional<Judged> passed(String key) {
     return doubted.contains(key) ? Optional.empty() : Optional.ofNullable(passed.get(key));
@@ -175,7 +183,8 @@ final class Judge {
       Model<?> model = own == null ? Models.named(rule) : own;
       // Each lock of the holds is small, and is the evidence for one fault.
       boolean ofHolds =
-          Arrays.stream(HoldKind.values()).anyMatch(it -> it.title().equals(workload));
+          workload.equals(Scenes.NAME)
+              || Arrays.stream(HoldKind.values()).anyMatch(it -> it.title().equals(workload));
       CheckOptions options = CheckOptions.defaults().withTimeLimit(TIME_LIMIT);
       // 'holdfast check --all-keys' does not know a workload's own model.
       boolean allKeys = ofHolds || own != null;

@@ -3,6 +3,7 @@ package io.holdfast.chaos.run;
 import io.holdfast.chaos.driver.Answers;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
+import io.holdfast.chaos.driver.PortableSession;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -78,6 +79,23 @@ record LoopDriver(LockDriver driver, Executor loop) implements LockDriver {
     @Override
     public void retain() {
       hold.retain();
+    }
+
+    @Override
+    public Optional<PortableSession> portableSession() {
+      return hold.portableSession().map(it -> new LoopSession(it, loop));
+    }
+  }
+
+  private record LoopSession(PortableSession session, Executor loop) implements PortableSession {
+    @Override
+    public CompletableFuture<Void> endAt(String endpoint) {
+      return onLoop(session.endAt(endpoint), loop);
+    }
+
+    @Override
+    public CompletableFuture<Void> renewAt(String endpoint) {
+      return onLoop(session.renewAt(endpoint), loop);
     }
   }
 }

@@ -164,7 +164,9 @@ final class Promises {
                 .orElse("no such fault counted"));
     for (Fault fault : run.faults()) {
       boolean counts = fault.nemesis().equals(name) && fault.error() == null && fault.counts();
-      if (counts && found.evidence() == null) {
+      // Without other traffic, only reads are tried.
+      boolean tries = !Counting.isScenes(fault) || promise == Promise.READS;
+      if (counts && tries && found.evidence() == null) {
         found = trials.of(promise, fault);
       }
     }

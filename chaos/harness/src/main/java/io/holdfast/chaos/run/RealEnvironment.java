@@ -160,6 +160,13 @@ final class RealEnvironment implements Environment, HoldClients, AutoCloseable {
         : Optional.empty();
   }
 
+  /** Needs {@link LockDriver.Factory#staysAtOnePeer}. */
+  LockDriver newPinned(int peer, ClientOptions options) {
+    return new LoopDriver(
+        drivers.openPinned(addresses.get(peer - 1), addresses, options, this::execute),
+        this::execute);
+  }
+
   @Override
   public Set<Capability> capabilities() {
     return drivers.capabilities();

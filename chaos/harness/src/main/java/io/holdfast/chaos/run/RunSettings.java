@@ -1,6 +1,7 @@
 package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.LockDriver;
+import io.holdfast.chaos.hosts.HostTestbed;
 import io.holdfast.chaos.system.SystemUnderTest;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
@@ -77,6 +78,11 @@ public record RunSettings(
         command,
         peerSettings,
         system.name());
+  }
+
+  /** Whether the peers run on machines that belong to the user. */
+  boolean isOnHosts() {
+    return on.equals(HostTestbed.ON);
   }
 
   /** The same settings for the replay of a schedule, in another folder. */

@@ -84,16 +84,18 @@ final class ShapedPlan {
     this.random = new SplittableRandom(seed);
   }
 
-  static List<Planned> draw(Terms terms, long fromMillis, long seed) {
+  static Draft draw(Terms terms, long fromMillis, long seed) {
     ShapedPlan plan = new ShapedPlan(terms, seed);
-    return plan.place(plan.fill(), fromMillis);
+    List<Series> required = plan.round();
+    while (!kindsOf(required).containsAll(terms.kinds())) {
+      required.addAll(plan.round());
+    }
+    List<Planned> faults = plan.place(plan.fill(required), fromMillis);
+    return new Draft(new FaultPlan(faults), faults.get(kindsOf(required).size() - 1).atMillis());
   }
 
-  private List<Series> fill() {
-    List<Series> all = round();
-    while (!kindsOf(all).containsAll(terms.kinds())) {
-      all.addAll(round());
-    }
+  private List<Series> fill(List<Series> required) {
+    List<Series> all = new ArrayList<>(required);
     long gap = (long) Math.ceil(GAP * terms.everyMillis());
     long used = all.stream().mapToLong(it -> it.millis() + gap).sum();
     boolean isFull = false;

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code leases}: A lease with the ordinary TTL was renewed or expired during the fault, and
  *       its rival did not get the lock early.
  *   <li>{@code tokens}: The same lock was granted before and after the fault.
- *   <li>{@code reads}: A lock that was granted before the fault was read after it.
+ *   <li>{@code reads}: A lock that was granted before the fault was read after it. If faults of its
+ *       kind changed the leader, a {@linkplain SceneTrials scene} was played at such a change.
  *   <li>{@code fairness}: A queue of the workload {@code fifo} waited during the fault, and was
  *       then served.
  *   <li>{@code periods}: A period succeeded before the fault, and a host was told <em>done</em>
@@ -52,6 +53,7 @@ final class Trials {
   private final History history;
   private final RunRecord run;
   private final Function<String, Optional<Judged>> passed;
+  private final SceneTrials scenes;
   private final Map<HoldKind, HoldEvidence> holds = new EnumMap<>(HoldKind.class);
 
   /**
@@ -71,6 +73,7 @@ final class Trials {
     this.history = history;
     this.run = run;
     this.passed = passed;
+    this.scenes = new SceneTrials(history, run);
     for (HoldKind kind : HoldKind.values()) {
       holds.put(kind, new HoldEvidence(history, kind));
     }
@@ -188,6 +191,12 @@ final class Trials {
           "%s was read correctly",
           "no read succeeded before the first fault");
     }
+    if (scenes.isNeeded(fault.nemesis())) {
+      return scenes
+          .readLocks(fault)
+          .map(it -> scene(it, fault))
+          .orElse(Trial.none(scenes.whyNot()));
+    }
     return first(
         keys,
         key ->
@@ -195,6 +204,13 @@ final class Trials {
                 && successes(key, "read").anyMatch(it -> it.invokedNanos() >= stopNanos(fault)),
         "%s, granted before " + named(fault) + ", was read correctly after it",
         "no read succeeded after it");
+  }
+
+  private Trial scene(List<String> locks, Fault fault) {
+    String what = "the peers were asked about %s around " + named(fault) + ", and none was stale";
+    Trial last = checked(locks.get(1), what.replace("%s", String.join(" and ", locks)));
+    Trial first = checked(locks.get(0), last.why());
+    return last.evidence() == null ? last : first;
   }
 
   /** Each key of the workload is one queue. */

@@ -219,7 +219,8 @@ class LeaseRulesTest {
     long postponedMillis = 0;
     long endMillis = 0;
     int number = 0;
-    for (List<FaultPlan.Planned> series : FaultPlan.series(ShapedPlan.draw(terms, 5_000, seed))) {
+    for (List<FaultPlan.Planned> series :
+        FaultPlan.series(ShapedPlan.draw(terms, 5_000, seed).plan().faults())) {
       if (random.nextInt(4) == 0) {
         service.outageIn(random.nextLong(2 * SECOND), random.nextLong(SECOND));
       }

@@ -42,6 +42,9 @@ class ShapedFaultsTest {
   private final Leases leases = new Leases(Duration.ofSeconds(3), Expiry.PROMPT);
   private final List<String> waits = new CopyOnWriteArrayList<>();
 
+  private long requiredUntilMillis = 0;
+  private long limitMillis = Long.MAX_VALUE;
+
   /** Lets the clients give up the lock that a fault waits for. */
   private void hear(String line) {
     if (line.contains("waiting for")) {
@@ -62,7 +65,9 @@ class ShapedFaultsTest {
             new FaultDriver(
                 cluster, recorder, new Spans(), recovery, this::now, Progress.to(this::hear))) {
       driver.watch(leases);
-      driver.start(new FaultPlan(List.of(faults)), CommonNemeses.all(), false);
+      FaultPlan plan = new FaultPlan(List.of(faults));
+      driver.limit(new Draft(plan, requiredUntilMillis), limitMillis);
+      driver.start(plan, CommonNemeses.all(), false);
       assertThat(
               Readiness.catchMoment(
                   Duration.ofMinutes(1), () -> Optional.of(driver).filter(FaultDriver::isDone)))
@@ -88,6 +93,21 @@ class ShapedFaultsTest {
             "join", "kill " + peer, "start " + peer, "pause " + peer, "start " + peer, "end");
     assertThat(made).map(FaultDriver.Made::shape).containsExactly("first-of-pair", "same-peer");
     assertThat(made).allMatch(it -> it.error() == null && "1".equals(it.exposure().hold()));
+  }
+
+  @Test
+  void afterTheTimeLimitOnlyTheRequiredFaultsBegin() throws Exception {
+    limitMillis = -1;
+    requiredUntilMillis = 2;
+
+    List<FaultDriver.Made> made =
+        run(
+            fault("kill", 0, Shape.BRIEF, false),
+            fault("pause", 2, Shape.BRIEF, false),
+            fault("kill", 3_600_000, Shape.SAME_PEER, false),
+            fault("kill", 3_600_002, Shape.SAME_PEER, true));
+
+    assertThat(made).map(it -> it.planned().atMillis()).containsExactly(0L, 2L);
   }
 
   @Test

@@ -3,6 +3,9 @@ package io.holdfast.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.descriptor.SystemFile;
+import io.holdfast.chaos.driver.Capability;
+import io.holdfast.chaos.driver.ClientOptions;
+import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.nemesis.CommonNemeses;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.Shape;
@@ -15,7 +18,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +36,8 @@ class ShapedPlanTest {
   private SystemFile system;
   private List<Nemesis> known = CommonNemeses.all();
   private int peers = 3;
+  private boolean isPinned;
+  private String on = "memory";
   private long limitSeconds = 60;
   private List<String> kinds = USUAL;
 
@@ -44,8 +52,8 @@ class ShapedPlanTest {
   private RunSettings run(long seed) {
     return new RunSettings(
         system,
-        system.driver(),
-        "memory",
+        new Driver(isPinned),
+        on,
         peers,
         List.of(),
         kinds,
@@ -60,7 +68,24 @@ class ShapedPlanTest {
 
   private FaultPlan plan(long seed, int overlap, String... shapes) {
     return new Schedule.Drawn(overlap, Shape.named(List.of(shapes)))
-        .plan(nemeses(), run(seed), LEAD);
+        .draft(nemeses(), run(seed), LEAD)
+        .plan();
+  }
+
+  private Draft draft(long seed, Optional<Duration> scenes) {
+    return new Schedule.Drawn(1, Set.of(), scenes).draft(nemeses(), run(seed), LEAD);
+  }
+
+  private record Driver(boolean staysAtOnePeer) implements LockDriver.Factory {
+    @Override
+    public Set<Capability> capabilities() {
+      return Set.of();
+    }
+
+    @Override
+    public LockDriver open(List<String> endpoints, ClientOptions options, Executor loop) {
+      throw new UnsupportedOperationException("a plan opens no client");
+    }
   }
 
   private List<Nemesis> nemeses() {
@@ -179,6 +204,68 @@ class ShapedPlanTest {
       assertThat(of(plan(seed, 1, "brief", "all-peers"), Shape.ALL_PEERS)).isNotEmpty();
       kinds = List.of("kill", "kill-all");
       assertThat(of(plan(seed, 1), Shape.ALL_PEERS)).map(Planned::nemesis).containsAll(kinds);
+    }
+  }
+
+  @Test
+  void scenesTakeTheLastFifthOfADefaultRunAndAreStored() throws IOException {
+    isPinned = true;
+    for (long seed = 0; seed < 100; seed++) {
+      FaultPlan plan = plan(seed, 1);
+      assertThat(plan.scenes())
+          .map(it -> it.nemesis() + " " + it.atMillis() + " " + it.lastsMillis())
+          .containsExactly("partition 48000 8000", "pause 56000 4000");
+      assertThat(plan.withTraffic().faults()).map(Planned::shape).contains(Shape.values());
+    }
+    Path file = folder.resolve("schedule.json");
+    RunFolder.writeJson(file, plan(1, 1));
+    assertThat(FaultPlan.read(file)).isEqualTo(plan(1, 1));
+  }
+
+  @Test
+  void runThatChoseItsShapesOrHasNoScenesKeepsItsPlan() {
+    FaultPlan unpinned = plan(1, 1);
+    assertThat(unpinned.scenes()).isEmpty();
+    isPinned = true;
+
+    assertThat(draft(1, Optional.of(Duration.ZERO)).plan()).isEqualTo(unpinned);
+    assertThat(plan(1, 1, "all")).isEqualTo(unpinned);
+    assertThat(plan(1, 2).scenes()).isEmpty();
+    kinds = List.of("kill");
+    assertThat(plan(1, 1).scenes()).isEmpty();
+    assertThat(
+            new Schedule.Drawn(1, Set.of(), Optional.of(Duration.ofSeconds(9)))
+                .scenesNotice(nemeses(), run(1)))
+        .contains("no scenes without traffic: they need the fault partition or pause");
+  }
+
+  @Test
+  void usersOwnHostsGetTheFaultsOfScenesOnlyOnRequest() {
+    isPinned = true;
+    on = "hosts";
+
+    assertThat(plan(1, 1).scenes()).isEmpty();
+    assertThat(plan(1, 1, "all").scenes()).isEmpty();
+    assertThat(draft(1, Optional.of(Duration.ofSeconds(9))).plan().scenes()).hasSize(2);
+  }
+
+  @Test
+  void requiredFaultsAreOneRoundWithEveryKindAndShape() {
+    limitSeconds = 600;
+    for (long seed = 0; seed < 100; seed++) {
+      Draft draft = draft(seed, Optional.empty());
+      List<Planned> required =
+          draft.plan().faults().stream()
+              .filter(it -> it.atMillis() <= draft.requiredUntilMillis())
+              .toList();
+      assertThat(required).hasSize(14).map(Planned::shape).contains(Shape.values());
+      assertThat(required).map(Planned::nemesis).containsAll(kinds);
+
+      Draft spaced = new Schedule.Drawn(1, Set.of(Shape.SPACED)).draft(nemeses(), run(seed), LEAD);
+      assertThat(spaced.plan().faults())
+          .filteredOn(it -> it.atMillis() <= spaced.requiredUntilMillis())
+          .map(Planned::nemesis)
+          .containsExactlyInAnyOrderElementsOf(kinds);
     }
   }
 

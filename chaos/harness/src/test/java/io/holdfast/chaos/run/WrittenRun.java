@@ -34,6 +34,7 @@ abstract class WrittenRun {
       List.of(new Fact(RunRecord.COUNTING, "any"), new Fact(RunRecord.EXITS, "none"));
   List<String> storedReasons = List.of();
   String on = "processes";
+  List<RunRecord.LeaderChange> leaders = List.of();
 
   /** Ten grants a second. */
   void grants(long fromMillis, long toMillis) {
@@ -119,7 +120,7 @@ abstract class WrittenRun {
             List.of(),
             new RunRecord.Settings(
                 on, 3, List.of("fenced-lock"), names, unsupported, 1, 30_000, 20, 1, 1, facts),
-            new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, List.of(), "equal", 1L),
+            new RunRecord.Outcome(0, 30_000, 60_000, 0, 0, 0, 0, 0, 0, 0, leaders, "equal", 1L),
             List.of(faults),
             List.of()));
     return Conductor.judgeAgain(folder);

@@ -57,19 +57,25 @@ class ProcessRunTest {
                 new Planned("kill", 4_000, 2_500, 2, 0, Shape.SPACED, false),
                 new Planned("partition", 7_000, 100, 3, 0, Shape.NEW_LEADER, false),
                 new Planned("pause", 7_110, 100, 4, 0, Shape.NEW_LEADER, true),
-                new Planned("kill", 8_000, 10, 5, 0, Shape.ALL_PEERS, false)));
+                new Planned("kill", 8_000, 10, 5, 0, Shape.ALL_PEERS, false),
+                new Planned("partition", 10_000, 4_000, 6, 0, null, false, true)));
 
     RunRecord record =
         run(
             new ProcessTestbed(),
             List.of("fenced-lock", "guarded-set"),
             plan.nemeses(),
-            10,
+            14,
             new Schedule.Replayed(plan));
 
     assertThat(record.reasons()).isEmpty();
     assertThat(record.conclusion()).isEqualTo("valid");
-    assertThat(record.faults()).hasSize(5).allMatch(it -> it.verified() != null);
+    assertThat(record.faults()).hasSize(6).allMatch(it -> it.verified() != null);
+    assertThat(record.faults().get(5).shape()).isEqualTo("scenes");
+    assertThat(record.promises())
+        .filteredOn(it -> it.promise().equals("reads") && it.fault().equals("partition"))
+        .singleElement()
+        .matches(it -> "judged/scenes.html".equals(it.evidence()));
     assertThat(record.faults().get(3).shape()).isIn("new-leader", "other-peer");
     assertThat(record.faults().get(4).description()).isEqualTo("killed peers 1, 2, 3 (all)");
     assertThat(record.fact(RunRecord.EXITS)).contains("none seen that the harness did not cause");

@@ -9,6 +9,7 @@ import io.holdfast.chaos.driver.ClientOptions;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.driver.OutcomeException;
+import io.holdfast.chaos.driver.PortableSession;
 import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.history.Outcomes.Failure;
 import io.holdfast.chaos.holdfast.workload.HttpCaller.Answer;
@@ -27,7 +28,8 @@ final class HttpLocks implements LockDriver {
   private static final int STATUS_CONFLICT = 409;
   private static final int STATUS_GONE = 410;
 
-  private final Environment environment;
+  private final Surroundings environment;
+  private final long firstRetryNanos;
   private final HttpCaller http;
   private final ClientOptions options;
   private final Answers answers = new Answers();
@@ -49,8 +51,51 @@ final class HttpLocks implements LockDriver {
     }
   }
 
+  /** Its clock, its tasks, and its way to a given peer. */
+  interface Surroundings {
+    long nowNanos();
+
+    void after(long delayNanos, Runnable task);
+
+    long randomLong();
+
+    HttpCaller callerOf(String endpoint);
+  }
+
+  /** Those of a workload, whose requests go to any peer. */
+  private record InWorkload(Environment environment, HttpCaller http) implements Surroundings {
+    @Override
+    public long nowNanos() {
+      return environment.nowNanos();
+    }
+
+    @Override
+    public void after(long delayNanos, Runnable task) {
+      environment.after(delayNanos, task);
+    }
+
+    @Override
+    public long randomLong() {
+      return environment.random().nextLong();
+    }
+
+    @Override
+    public HttpCaller callerOf(String endpoint) {
+      return http;
+    }
+  }
+
   HttpLocks(Environment environment, HttpCaller http, ClientOptions options) {
+    this(new InWorkload(environment, http), http, options, RETRY_NANOS);
+  }
+
+  /**
+   * @param firstRetryNanos later pauses double, up to 100 ms
+   */
+  HttpLocks(
+      Surroundings environment, HttpCaller http, ClientOptions options, long firstRetryNanos) {
     this.environment = environment;
+    this.firstRetryNanos = firstRetryNanos;
     this.http = http;
     this.options = options;
   }
@@ -98,7 +143,7 @@ final class HttpLocks implements LockDriver {
     return Optional.of(new HttpHold(wish.lock(), body.path("token").asLong(), held, wish.owner()));
   }
 
-  private final class HttpHold implements Hold {
+  private final class HttpHold implements Hold, PortableSession {
     private final String lock;
     private final long token;
     private final Session held;
@@ -133,7 +178,7 @@ final class HttpLocks implements LockDriver {
       body.put("requestId", requestId());
       return repeat(
               "POST", "/v1/locks/" + lock + "/release", body, options.requestTimeout().toNanos())
-          .thenApply(answer -> released(noted(Call.RELEASE, lock, answer)))
+          .thenApply(answer -> confirmed(noted(Call.RELEASE, lock, answer), false))
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
@@ -142,12 +187,34 @@ final class HttpLocks implements LockDriver {
                 }
               });
     }
+
+    @Override
+    public Optional<PortableSession> portableSession() {
+      return Optional.of(this);
+    }
+
+    @Override
+    public CompletableFuture<Void> endAt(String endpoint) {
+      held.over = true;
+      return environment
+          .callerOf(endpoint)
+          .call("DELETE", "/v1/sessions/" + held.id, null)
+          .thenApply(answer -> confirmed(answer, false));
+    }
+
+    @Override
+    public CompletableFuture<Void> renewAt(String endpoint) {
+      return environment
+          .callerOf(endpoint)
+          .call("POST", "/v1/sessions/" + held.id + "/keepalive", object())
+          .thenApply(answer -> confirmed(answer, answer.status() == STATUS_GONE));
+    }
   }
 
-  private static @Nullable Void released(Answer answer) {
+  private static @Nullable Void confirmed(Answer answer, boolean isDefinite) {
     if (answer.status() >= 300) {
       throw new OutcomeException(
-          false, answer.body().path("error").asText("http"), answer.body().toString());
+          isDefinite, answer.body().path("error").asText("http"), answer.body().toString());
     }
     return null;
   }
@@ -234,7 +301,7 @@ final class HttpLocks implements LockDriver {
       String method, String path, @Nullable JsonNode body, long patienceNanos) {
     CompletableFuture<Answer> result = new CompletableFuture<>();
     long deadline = environment.nowNanos() + patienceNanos;
-    attempt(new Attempt(method, path, body, deadline, result), false);
+    attempt(new Attempt(method, path, body, deadline, firstRetryNanos, result), false);
     return result;
   }
 
@@ -243,7 +310,13 @@ final class HttpLocks implements LockDriver {
       String path,
       @Nullable JsonNode body,
       long deadlineNanos,
-      CompletableFuture<Answer> result) {}
+      long retryNanos,
+      CompletableFuture<Answer> result) {
+    Attempt next() {
+      long nanos = Math.min(2 * retryNanos, RETRY_NANOS);
+      return new Attempt(method, path, body, deadlineNanos, nanos, result);
+    }
+  }
 
   private void attempt(Attempt asked, boolean mayHaveBeenDone) {
     CompletableFuture<Void> unused =
@@ -277,11 +350,11 @@ final class HttpLocks implements LockDriver {
       return;
     }
     boolean mayHave = mayHaveBeenDone;
-    environment.after(RETRY_NANOS, () -> attempt(asked, mayHave));
+    environment.after(asked.retryNanos, () -> attempt(asked.next(), mayHave));
   }
 
   private String requestId() {
-    return options.name() + "-" + Long.toHexString(environment.random().nextLong()) + requests++;
+    return options.name() + "-" + Long.toHexString(environment.randomLong()) + requests++;
   }
 
   private static ObjectNode object() {

@@ -42,6 +42,18 @@ public sealed class JavaLocks implements LockDriver permits ExtendedJavaLocks {
         }
 
         @Override
+        public boolean staysAtOnePeer() {
+          return true;
+        }
+
+        /** The library would follow the leader, and cannot use a session at two peers. */
+        @Override
+        public LockDriver openPinned(
+            String endpoint, List<String> endpoints, ClientOptions options, Executor loop) {
+          return PinnedHttp.open(endpoint, options, loop);
+        }
+
+        @Override
         public boolean isDefinite(Throwable failure) {
           return JavaLocks.isDefinite(failure);
         }

@@ -32,13 +32,20 @@ final class RealHttpCaller implements HttpCaller {
   private int turn;
 
   RealHttpCaller(List<String> addresses, Executor loop) {
+    this(newClient(), addresses, loop);
+  }
+
+  RealHttpCaller(HttpClient http, List<String> addresses, Executor loop) {
+    this.http = http;
     this.addresses = addresses;
     this.loop = loop;
-    this.http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_PATIENCE)
-            .build();
+  }
+
+  static HttpClient newClient() {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(CONNECT_PATIENCE)
+        .build();
   }
 
   @Override

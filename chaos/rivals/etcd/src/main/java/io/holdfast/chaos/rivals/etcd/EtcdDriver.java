@@ -63,6 +63,11 @@ public final class EtcdDriver implements BlockingLockDriver {
     }
 
     @Override
+    public boolean staysAtOnePeer() {
+      return true;
+    }
+
+    @Override
     public BlockingLockDriver connect(List<String> endpoints, ClientOptions options) {
       Client client =
           Client.builder()

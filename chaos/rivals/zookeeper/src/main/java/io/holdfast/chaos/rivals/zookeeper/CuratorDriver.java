@@ -53,6 +53,11 @@ public final class CuratorDriver implements BlockingLockDriver {
     }
 
     @Override
+    public boolean staysAtOnePeer() {
+      return true;
+    }
+
+    @Override
     public BlockingLockDriver connect(List<String> endpoints, ClientOptions options)
         throws InterruptedException {
       CuratorSession session = CuratorSession.open(endpoints, options);

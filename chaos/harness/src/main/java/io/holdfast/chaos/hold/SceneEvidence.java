@@ -1,0 +1,55 @@
+package io.holdfast.chaos.hold;
+
+import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Mark;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** What a history shows of its {@linkplain Scene scenes}. */
+public final class SceneEvidence {
+  private final History history;
+
+  /** The beginning of the lock names of each scene that got to its last step. */
+  private final List<String> played;
+
+  /** Reads the marks of the history. */
+  public SceneEvidence(History history) {
+    this.history = history;
+    this.played =
+        history.marks().stream()
+            .filter(it -> it.function().equals(Scenes.PLAYED_MARK))
+            .map(Mark::detail)
+            .toList();
+  }
+
+  /** Whether any scene got as far as a write. */
+  public boolean isPresent() {
+    return history.keys().stream()
+        .anyMatch(it -> it.startsWith(Scenes.PREFIX) && it.contains(Scene.NEWEST));
+  }
+
+  /**
+   * The locks that were read in a played scene whose first read was sent between these times: that
+   * of the old leader's newest write, and that of its successor's first.
+   */
+  public Optional<List<String>> readLocks(long fromNanos, long toNanos) {
+    return played.stream()
+        .flatMap(
+            locks ->
+                history.keys().stream()
+                    .filter(it -> it.startsWith(locks + Scene.NEWEST))
+                    .filter(it -> isFirstReadBetween(it, fromNanos, toNanos))
+                    .map(newest -> List.of(newest, locks + Scene.FIRST)))
+        .findFirst();
+  }
+
+  private boolean isFirstReadBetween(String lock, long fromNanos, long toNanos) {
+    return Arrays.stream(history.operationsOfKey(history.keys().indexOf(lock)))
+        .filter(id -> history.operation(id).function().equals("read"))
+        .mapToLong(history::invokedNanos)
+        .min()
+        .stream()
+        .anyMatch(it -> fromNanos <= it && it <= toNanos);
+  }
+}
