@@ -50,13 +50,18 @@ class BugHunterTest {
   @CsvSource({
     "C16, load",
     "C17, failover",
+    "C18, progress",
     "F14, liveness",
     "J14, job-run",
     "J15, period-answer",
     "J16, period",
     "J17, job-report",
     "J18, job-report",
-    "J19, abandoned"
+    "J19, abandoned",
+    "J20, job-run",
+    "J21, job-run",
+    "J22, period",
+    "J23, period"
   })
   @Tag("nightly")
   void aBugThatOnlyKeepsWorkFromBeingDoneIsFound(String name, String check) {
