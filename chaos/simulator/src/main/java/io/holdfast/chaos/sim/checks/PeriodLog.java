@@ -140,17 +140,19 @@ final class PeriodLog implements Ledger.Listener {
   private boolean leavesWithItsDelay(Stake wait) {
     PeriodModel model = modelOf(wait.asked);
     long period = claimOf(wait.asked).periodMillis();
-    boolean leaves =
-        model.delayedUntilNanos(period) > 0
-            && began.stream()
-                .filter(it -> it.isHold() && it.lock.equals(wait.lock))
-                .anyMatch(it -> claimOf(it.asked).periodMillis() > period);
+    boolean leaves = model.delayedUntilNanos(period) > 0 && grantsLaterPeriodThan(wait);
     if (leaves) {
       world.coverage().mark("period: retry delay ended by a later period");
       starts.apply(wait.asked).leftWithDelay = true;
       answerRunning(wait.asked);
     }
     return leaves;
+  }
+
+  private boolean grantsLaterPeriodThan(Stake stake) {
+    return began.stream()
+        .filter(it -> it.isHold() && it.lock.equals(stake.lock))
+        .anyMatch(it -> claimOf(it.asked).periodMillis() > claimOf(stake.asked).periodMillis());
   }
 
   /** Whether it is a grant from the queue, to a client that confirms such starts. */
@@ -191,7 +193,8 @@ final class PeriodLog implements Ledger.Listener {
     RunOutcome outcome = outcomeOf(hold, entry);
     modelOf(hold.asked).end(hold.token, outcome);
     long delayMillis = modelOf(hold.asked).delayAfter(claimOf(hold.asked), world.now());
-    if (hold.keepMillis != delayMillis) {
+    // A later period that is waiting ends the delay in the entry that begins it.
+    if (hold.keepMillis != delayMillis && !grantsLaterPeriodThan(hold)) {
       world.violate(
           CHECK,
           "%s ends as %s, and is kept for %d ms instead of %d"
