@@ -20,7 +20,7 @@ class ScenesIT {
   @ParameterizedTest
   @CsvSource({
     "M10, partition, --scenes=20s, /newest-",
-    "M11, partition, --scenes=20s, scenes is invalid",
+    "M11, partition, --scenes=20s, fault-scenes is invalid",
     "L02, partition, --scenes=20s, /kept: renewal after the end of the hold",
     "M17, kill, --peer-set=snapshot.log-entries=100, states differ at log index"
   })

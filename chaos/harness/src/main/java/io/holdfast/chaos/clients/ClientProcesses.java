@@ -202,22 +202,12 @@ public final class ClientProcesses implements LockDriver.Factory, AutoCloseable 
     return aimed == null || aimed.clients().isEmpty() ? used() : List.of(aimed);
   }
 
-  /**
-   * Opens a rival that is given all endpoints and reaches only one; empty if the clients connect
-   * without relays.
-   */
-  public Optional<LockDriver> openAt(
-      String endpoint, List<String> endpoints, ClientOptions options, Executor loop) {
-    return staysAtOnePeer()
-        ? Optional.of(openPinned(endpoint, endpoints, options, loop))
-        : Optional.empty();
-  }
-
   @Override
   public boolean staysAtOnePeer() {
     return access.dialect() != null;
   }
 
+  /** It is given all endpoints, and its relay refuses all but one. */
   @Override
   public LockDriver openPinned(
       String endpoint, List<String> endpoints, ClientOptions options, Executor loop) {

@@ -46,7 +46,7 @@ public final class Scene {
   static final String NEWEST = "newest-";
   static final String FIRST = "first";
   private static final String KEPT = "kept";
-  private static final String WARM_UP = "warm-up";
+  private static final String WARM_UP = "warm-up-";
 
   /** With several, a write is more often about to commit when the fault comes. */
   private static final int WRITERS = 4;
@@ -57,10 +57,10 @@ public final class Scene {
   /** A read that is sent before the last acknowledgement has arrived may miss that write. */
   private static final long ACKNOWLEDGED_NANOS = 50_000_000;
 
-  private static final long PREPARE_MILLIS_MAX = 1_000;
+  private static final long PREPARE_MILLIS_MAX = 2_000;
 
-  /** From then on no request is repeated. */
-  private static final long LIFE_NANOS = 30_000_000_000L;
+  /** For how long requests are repeated in the preparation, and after the fault. */
+  private static final long RETRIES_NANOS = 30_000_000_000L;
 
   private static final long RETRY_NANOS_MIN = 5_000_000;
   private static final long RETRY_NANOS_MAX = 1_000_000_000;
@@ -152,7 +152,8 @@ public final class Scene {
 
   /** Called on the loop. */
   void start() {
-    context.environment().after(LIFE_NANOS, this::stop);
+    context.environment().after(RETRIES_NANOS, () -> isOver |= !prepared.isDone());
+    var unusedTimer = ended.thenRun(() -> context.environment().after(RETRIES_NANOS, this::stop));
     var unused =
         CompletableFuture.<Void>completedFuture(null)
             .thenCompose(started -> prepareAndPlay())
@@ -175,7 +176,8 @@ public final class Scene {
     }
     Contender holder = clientAt(leader);
     // A peer that is cut off may accept no new client, so all connect first.
-    return all(clients.stream().map(it -> askUntilAnswered(it, locks + WARM_UP)))
+    return all(clients.stream()
+            .map(it -> askUntilAnswered(it, locks + WARM_UP + clients.indexOf(it))))
         .thenCompose(
             connected ->
                 all(writers.stream().map(it -> it.write(1, () -> isOver)))

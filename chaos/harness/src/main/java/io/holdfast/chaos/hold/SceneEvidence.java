@@ -32,9 +32,12 @@ public final class SceneEvidence {
   /**
    * The locks that were read in a played scene whose first read was sent between these times: that
    * of the old leader's newest write, and that of its successor's first.
+   *
+   * @param lastNanos by when the latter must have been read
    */
-  public Optional<List<String>> readLocks(long fromNanos, long toNanos) {
+  public Optional<List<String>> readLocks(long fromNanos, long toNanos, long lastNanos) {
     return played.stream()
+        .filter(locks -> isFirstReadBetween(locks + Scene.FIRST, fromNanos, lastNanos))
         .flatMap(
             locks ->
                 history.keys().stream()
@@ -45,11 +48,13 @@ public final class SceneEvidence {
   }
 
   private boolean isFirstReadBetween(String lock, long fromNanos, long toNanos) {
-    return Arrays.stream(history.operationsOfKey(history.keys().indexOf(lock)))
-        .filter(id -> history.operation(id).function().equals("read"))
-        .mapToLong(history::invokedNanos)
-        .min()
-        .stream()
-        .anyMatch(it -> fromNanos <= it && it <= toNanos);
+    int keyId = history.keys().indexOf(lock);
+    return keyId >= 0
+        && Arrays.stream(history.operationsOfKey(keyId))
+            .filter(id -> history.operation(id).function().equals("read"))
+            .mapToLong(history::invokedNanos)
+            .min()
+            .stream()
+            .anyMatch(it -> fromNanos <= it && it <= toNanos);
   }
 }

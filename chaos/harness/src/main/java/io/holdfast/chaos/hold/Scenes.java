@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The {@linkplain Scene scenes} of a run. Thread-safe. */
 public final class Scenes {
   /** Their name among the checks of a run. */
-  public static final String NAME = "scenes";
+  public static final String NAME = "fault-scenes";
 
   /** The beginning of their locks' names. */
   public static final String PREFIX = NAME + "/";

@@ -137,8 +137,7 @@ public final class Conductor {
     Files.createDirectories(settings.folder());
     Path work = Files.createTempDirectory("holdfast-chaos");
     progress.say("run directory " + settings.folder());
-    String verb =
-        List.of(ExistingCluster.ON, HostTestbed.ON).contains(settings.on()) ? "using" : "starting";
+    String verb = isOwnCluster() ? "starting" : "using";
     progress.say(
         "seed %s; %s %s"
             .formatted(settings.seed(), verb, Captions.count(settings.peers(), "peer")));
@@ -214,7 +213,7 @@ public final class Conductor {
         DigestWatch digests =
             new DigestWatch(
                 cluster,
-                () -> recovery.isReady() ? driver.calm() : OptionalLong.empty(),
+                () -> isOwnCluster() && recovery.isReady() ? driver.calm() : OptionalLong.empty(),
                 sentence -> problem(environment.nowNanos(), sentence));
         try (watch;
             digests) {
@@ -235,7 +234,7 @@ public final class Conductor {
           } else {
             holds.start(Duration.ofMillis(plan.longestMillis()));
           }
-          if (hasLocks(recorder) && !plan.faults().isEmpty()) {
+          if (!draft.plan().faults().isEmpty()) {
             scenes.rehearse();
           }
           Optional<HealthyClients> healthy =
@@ -267,14 +266,16 @@ public final class Conductor {
           workloads.finish();
           scenes.finish(draft.plan().scenes(), usable);
           cluster.lookForExits();
-          while (!recovery.isReady()) {
+          while (!(scenes.made().isEmpty() ? recovery.isReady() : recovery.isRecovered())) {
             clock.waitUntil(clock.nowMillis() + RECOVERY_POLL_MILLIS);
           }
         } catch (RunClock.Stopped stopped) {
           // Recorded below.
         }
         if (!stop.isDone()) {
-          digest = new Digests(cluster, problems, clock::nowMillis).compare() + digests.clause();
+          digest =
+              new Digests(cluster, problems, clock::nowMillis).compare()
+                  + digests.clause(driver.made().size());
           progress.say(digest);
         }
         cluster.lookForExits();
@@ -283,7 +284,7 @@ public final class Conductor {
         saveMetrics(cluster);
         facts.addAll(cluster.facts());
         driver.overlap().ifPresent(facts::add);
-        if (!driver.made().isEmpty()) {
+        if (!driver.made().isEmpty() || !scenes.made().isEmpty()) {
           facts.add(scenes.fact());
         }
         return new Course(
@@ -304,6 +305,11 @@ public final class Conductor {
         }
       }
     }
+  }
+
+  /** A user's cluster may have a state so large that each digest would stall it. */
+  private boolean isOwnCluster() {
+    return !List.of(ExistingCluster.ON, HostTestbed.ON).contains(settings.on());
   }
 
   /** A system's own workloads may test something else, and its driver be a placeholder. */

@@ -93,7 +93,7 @@ final class Counting {
       return fault.counted(false, exposure.harmlessWhy());
     }
     if (isScenes(fault)) {
-      return fault.counted(true, "scenes were played at changes of leader");
+      return fault.counted(true, "its scenes test reads, but it met no contended hold");
     }
     if (!byHolds) {
       // What a simulation sets up at time 0, such as a large state, shapes the whole run.

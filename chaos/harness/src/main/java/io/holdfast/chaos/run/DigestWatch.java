@@ -36,6 +36,7 @@ final class DigestWatch implements AutoCloseable {
   private final CountDownLatch ending = new CountDownLatch(1);
   private final AtomicInteger compared = new AtomicInteger();
   private final ExecutorService threads = Executors.newCachedThreadPool(DigestWatch::thread);
+  private volatile boolean hasDiffered;
 
   /**
    * @param calm identifies the present time between two faults; empty during a fault, before the
@@ -57,11 +58,15 @@ final class DigestWatch implements AutoCloseable {
     return thread;
   }
 
-  /** What to add to the sentence about the final comparison. */
-  String clause() {
+  /** What to add to the sentence about the final comparison, in a run with this many faults. */
+  String clause(int faults) {
+    if (hasDiffered) {
+      return "; they had differed after a fault";
+    }
     return compared.get() == 0
         ? ""
-        : "; they were equal after " + Captions.count(compared.get(), "fault");
+        : "; they were also compared after %d of %s"
+            .formatted(compared.get(), Captions.count(faults, "fault"));
   }
 
   private void run() {
@@ -73,6 +78,7 @@ final class DigestWatch implements AutoCloseable {
           tried = now;
           Optional<String> conflict = compare(now);
           if (conflict.isPresent()) {
+            hasDiffered = true;
             differ.accept(conflict.get());
             return;
           }

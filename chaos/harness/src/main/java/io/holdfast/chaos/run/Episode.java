@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +72,8 @@ final class Episode {
   private Optional<Holds.Span> span = Optional.empty();
 
   private final @Nullable Episode first;
+  private final Optional<Scene> scene;
   private Optional<Aim> aim = Optional.empty();
-  private Optional<Scene> scene = Optional.empty();
   private boolean failed;
 
   /** Why it does not count, although nothing went wrong. */
@@ -83,7 +82,13 @@ final class Episode {
   /**
    * @param first the fault that it follows
    */
-  Episode(Stage stage, Nemesis nemesis, Planned planned, @Nullable Episode first) {
+  Episode(
+      Stage stage,
+      Nemesis nemesis,
+      Planned planned,
+      @Nullable Episode first,
+      Optional<Scene> scene) {
+    this.scene = scene;
     this.stage = stage;
     this.cluster = stage.cluster();
     this.first = first;
@@ -109,8 +114,7 @@ final class Episode {
     span.ifPresent(it -> it.end().run());
   }
 
-  void run(Reservations reservations, boolean overlapping, Supplier<Optional<Scene>> scenes)
-      throws InterruptedException {
+  void run(Reservations reservations, boolean overlapping) throws InterruptedException {
     try (Reservations.Reservation reservation =
         reservations.reserve(nemesis.scope(), planned.seed(), this::begin)) {
       if (!stage.halted().get() && overlapping && nemesis.scope() == Scope.CLUSTER) {
@@ -125,7 +129,6 @@ final class Episode {
         stage.active().remove(entry);
         return;
       }
-      scene = scenes.get();
       if (first == null && scene.isPresent()) {
         scene.get().awaitPrepared();
       }

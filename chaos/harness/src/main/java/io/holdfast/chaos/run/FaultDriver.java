@@ -25,10 +25,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,9 @@ public final class FaultDriver implements AutoCloseable {
   private final List<Leases> watched = new ArrayList<>();
   private final AtomicInteger dropped = new AtomicInteger();
   private final Set<Planned> omitted = ConcurrentHashMap.newKeySet();
-  private Predicate<Planned> isTooLate = planned -> false;
+  private final AtomicLong round = new AtomicLong();
+  private ToLongFunction<Planned> rounds = planned -> 0;
+  private long limitMillis = Long.MAX_VALUE;
   private Supplier<Optional<Scene>> scenes = Optional::empty;
 
   FaultDriver(
@@ -157,14 +160,15 @@ public final class FaultDriver implements AutoCloseable {
   }
 
   /**
-   * From this time of the run's clock on, only the required faults begin. Call it before {@link
-   * #start}.
+   * From this time of the run's clock on, no further round begins. Call it before {@link #start}.
    */
   void limit(Draft draft, long endMillis) {
-    isTooLate =
-        planned ->
-            planned.atMillis() > draft.requiredUntilMillis()
-                && stage.nowMillis().getAsLong() > endMillis;
+    rounds = draft::roundOf;
+    limitMillis = endMillis;
+  }
+
+  private boolean isTooLate(Planned planned) {
+    return rounds.applyAsLong(planned) > round.get() && stage.nowMillis().getAsLong() > limitMillis;
   }
 
   /** The planned faults that the time limit has left out. */
@@ -246,7 +250,7 @@ public final class FaultDriver implements AutoCloseable {
       for (List<Planned> series : FaultPlan.series(lane)) {
         Planned planned = series.get(0);
         while (!stage.halted().get()
-            && !isTooLate.test(planned)
+            && !isTooLate(planned)
             && scheduleMillis() < planned.atMillis()) {
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - scheduleMillis());
         }
@@ -256,7 +260,7 @@ public final class FaultDriver implements AutoCloseable {
         if (stage.halted().get()) {
           return;
         }
-        if (isTooLate.test(planned)) {
+        if (isTooLate(planned)) {
           omitted.addAll(series);
           continue;
         }
@@ -281,17 +285,20 @@ public final class FaultDriver implements AutoCloseable {
       stage.gate().awaitRecovery(stage.halted()::get);
       stage.gate().awaitLocks(shared.overdue(), stage.halted()::get, this::announceWait);
     }
+    if (isTooLate(series.get(0))) {
+      omitted.addAll(series);
+      return;
+    }
+    round.accumulateAndGet(rounds.applyAsLong(series.get(0)), Math::max);
     Episode last = null;
     try {
       for (Planned planned : series) {
-        Supplier<Optional<Scene>> scene = scenes;
+        if (last != null && (stage.halted().get() || last.hasFailed())) {
+          return;
+        }
+        // It prepares while the fault waits for its hold, or for the gap within a pair.
+        Optional<Scene> scene = scenes.get();
         if (last != null) {
-          if (stage.halted().get() || last.hasFailed()) {
-            return;
-          }
-          // The second fault of a pair does not wait for its scene, so that gets the gap.
-          Optional<Scene> early = scenes.get();
-          scene = () -> early;
           TimeUnit.MILLISECONDS.sleep(planned.atMillis() - last.planned().endMillis());
         }
         last =
@@ -299,8 +306,9 @@ public final class FaultDriver implements AutoCloseable {
                 stage,
                 Objects.requireNonNull(shared.nemeses().get(planned.nemesis())),
                 planned,
-                last);
-        last.run(shared.reservations(), shared.overlapping(), scene);
+                last,
+                scene);
+        last.run(shared.reservations(), shared.overlapping());
       }
     } finally {
       if (last != null) {

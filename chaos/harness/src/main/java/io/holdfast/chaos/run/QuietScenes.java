@@ -62,10 +62,12 @@ final class QuietScenes {
     long startMillis = -1;
     long stopMillis = -1;
     int injected = 0;
+    int aimed = 0;
     int playedBefore = played;
     String error = null;
     while (error == null) {
-      int leader = scenes.presumedLeader(cluster.leader());
+      Optional<Integer> known = cluster.leader();
+      int leader = scenes.presumedLeader(known);
       Scene scene = scenes.open(leader);
       try {
         // The last preparation shows that the cluster has recovered.
@@ -73,6 +75,7 @@ final class QuietScenes {
           break;
         }
         startMillis = injected++ == 0 ? clock.nowMillis() : startMillis;
+        aimed += known.isPresent() ? 1 : 0;
         error = depose(leader, nemesis, scene, random);
         stopMillis = clock.nowMillis();
       } finally {
@@ -83,7 +86,10 @@ final class QuietScenes {
     if (injected == 0) {
       return Optional.empty();
     }
-    String description = "hit the leader " + Captions.count(injected, "time") + " without traffic";
+    String description =
+        "hit %s %s without other traffic"
+            .formatted(
+                aimed == injected ? "the leader" : "one peer", Captions.count(injected, "time"));
     String seen = "another peer served during " + (played - playedBefore) + " of them";
     clock.progress().say(FaultDriver.at(stopMillis) + nemesis.name() + ": " + description);
     return Optional.of(
@@ -101,12 +107,15 @@ final class QuietScenes {
   /** Returns why the fault failed, or null. */
   private @Nullable String depose(int leader, Nemesis nemesis, Scene scene, SplittableRandom random)
       throws InterruptedException {
-    Reservations reservations = new Reservations(cluster.peers(), false);
+    Reservations.Reservation choices =
+        new Reservations(cluster.peers(), false)
+            .reserve(nemesis.scope(), random.nextLong(), () -> {});
+    choices.aimAt(new Aim(List.of(leader), leader));
     recovery.faultBegan();
+    long beganMillis = clock.nowMillis();
+    ServerExits.Window window = recovery.exits().open(nemesis, choices::mayHit);
     clock.recorder().mark("nemesis", nemesis.name() + "-start", null);
-    try (Reservations.Reservation choices =
-        reservations.reserve(nemesis.scope(), random.nextLong(), () -> {})) {
-      choices.aimAt(new Aim(List.of(leader), leader));
+    try {
       scene.faultBegins();
       TimeUnit.MICROSECONDS.sleep(random.nextLong(WRITE_MICROS_MAX));
       if (nemesis.scope() == Scope.LINKS) {
@@ -115,11 +124,20 @@ final class QuietScenes {
       boolean isSeen = lastUntilPlayed(nemesis.inject(cluster, choices), scene);
       played += isSeen && scene.played().getNow(false) ? 1 : 0;
       return null;
-    } catch (IOException e) {
+    } catch (RunClock.Stopped stopped) {
+      throw stopped;
+    } catch (InterruptedException stopped) {
+      Optional<String> unused = recovery.healLinks();
+      throw stopped;
+    } catch (IOException | RuntimeException e) {
       recovery.faultMayRemain(nemesis.name());
-      return e.getMessage() + recovery.healLinks().map(why -> "; " + why).orElse("");
+      String error = e.getMessage() + recovery.healLinks().map(why -> "; " + why).orElse("");
+      // A fault cannot hit a server that has exited. The exit is judged, and not the fault.
+      cluster.lookForExits();
+      return recovery.exits().isAnySince(beganMillis, choices::mayHit) ? null : error;
     } finally {
       clock.recorder().mark("nemesis", nemesis.name() + "-stop", null);
+      window.close();
       recovery.faultEnded(nemesis.scope());
     }
   }

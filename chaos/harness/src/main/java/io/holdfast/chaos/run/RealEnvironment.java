@@ -153,10 +153,8 @@ final class RealEnvironment implements Environment, HoldClients, AutoCloseable {
   /** Empty unless the client has a relay. */
   @Override
   public Optional<LockDriver> newRivalAt(ClientOptions options, int peer) {
-    return drivers instanceof ClientProcesses processes
-        ? processes
-            .openAt(addresses.get(peer - 1), addresses, options, this::execute)
-            .map(driver -> new LoopDriver(driver, this::execute))
+    return drivers instanceof ClientProcesses && drivers.staysAtOnePeer()
+        ? Optional.of(newPinned(peer, options))
         : Optional.empty();
   }
 

@@ -13,6 +13,7 @@ import io.holdfast.chaos.workload.WorkloadContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Decides when a run plays scenes, and counts them. */
 final class SceneDirector {
@@ -24,6 +25,7 @@ final class SceneDirector {
   private final QuietScenes quiet;
   private final boolean isPinned;
   private final List<FaultDriver.Made> made = new ArrayList<>();
+  private CompletableFuture<Void> rehearsal = CompletableFuture.completedFuture(null);
 
   SceneDirector(
       RunSettings settings,
@@ -43,34 +45,42 @@ final class SceneDirector {
 
   /**
    * Prepares a scene without a fault. That loads the driver's code, and shows whether each peer
-   * serves its clients. No other scene is opened until it has.
+   * serves its clients.
    */
-  void rehearse() {
-    if (isPinned) {
-      scenes.open(1).faultEnded();
+  synchronized void rehearse() {
+    if (isPinned && clock.recorder().usesLocks() && rehearsal.isDone()) {
+      Scene scene = scenes.open(1);
+      scene.faultEnded();
+      rehearsal = scene.closed();
     }
   }
 
   /**
-   * The scene for a fault while the workloads run. For any thread.
+   * The scene for a fault while the workloads run; empty until a rehearsal has succeeded. For any
+   * thread.
    *
    * @param leaders as observed so far; asking the peers would delay the fault
    */
   Optional<Scene> open(List<LeaderChange> leaders) {
+    if (!scenes.isPossible()) {
+      rehearse();
+      return Optional.empty();
+    }
     Optional<Integer> leader =
         leaders.stream().reduce((earlier, later) -> later).map(LeaderChange::peer);
-    return scenes.isPossible()
-        ? Optional.of(scenes.open(scenes.presumedLeader(leader)))
-        : Optional.empty();
+    return Optional.of(scenes.open(scenes.presumedLeader(leader)));
   }
 
   /** Plays the scenes without traffic. Call it when the workloads have ended. */
   void finish(List<Planned> planned, List<Nemesis> nemeses) throws InterruptedException {
     boolean unused = clock.await(scenes::finish, FINISH_MILLIS_MAX);
-    for (Planned time : scenes.isPossible() ? planned : List.<Planned>of()) {
+    for (Planned time : isPinned && clock.recorder().usesLocks() ? planned : List.<Planned>of()) {
       Nemesis nemesis =
           nemeses.stream().filter(it -> it.name().equals(time.nemesis())).findFirst().orElseThrow();
       quiet.run(time, nemesis).ifPresent(made::add);
+      if (!scenes.isPossible()) {
+        break;
+      }
     }
     unused = clock.await(scenes::finish, FINISH_MILLIS_MAX);
   }
@@ -81,11 +91,12 @@ final class SceneDirector {
   }
 
   Fact fact() {
+    String why = isPinned ? "not every peer served its own client" : SceneTrials.NOT_PINNED;
     return new Fact(
         RunRecord.SCENES,
         scenes.isPossible()
             ? "%d played, %d of them without other traffic"
                 .formatted(scenes.played(), quiet.played())
-            : "none, because " + SceneTrials.NOT_PINNED);
+            : SceneTrials.NONE + why);
   }
 }

@@ -1,18 +1,22 @@
 package io.holdfast.chaos.run;
 
+import io.holdfast.chaos.clients.ExistingCluster;
 import io.holdfast.chaos.hold.SceneEvidence;
 import io.holdfast.chaos.report.RunRecord;
 import io.holdfast.chaos.report.RunRecord.Fault;
-import io.holdfast.chaos.report.RunRecord.LeaderChange;
 import io.holdfast.checker.history.History;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Applies the rule that only a scene tests reads under a kind of fault that may have changed the
  * leader. A run of an earlier version had no scenes, and keeps its cells.
  */
 final class SceneTrials {
+  /** Begins the fact of a run that could play no scene. The reason follows. */
+  static final String NONE = "none, because ";
+
   static final String NOT_PINNED = "the driver cannot stay at one peer";
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -28,18 +32,30 @@ final class SceneTrials {
     this.evidence = new SceneEvidence(history);
   }
 
-  /** Whether reads under faults of this kind need a scene. */
+  /** Whether reads under faults of this kind need a scene. An existing cluster gets no fault. */
   boolean isNeeded(String nemesis) {
     return run.fact(RunRecord.SCENES).isPresent()
-        && run.faults().stream().anyMatch(it -> it.nemesis().equals(nemesis) && mayDepose(it));
+        && !run.settings().on().equals(ExistingCluster.ON)
+        && ofKind(nemesis).anyMatch(this::mayDepose);
   }
 
-  /** The locks that a scene has read at a change of leader under this fault. */
+  private Stream<Fault> ofKind(String nemesis) {
+    return run.faults().stream().filter(it -> it.nemesis().equals(nemesis));
+  }
+
+  /**
+   * The locks that a scene has read at a change of leader under this fault. If a successor took
+   * over during any fault of its kind, the old leader must have been asked during this one.
+   */
   Optional<List<String>> readLocks(Fault fault) {
+    long toNanos = (fault.stopMillis() + LATE_MILLIS_MAX) * NANOS_PER_MILLI;
+    boolean hasSuccessors =
+        ofKind(fault.nemesis()).anyMatch(it -> hasElection(it.startMillis(), it.stopMillis()));
     return evidence
         .readLocks(
             fault.startMillis() * NANOS_PER_MILLI,
-            (fault.stopMillis() + LATE_MILLIS_MAX) * NANOS_PER_MILLI)
+            toNanos,
+            hasSuccessors ? toNanos : Long.MAX_VALUE)
         .filter(locks -> mayDepose(fault));
   }
 
@@ -47,8 +63,8 @@ final class SceneTrials {
   String whyNot() {
     return "no reads were aimed at a change of leader"
         + run.fact(RunRecord.SCENES)
-            .filter(it -> it.endsWith(NOT_PINNED))
-            .map(it -> ": " + NOT_PINNED)
+            .filter(it -> it.startsWith(NONE))
+            .map(it -> ": " + it.substring(NONE.length()))
             .orElse("");
   }
 
@@ -60,9 +76,11 @@ final class SceneTrials {
             .filter(start -> start >= fault.stopMillis() && start > fault.startMillis())
             .min()
             .orElse(Long.MAX_VALUE);
-    List<LeaderChange> changes = run.outcome().leaderChanges();
-    return changes.isEmpty()
-        || changes.stream()
-            .anyMatch(it -> it.atMillis() >= fault.startMillis() && it.atMillis() <= until);
+    return run.outcome().leaderChanges().isEmpty() || hasElection(fault.startMillis(), until);
+  }
+
+  private boolean hasElection(long fromMillis, long toMillis) {
+    return run.outcome().leaderChanges().stream()
+        .anyMatch(it -> fromMillis <= it.atMillis() && it.atMillis() <= toMillis);
   }
 }

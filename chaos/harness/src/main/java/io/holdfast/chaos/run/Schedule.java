@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Where the faults of a run come from. */
 public sealed interface Schedule {
@@ -82,8 +83,12 @@ public sealed interface Schedule {
         return Draft.whole(spaced);
       }
       if (Set.of(Shape.SPACED).containsAll(possible.keySet())) {
-        Planned lastKind = spaced.lanes().get(0).get(kinds.size() - 1);
-        return new Draft(spaced, lastKind.atMillis()).plus(quiet);
+        List<Planned> lane = spaced.lanes().get(0);
+        List<Long> rounds =
+            Stream.iterate(kinds.size(), at -> at < lane.size(), at -> at + kinds.size())
+                .map(at -> lane.get(at).atMillis())
+                .toList();
+        return new Draft(spaced, rounds).plus(quiet);
       }
       long ttl = run.load().sessionTtl().toMillis();
       ShapedPlan.Terms terms =

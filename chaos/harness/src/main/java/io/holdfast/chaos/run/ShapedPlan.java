@@ -79,6 +79,9 @@ final class ShapedPlan {
   /** For each shape, the kinds that it has not had since it had all. */
   private final Map<Shape, List<String>> bags = new EnumMap<>(Shape.class);
 
+  /** For each further round, the number of faults before it. */
+  private final List<Integer> roundStarts = new ArrayList<>();
+
   private ShapedPlan(Terms terms, long seed) {
     this.terms = terms;
     this.random = new SplittableRandom(seed);
@@ -86,20 +89,25 @@ final class ShapedPlan {
 
   static Draft draw(Terms terms, long fromMillis, long seed) {
     ShapedPlan plan = new ShapedPlan(terms, seed);
-    List<Series> required = plan.round();
-    while (!kindsOf(required).containsAll(terms.kinds())) {
-      required.addAll(plan.round());
-    }
-    List<Planned> faults = plan.place(plan.fill(required), fromMillis);
-    return new Draft(new FaultPlan(faults), faults.get(kindsOf(required).size() - 1).atMillis());
+    List<Planned> faults = plan.place(plan.fill(), fromMillis);
+    return new Draft(
+        new FaultPlan(faults),
+        plan.roundStarts.stream()
+            .filter(at -> at < faults.size())
+            .map(at -> faults.get(at).atMillis())
+            .toList());
   }
 
-  private List<Series> fill(List<Series> required) {
-    List<Series> all = new ArrayList<>(required);
+  private List<Series> fill() {
+    List<Series> all = round();
+    while (!kindsOf(all).containsAll(terms.kinds())) {
+      all.addAll(round());
+    }
     long gap = (long) Math.ceil(GAP * terms.everyMillis());
     long used = all.stream().mapToLong(it -> it.millis() + gap).sum();
     boolean isFull = false;
     while (!isFull) {
+      roundStarts.add(kindsOf(all).size());
       for (Series next : round()) {
         if (used + next.millis() + gap <= terms.wholeMillis()) {
           all.add(next);

@@ -44,9 +44,9 @@ class DigestWatchTest {
   @Test
   void statesAreComparedOnceAfterEachFaultUntilOneDiffers() throws Exception {
     try (DigestWatch watch = new DigestWatch(cluster, () -> calm, differences::add)) {
-      await(() -> watch.clause().endsWith("equal after 1 fault"));
+      await(() -> watch.clause(3).endsWith("after 1 of 3 faults"));
       calm = OptionalLong.of(4);
-      await(() -> watch.clause().endsWith("equal after 2 faults"));
+      await(() -> watch.clause(3).endsWith("after 2 of 3 faults"));
       assertThat(differences).isEmpty();
 
       lostByPeer3 = "-lost";
@@ -54,7 +54,7 @@ class DigestWatchTest {
 
       await(() -> !differences.isEmpty());
       assertThat(differences).singleElement().asString().contains("differ at log index", "-lost");
-      assertThat(watch.clause()).endsWith("equal after 2 faults");
+      assertThat(watch.clause(3)).endsWith("differed after a fault");
     }
   }
 }

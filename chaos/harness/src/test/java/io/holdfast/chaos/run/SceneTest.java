@@ -18,6 +18,7 @@ import io.holdfast.chaos.run.VirtualPeers.Defect;
 import io.holdfast.chaos.workload.Problems;
 import io.holdfast.chaos.workload.WorkloadContext;
 import io.holdfast.chaos.workload.WorkloadContext.Load;
+import io.holdfast.checker.history.History;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ class SceneTest extends WrittenRun {
     }
 
     assertThat(broken)
-        .filteredOn(it -> it.startsWith("scenes/1/" + lock))
+        .filteredOn(it -> it.startsWith("fault-scenes/1/" + lock))
         .hasSizeGreaterThanOrEqualTo(least);
   }
 
@@ -142,10 +143,26 @@ class SceneTest extends WrittenRun {
 
     assertThat(cell(run, "reads", "partition"))
         .startsWith("held")
-        .contains("scenes/1/newest", "scenes/1/first")
-        .endsWith("judged/scenes.html");
+        .contains("fault-scenes/1/newest", "fault-scenes/1/first")
+        .endsWith("judged/fault-scenes.html");
     assertThat(cell(run, "exclusion", "partition")).startsWith("not tested");
     assertThat(run.reasons()).anyMatch(it -> it.startsWith("no fault counts"));
+  }
+
+  @Test
+  void sceneThatAskedTheOldLeaderOnlyAfterTheFaultDoesNotTestReads() throws IOException {
+    play(new VirtualPeers(1, capabilities(ALL), true, Defect.NONE), 1_000);
+    recordScenes("1 played");
+    leaders = List.of(new LeaderChange(5_000, 2, 2));
+    assertThat(firstReadMillis("fault-scenes/1/first")).isGreaterThan(5_250);
+
+    assertThat(cell(judged(scenes("partition", 5, 5)), "reads", "partition"))
+        .startsWith("not tested: no reads were aimed");
+  }
+
+  private long firstReadMillis(String lock) throws IOException {
+    History history = history();
+    return history.invokedNanos(history.operationsOfKey(history.keys().indexOf(lock))[1]) / MILLI;
   }
 
   private static RunRecord.Fault scenes(String name, long fromSeconds, long toSeconds) {

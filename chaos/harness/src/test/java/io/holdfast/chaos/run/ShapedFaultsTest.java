@@ -42,12 +42,13 @@ class ShapedFaultsTest {
   private final Leases leases = new Leases(Duration.ofSeconds(3), Expiry.PROMPT);
   private final List<String> waits = new CopyOnWriteArrayList<>();
 
-  private long requiredUntilMillis = 0;
+  private List<Long> roundsMillis = List.of();
+  private String skipsAt = "waiting for";
   private long limitMillis = Long.MAX_VALUE;
 
   /** Lets the clients give up the lock that a fault waits for. */
   private void hear(String line) {
-    if (line.contains("waiting for")) {
+    if (line.contains(skipsAt)) {
       waits.add(line);
       skippedNanos.addAndGet(Duration.ofHours(2).toNanos());
     }
@@ -66,7 +67,7 @@ class ShapedFaultsTest {
                 cluster, recorder, new Spans(), recovery, this::now, Progress.to(this::hear))) {
       driver.watch(leases);
       FaultPlan plan = new FaultPlan(List.of(faults));
-      driver.limit(new Draft(plan, requiredUntilMillis), limitMillis);
+      driver.limit(new Draft(plan, roundsMillis), limitMillis);
       driver.start(plan, CommonNemeses.all(), false);
       assertThat(
               Readiness.catchMoment(
@@ -96,18 +97,20 @@ class ShapedFaultsTest {
   }
 
   @Test
-  void afterTheTimeLimitOnlyTheRequiredFaultsBegin() throws Exception {
-    limitMillis = -1;
-    requiredUntilMillis = 2;
+  void roundThatHasBegunIsCompletedButNoneBeginsAfterTheTimeLimit() throws Exception {
+    limitMillis = Duration.ofHours(1).toMillis();
+    roundsMillis = List.of(2L, 6L);
+    skipsAt = "pause (brief)";
 
     List<FaultDriver.Made> made =
         run(
             fault("kill", 0, Shape.BRIEF, false),
             fault("pause", 2, Shape.BRIEF, false),
-            fault("kill", 3_600_000, Shape.SAME_PEER, false),
-            fault("kill", 3_600_002, Shape.SAME_PEER, true));
+            fault("kill", 4, Shape.BRIEF, false),
+            fault("kill", 6, Shape.SAME_PEER, false),
+            fault("kill", 8, Shape.SAME_PEER, true));
 
-    assertThat(made).map(it -> it.planned().atMillis()).containsExactly(0L, 2L);
+    assertThat(made).map(it -> it.planned().atMillis()).containsExactly(0L, 2L, 4L);
   }
 
   @Test

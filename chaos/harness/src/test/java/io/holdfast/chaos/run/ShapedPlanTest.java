@@ -250,20 +250,18 @@ class ShapedPlanTest {
   }
 
   @Test
-  void requiredFaultsAreOneRoundWithEveryKindAndShape() {
+  void firstRoundHasEveryKindAndShape() {
     limitSeconds = 600;
     for (long seed = 0; seed < 100; seed++) {
       Draft draft = draft(seed, Optional.empty());
       List<Planned> required =
-          draft.plan().faults().stream()
-              .filter(it -> it.atMillis() <= draft.requiredUntilMillis())
-              .toList();
+          draft.plan().faults().stream().filter(it -> draft.roundOf(it) == 0).toList();
       assertThat(required).hasSize(14).map(Planned::shape).contains(Shape.values());
       assertThat(required).map(Planned::nemesis).containsAll(kinds);
 
       Draft spaced = new Schedule.Drawn(1, Set.of(Shape.SPACED)).draft(nemeses(), run(seed), LEAD);
       assertThat(spaced.plan().faults())
-          .filteredOn(it -> it.atMillis() <= spaced.requiredUntilMillis())
+          .filteredOn(it -> spaced.roundOf(it) == 0)
           .map(Planned::nemesis)
           .containsExactlyInAnyOrderElementsOf(kinds);
     }

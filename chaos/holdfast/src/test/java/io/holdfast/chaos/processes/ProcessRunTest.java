@@ -75,7 +75,7 @@ class ProcessRunTest {
     assertThat(record.promises())
         .filteredOn(it -> it.promise().equals("reads") && it.fault().equals("partition"))
         .singleElement()
-        .matches(it -> "judged/scenes.html".equals(it.evidence()));
+        .matches(it -> "judged/fault-scenes.html".equals(it.evidence()));
     assertThat(record.faults().get(3).shape()).isIn("new-leader", "other-peer");
     assertThat(record.faults().get(4).description()).isEqualTo("killed peers 1, 2, 3 (all)");
     assertThat(record.fact(RunRecord.EXITS)).contains("none seen that the harness did not cause");

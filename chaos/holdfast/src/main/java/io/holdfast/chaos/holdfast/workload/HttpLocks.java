@@ -63,7 +63,7 @@ final class HttpLocks implements LockDriver {
   }
 
   /** Those of a workload, whose requests go to any peer. */
-  private record InWorkload(Environment environment, HttpCaller http) implements Surroundings {
+  private record InWorkload(Environment environment) implements Surroundings {
     @Override
     public long nowNanos() {
       return environment.nowNanos();
@@ -81,12 +81,12 @@ final class HttpLocks implements LockDriver {
 
     @Override
     public HttpCaller callerOf(String endpoint) {
-      return http;
+      throw new UnsupportedOperationException("only a pinned client names a peer");
     }
   }
 
   HttpLocks(Environment environment, HttpCaller http, ClientOptions options) {
-    this(new InWorkload(environment, http), http, options, RETRY_NANOS);
+    this(new InWorkload(environment), http, options, RETRY_NANOS);
   }
 
   /**
