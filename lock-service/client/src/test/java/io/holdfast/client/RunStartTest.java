@@ -142,7 +142,6 @@ class RunStartTest {
     CompletableFuture<Void> unused = client.closeAsync();
 
     assertFails(asked, ClientClosedException.class);
-    script.line().answer(Request.CancelWait.class, FOUND);
     assertGivesBackAndThenCloses();
   }
 

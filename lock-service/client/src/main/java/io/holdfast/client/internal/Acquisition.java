@@ -114,6 +114,9 @@ public final class Acquisition implements PendingAcquire {
   /** Whether its hold may have been granted and taken while no events reached the client. */
   private boolean missedEvents;
 
+  /** The grants of the last check. The service may have dropped the answer that named them. */
+  private List<Grant> checking = List.of();
+
   private int attempts;
 
   /** Whether the service will know the request's id for as long as a hold of it lasts. */
@@ -393,6 +396,7 @@ public final class Acquisition implements PendingAcquire {
       return;
     }
     enter(AcquirePhase.CHECKING);
+    checking = report.grants();
     session.sequence().settled(sequence);
     if (report.needsConfirmation()) {
       confirmation = new StartConfirmation(session, this::finish, started -> take(report, started));
@@ -699,8 +703,13 @@ public final class Acquisition implements PendingAcquire {
 
   /** The session is closing. A period that it may be granted must be given back. */
   void leaveTo(SessionClosing closing) {
+    if (wish.period() == null) {
+      return;
+    }
     boolean hasArrived = phase != AcquirePhase.SENT;
-    if (wish.period() != null && (hasArrived || session.sequence().mayTakeEffect(sequence))) {
+    if (phase == AcquirePhase.CHECKING) {
+      checking.forEach(hold -> closing.giveBack(hold, owner));
+    } else if (hasArrived || session.sequence().mayTakeEffect(sequence)) {
       closing.withdraw(RequestId.of(sequence), wish.locks().get(0), owner, !hasArrived);
     }
   }
