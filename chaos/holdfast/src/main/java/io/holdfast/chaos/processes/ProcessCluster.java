@@ -46,10 +46,10 @@ public final class ProcessCluster implements HoldfastCluster {
               "-XX:MetaspaceSize=64m",
               "-Xmx256m",
               "-Xms256m",
-              "-XX:+AlwaysPreTouch",
               "-XX:ThreadPriorityPolicy=1",
               "-XX:CompilerThreadPriority=5",
               "-XX:+UnlockDiagnosticVMOptions",
+              "-XX:-BytecodeVerificationRemote", // A run waits for about ten starts.
               "-XX:-PrintWarnings"));
 
   private volatile ClusterPlan plan;
