@@ -281,8 +281,8 @@ public final class Caller {
               if (failure != null) {
                 // A read changes nothing, whatever its outcome.
                 open.fail(Outcomes.failure(failure));
-              } else if (reading.token() == 0) {
-                open.ok(Value.token(0));
+              } else if (reading.token() == 0 || reading.owner().isEmpty()) {
+                open.ok(Value.token(reading.token()));
               } else {
                 open.ok(Value.holder(reading.token(), processOf(reading.owner())));
               }

@@ -54,6 +54,39 @@ class CallerTest implements Environment {
     assertThat(recordedUnknown(Caller::new)).contains("release not observed");
   }
 
+  @Test
+  void readWithoutAnOwnerNamesNoProcess() {
+    capabilities = Set.of(Capability.TOKENS, Capability.READS);
+    StringWriter history = new StringWriter();
+    LockDriver driver =
+        new LockDriver() {
+          @Override
+          public CompletableFuture<Optional<Hold>> acquire(LockRequest request) {
+            return completedFuture(Optional.empty());
+          }
+
+          @Override
+          public CompletableFuture<Reading> read(String lock) {
+            return completedFuture(new Reading(7, lock.equals("named") ? "p3" : "", 0));
+          }
+
+          @Override
+          public CompletableFuture<Void> close() {
+            return completedFuture(null);
+          }
+        };
+    Recorder recorder = new Recorder(history, () -> now);
+    Caller caller =
+        new Caller(
+            new WorkloadContext(this, recorder, WorkloadContext.Load.DEFAULT, "", new Problems()),
+            driver);
+
+    caller.read("unnamed").join();
+    caller.read("named").join();
+
+    assertThat(history.toString()).contains("\"unnamed\",\"value\":{\"token\":7}", "\"owner\":3");
+  }
+
   private String recordedUnknown(BiFunction<WorkloadContext, LockDriver, Caller> callers) {
     return recorded(callers, failedFuture(new OutcomeException(false, "outcome-unknown", "lost")));
   }
