@@ -56,7 +56,7 @@ final class ScheduleOptions {
       names = "--scenes",
       paramLabel = "TIME",
       description =
-          "The part of the time limit, up to half, in which the leader is deposed repeatedly without other traffic; 0s for none. Default: a fifth, at most 20s; none on hosts or without the default shapes")
+          "The part of the time limit, up to half, in which the leader is deposed repeatedly without other traffic; 0s for none. Default: a sixth, at most 20s; none on hosts or without the default shapes")
   private @Nullable String scenes;
 
   @Option(

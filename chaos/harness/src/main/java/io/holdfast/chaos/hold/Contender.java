@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A holder or a rival. It must not acquire while it holds a lock: some drivers give up their whole
@@ -46,11 +47,26 @@ final class Contender {
    * @param beforeAnswer runs before the end of each acquire is recorded
    */
   Contender(WorkloadContext context, HoldKind kind, LockDriver driver, Runnable beforeAnswer) {
+    this(context, kind, driver, beforeAnswer, Optional.empty());
+  }
+
+  /** One that stays at this peer. The history names it, even if the driver does not. */
+  static Contender pinned(WorkloadContext context, LockDriver driver, int peer) {
+    String endpoint = context.environment().endpoints().get(peer - 1);
+    return new Contender(context, HoldKind.EXCLUSIVE, driver, () -> {}, Optional.of(endpoint));
+  }
+
+  private Contender(
+      WorkloadContext context,
+      HoldKind kind,
+      LockDriver driver,
+      Runnable beforeAnswer,
+      Optional<String> endpoint) {
     this.context = context;
     this.kind = kind;
     this.beforeAnswer = beforeAnswer;
     boolean leased = kind == HoldKind.EXCLUSIVE && context.has(Capability.LEASES);
-    this.caller = new Caller(context, new Observed(driver), leased);
+    this.caller = new Caller(context, new Observed(driver, endpoint), leased);
   }
 
   /** Acquires as the holder does. */
@@ -162,9 +178,17 @@ final class Contender {
   /** Notes whether the service refused the last acquire, which a caller does not report. */
   private final class Observed implements LockDriver {
     private final LockDriver driver;
+    private final Optional<String> endpoint;
+    private final Answers answers;
 
-    Observed(LockDriver driver) {
+    Observed(LockDriver driver, Optional<String> endpoint) {
       this.driver = driver;
+      this.endpoint = endpoint;
+      this.answers = driver.answers();
+    }
+
+    private void noteAnswer(Answers.Call call, String lock, @Nullable Throwable thrown) {
+      endpoint.filter(it -> thrown == null).ifPresent(it -> answers.note(call, lock, it));
     }
 
     @Override
@@ -179,6 +203,7 @@ final class Contender {
                     thrown == null
                         ? hold.isEmpty()
                         : declined && HoldEvidence.isRefusal(failure(thrown).error());
+                noteAnswer(Answers.Call.ACQUIRE, request.lock(), thrown);
                 beforeAnswer.run();
               });
     }
@@ -189,12 +214,18 @@ final class Contender {
 
     @Override
     public CompletableFuture<Reading> read(String lock) {
-      return driver.read(lock).whenComplete((reading, thrown) -> hasRead = thrown == null);
+      return driver
+          .read(lock)
+          .whenComplete(
+              (reading, thrown) -> {
+                hasRead = thrown == null;
+                noteAnswer(Answers.Call.READ, lock, thrown);
+              });
     }
 
     @Override
     public Answers answers() {
-      return driver.answers();
+      return answers;
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class Scene {
   static final String NEWEST = "newest-";
   static final String FIRST = "first";
   private static final String KEPT = "kept";
-  private static final String WARM_UP = "warm-up-";
+  static final String WARM_UP = "warm-up-";
 
   /** With several, a write is more often about to commit when the fault comes. */
   private static final int WRITERS = 4;
@@ -241,8 +241,7 @@ public final class Scene {
   private CompletableFuture<Void> grantFirst(
       int serving, Map<Integer, CompletableFuture<Void>> idle) {
     Contender granted = asker(serving);
-    return granted
-        .hold(locks + FIRST, WAIT)
+    return acquireFirst(granted)
         .thenCompose(
             first ->
                 Loops.ifPresent(
@@ -255,6 +254,17 @@ public final class Scene {
                           .thenCompose(over -> granted.release(held))
                           .thenCompose(released -> seen);
                     }));
+  }
+
+  /** A peer that serves stale reads responds before it has a leader. */
+  private CompletableFuture<Optional<Held>> acquireFirst(Contender client) {
+    return client
+        .hold(locks + FIRST, WAIT)
+        .thenCompose(
+            first ->
+                first.isPresent() || ended.isDone()
+                    ? completedFuture(first)
+                    : loops.pause(CHALLENGE_NANOS).thenCompose(over -> acquireFirst(client)));
   }
 
   private CompletableFuture<Void> askAboutFirst(
@@ -319,7 +329,7 @@ public final class Scene {
   }
 
   private Contender clientAt(int peer) {
-    Contender client = new Contender(context, HoldKind.EXCLUSIVE, pinnedTo.apply(peer), () -> {});
+    Contender client = Contender.pinned(context, pinnedTo.apply(peer), peer);
     clients.add(client);
     return client;
   }

@@ -23,10 +23,14 @@ public final class SceneEvidence {
             .toList();
   }
 
+  /** Whether a lock belongs to the script of a scene, and does not only connect a client. */
+  public static boolean isScripted(String lock) {
+    return lock.startsWith(Scenes.PREFIX) && !lock.contains(Scene.WARM_UP);
+  }
+
   /** Whether any scene got as far as a write. */
-  public boolean isPresent() {
-    return history.keys().stream()
-        .anyMatch(it -> it.startsWith(Scenes.PREFIX) && it.contains(Scene.NEWEST));
+  public static boolean isPresent(History history) {
+    return history.keys().stream().anyMatch(SceneEvidence::isScripted);
   }
 
   /**

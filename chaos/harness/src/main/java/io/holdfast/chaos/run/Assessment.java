@@ -155,7 +155,7 @@ public final class Assessment {
     for (HoldKind kind : counting.holdKinds()) {
       judged.add(judge.judge(kind));
     }
-    if (draft.fact(RunRecord.SCENES).isPresent() && new SceneEvidence(history).isPresent()) {
+    if (draft.fact(RunRecord.SCENES).isPresent() && SceneEvidence.isPresent(history)) {
       judged.add(judge.judgeScenes());
     }
     Optional<Failovers> failovers = Failovers.of(folder, draft);

@@ -117,7 +117,7 @@ public final class Attack {
 
   /**
    * The part of the time limit in which the leader is deposed repeatedly without other traffic, as
-   * in {@code --scenes}. Default: a fifth, in a run with the default shapes that is not on existing
+   * in {@code --scenes}. Default: a sixth, in a run with the default shapes that is not on existing
    * machines.
    */
   public Attack scenes(Duration time) {

@@ -222,9 +222,9 @@ public final class Conductor {
           List<Nemesis> usable = usable(cluster, unsupported);
           Draft draft = draft(usable, Math.min(LEAD_MILLIS_MAX, limit / 6));
           FaultPlan plan = draft.plan().withTraffic();
-          limit -= draft.plan().scenes().stream().mapToLong(Planned::lastsMillis).sum();
+          long quiet = draft.plan().scenes().stream().mapToLong(Planned::lastsMillis).sum();
           long began = clock.nowMillis();
-          driver.limit(draft, began + limit);
+          driver.limit(draft, began + limit - quiet);
           driver.accompany(() -> scenes.open(sampler.changes()));
           if (!hasLocks(recorder)) {
             holds.omit();
@@ -251,7 +251,7 @@ public final class Conductor {
           clock.endIfStopped();
           // However slow the last fault and its recovery, the workloads get their time after it.
           long from = plan.faults().isEmpty() ? began : clock.nowMillis();
-          clock.waitUntil(from + limit - plan.endMillis());
+          clock.waitUntil(from + limit - ShapedPlan.plannedFor(quiet) - plan.endMillis());
           recorder.mark("harness", "phase", "heal");
           // If a peer stays cut off, the run is at fault. It is judged all the same.
           recovery.healLinks().ifPresent(why -> problem(environment.nowNanos(), why));

@@ -2,6 +2,7 @@ package io.holdfast.chaos.run;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.hold.HoldKind;
+import io.holdfast.chaos.hold.SceneEvidence;
 import io.holdfast.chaos.hold.Scenes;
 import io.holdfast.chaos.report.Captions;
 import io.holdfast.chaos.report.RunFolder;
@@ -100,7 +101,7 @@ final class Judge {
   /** Judges the scenes. */
   Judged judgeScenes() throws IOException {
     Judgement judgement = new Judgement.ByModel("", HoldKind.EXCLUSIVE.model());
-    History history = save(part(Scenes.PREFIX, judgement), judgement, Scenes.NAME);
+    History history = save(part(Scenes.PREFIX, SceneEvidence::isScripted), judgement, Scenes.NAME);
     return judge(Scenes.NAME, true, judgement, history, Scenes.NAME);
   }
 

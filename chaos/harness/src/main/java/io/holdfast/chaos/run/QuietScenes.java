@@ -65,6 +65,12 @@ final class QuietScenes {
     int aimed = 0;
     int playedBefore = played;
     String error = null;
+    clock
+        .progress()
+        .say(
+            FaultDriver.at(clock.nowMillis())
+                + nemesis.name()
+                + " (scenes): the workloads have ended");
     while (error == null) {
       Optional<Integer> known = cluster.leader();
       int leader = scenes.presumedLeader(known);
@@ -81,7 +87,6 @@ final class QuietScenes {
       } finally {
         scene.faultEnded();
       }
-      boolean unused = await(scene.closed().thenApply(closed -> true));
     }
     if (injected == 0) {
       return Optional.empty();
@@ -90,8 +95,10 @@ final class QuietScenes {
         "hit %s %s without other traffic"
             .formatted(
                 aimed == injected ? "the leader" : "one peer", Captions.count(injected, "time"));
-    String seen = "another peer served during " + (played - playedBefore) + " of them";
-    clock.progress().say(FaultDriver.at(stopMillis) + nemesis.name() + ": " + description);
+    String seen = "another peer granted a lock during " + (played - playedBefore) + " of them";
+    clock
+        .progress()
+        .say(FaultDriver.at(stopMillis) + nemesis.name() + " ended; " + description + "; " + seen);
     return Optional.of(
         new FaultDriver.Made(
             planned,
@@ -100,7 +107,10 @@ final class QuietScenes {
             description,
             error == null ? seen : null,
             error,
-            new Exposure(null, null, played == playedBefore ? "no other peer took over" : null),
+            new Exposure(
+                null,
+                null,
+                played == playedBefore ? "no other peer granted a lock during it" : null),
             ShapeCounts.SCENES));
   }
 

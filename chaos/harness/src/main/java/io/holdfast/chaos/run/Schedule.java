@@ -30,7 +30,7 @@ public sealed interface Schedule {
     /** A default run needs this many intervals for other shapes than spaced. */
     private static final int INTERVALS_MIN = 3;
 
-    private static final int LIMITS_PER_SCENES = 5;
+    private static final int LIMITS_PER_SCENES = 6;
     private static final long SCENES_MILLIS_MAX = 20_000;
 
     /** The faults after which a former leader serves at once. */
@@ -91,8 +91,11 @@ public sealed interface Schedule {
         return new Draft(spaced, rounds).plus(quiet);
       }
       long ttl = run.load().sessionTtl().toMillis();
+      long total = run.timeLimit().toMillis();
+      long whole = total - fromMillis - ShapedPlan.plannedFor(total - limit);
+      long election = quiet.isEmpty() ? ShapedPlan.ELECTION_MILLIS : 0;
       ShapedPlan.Terms terms =
-          new ShapedPlan.Terms(kinds, shapeable, possible, limit - fromMillis, every, ttl);
+          new ShapedPlan.Terms(kinds, shapeable, possible, whole, every, ttl, election);
       return ShapedPlan.draw(terms, fromMillis, run.seed())
           .plus(spaced.faults().stream().filter(it -> it.lane() > 0).toList())
           .plus(quiet);
@@ -129,9 +132,15 @@ public sealed interface Schedule {
 
     /** Says so if the user has asked for scenes that the run cannot have. */
     Optional<String> scenesNotice(List<Nemesis> nemeses, RunSettings run) {
-      return noScenesWhy(nemeses.stream().map(Nemesis::name).toList(), run)
-          .filter(why -> scenes.filter(it -> !it.isZero()).isPresent())
-          .map(why -> "no scenes without traffic: " + why);
+      Optional<Duration> asked = scenes.filter(it -> !it.isZero());
+      return asked
+          .flatMap(any -> noScenesWhy(nemeses.stream().map(Nemesis::name).toList(), run))
+          .map(why -> "no scenes without traffic: " + why)
+          .or(
+              () ->
+                  asked
+                      .filter(it -> it.toMillis() > run.timeLimit().toMillis() / 2)
+                      .map(it -> "the scenes without traffic get only half of the time limit"));
     }
 
     private boolean hasDefaultShapes(RunSettings run, long wholeMillis) {

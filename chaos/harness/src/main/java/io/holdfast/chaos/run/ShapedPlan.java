@@ -35,7 +35,7 @@ import java.util.stream.DoubleStream;
  * </ul>
  */
 final class ShapedPlan {
-  /** What the plan sets aside for an election, which the first fault of such a pair awaits. */
+  /** The time that an election may take, which the first fault of such a pair awaits. */
   static final long ELECTION_MILLIS = 3_000;
 
   private static final long BRIEF_MILLIS_MAX = 1_000;
@@ -57,6 +57,7 @@ final class ShapedPlan {
    * @param kinds the names of all faults
    * @param shapeable those that take shapes; not empty. The others are always spaced
    * @param shapes for each shape, the kinds that may begin it; neither they nor the map are empty
+   * @param electionMillis what to set aside for the election within a {@code new-leader} pair
    */
   record Terms(
       List<String> kinds,
@@ -64,7 +65,8 @@ final class ShapedPlan {
       Map<Shape, List<String>> shapes,
       long wholeMillis,
       long everyMillis,
-      long ttlMillis) {}
+      long ttlMillis,
+      long electionMillis) {}
 
   /**
    * A fault or a pair, with times from its own start.
@@ -85,6 +87,14 @@ final class ShapedPlan {
   private ShapedPlan(Terms terms, long seed) {
     this.terms = terms;
     this.random = new SplittableRandom(seed);
+  }
+
+  /**
+   * The time that a plan gives up for scenes of this length. It is more, because a gap costs the
+   * run nothing while the cluster recovers.
+   */
+  static long plannedFor(long scenesMillis) {
+    return scenesMillis * 3 / 2;
   }
 
   static Draft draw(Terms terms, long fromMillis, long seed) {
@@ -187,7 +197,7 @@ final class ShapedPlan {
     Planned second =
         new Planned(
             next, first.endMillis() + anyMillis(), anyMillis(), random.nextLong(), 0, shape, true);
-    long election = shape == Shape.NEW_LEADER ? ELECTION_MILLIS : 0;
+    long election = shape == Shape.NEW_LEADER ? terms.electionMillis() : 0;
     return new Series(List.of(first, second), second.endMillis() + election);
   }
 

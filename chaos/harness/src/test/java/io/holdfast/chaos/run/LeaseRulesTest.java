@@ -214,7 +214,8 @@ class LeaseRulesTest {
     List<String> kinds = List.of("kill", "pause", "partition");
     Map<Shape, List<String>> shapes = new EnumMap<>(Shape.class);
     Stream.of(Shape.values()).forEach(shape -> shapes.put(shape, kinds));
-    ShapedPlan.Terms terms = new ShapedPlan.Terms(kinds, kinds, shapes, 55_000, 10_000, 3_000);
+    ShapedPlan.Terms terms =
+        new ShapedPlan.Terms(kinds, kinds, shapes, 55_000, 10_000, 3_000, 3_000);
     OverdueLocks overdue = new OverdueLocks(watched, this::millis);
     long postponedMillis = 0;
     long endMillis = 0;

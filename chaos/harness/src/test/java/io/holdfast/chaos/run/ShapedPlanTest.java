@@ -208,13 +208,13 @@ class ShapedPlanTest {
   }
 
   @Test
-  void scenesTakeTheLastFifthOfADefaultRunAndAreStored() throws IOException {
+  void scenesTakeTheLastSixthOfADefaultRunAndAreStored() throws IOException {
     isPinned = true;
     for (long seed = 0; seed < 100; seed++) {
       FaultPlan plan = plan(seed, 1);
       assertThat(plan.scenes())
           .map(it -> it.nemesis() + " " + it.atMillis() + " " + it.lastsMillis())
-          .containsExactly("partition 48000 8000", "pause 56000 4000");
+          .containsExactly("partition 50000 6666", "pause 56666 3334");
       assertThat(plan.withTraffic().faults()).map(Planned::shape).contains(Shape.values());
     }
     Path file = folder.resolve("schedule.json");
@@ -231,6 +231,10 @@ class ShapedPlanTest {
     assertThat(draft(1, Optional.of(Duration.ZERO)).plan()).isEqualTo(unpinned);
     assertThat(plan(1, 1, "all")).isEqualTo(unpinned);
     assertThat(plan(1, 2).scenes()).isEmpty();
+    assertThat(
+            new Schedule.Drawn(1, Set.of(), Optional.of(Duration.ofSeconds(31)))
+                .scenesNotice(nemeses(), run(1)))
+        .contains("the scenes without traffic get only half of the time limit");
     kinds = List.of("kill");
     assertThat(plan(1, 1).scenes()).isEmpty();
     assertThat(
