@@ -68,7 +68,8 @@ public sealed interface Schedule {
       List<String> shapeable =
           nemeses.stream().filter(Nemesis::takesShapes).map(Nemesis::name).toList();
       List<Planned> quiet = scenes(shapeable, run, fromMillis);
-      long limit = quiet.isEmpty() ? run.timeLimit().toMillis() : quiet.get(0).atMillis();
+      long quietMillis = quiet.stream().mapToLong(Planned::lastsMillis).sum();
+      long limit = run.timeLimit().toMillis() - ShapedPlan.plannedFor(quietMillis);
       long every = run.every().toMillis();
       FaultPlan spaced = FaultPlan.draw(kinds, fromMillis, limit, every, run.seed(), overlap);
       Map<Shape, List<String>> possible = new EnumMap<>(Shape.class);
@@ -91,11 +92,9 @@ public sealed interface Schedule {
         return new Draft(spaced, rounds).plus(quiet);
       }
       long ttl = run.load().sessionTtl().toMillis();
-      long total = run.timeLimit().toMillis();
-      long whole = total - fromMillis - ShapedPlan.plannedFor(total - limit);
       long election = quiet.isEmpty() ? ShapedPlan.ELECTION_MILLIS : 0;
       ShapedPlan.Terms terms =
-          new ShapedPlan.Terms(kinds, shapeable, possible, whole, every, ttl, election);
+          new ShapedPlan.Terms(kinds, shapeable, possible, limit - fromMillis, every, ttl, election);
       return ShapedPlan.draw(terms, fromMillis, run.seed())
           .plus(spaced.faults().stream().filter(it -> it.lane() > 0).toList())
           .plus(quiet);

@@ -36,7 +36,7 @@ class SceneTest extends WrittenRun {
   private static final String ALL = "TOKENS LEASES READS";
 
   private static Set<Capability> capabilities(String names) {
-    return Arrays.stream(names.split(" "))
+    return Arrays.stream(names.split(" ", -1))
         .filter(it -> !it.isEmpty())
         .map(Capability::valueOf)
         .collect(Collectors.toSet());

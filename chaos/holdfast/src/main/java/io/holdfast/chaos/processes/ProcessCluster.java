@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 
 /** Peers as processes of this machine, in a folder that is removed at the end. */
 public final class ProcessCluster implements HoldfastCluster {
-  /** The second half is for even latency, as bin/holdfast has it. */
+  /** The priorities are for even latency, as bin/holdfast has them. */
   static final List<String> JVM_OPTIONS =
       RunningJava.withCollector(
           List.of(
