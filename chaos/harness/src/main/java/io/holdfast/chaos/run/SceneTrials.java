@@ -61,7 +61,7 @@ final class SceneTrials {
 
   /** Why there are no such locks. */
   String whyNot() {
-    return "no reads were aimed at a change of leader"
+    return "no scene was played during a change of leader"
         + run.fact(RunRecord.SCENES)
             .filter(it -> it.startsWith(NONE))
             .map(it -> ": " + it.substring(NONE.length()))

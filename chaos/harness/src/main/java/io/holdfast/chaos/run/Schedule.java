@@ -94,7 +94,8 @@ public sealed interface Schedule {
       long ttl = run.load().sessionTtl().toMillis();
       long election = quiet.isEmpty() ? ShapedPlan.ELECTION_MILLIS : 0;
       ShapedPlan.Terms terms =
-          new ShapedPlan.Terms(kinds, shapeable, possible, limit - fromMillis, every, ttl, election);
+          new ShapedPlan.Terms(
+              kinds, shapeable, possible, limit - fromMillis, every, ttl, election);
       return ShapedPlan.draw(terms, fromMillis, run.seed())
           .plus(spaced.faults().stream().filter(it -> it.lane() > 0).toList())
           .plus(quiet);

@@ -157,7 +157,7 @@ class SceneTest extends WrittenRun {
     assertThat(firstReadMillis("fault-scenes/1/first")).isGreaterThan(5_250);
 
     assertThat(cell(judged(scenes("partition", 5, 5)), "reads", "partition"))
-        .startsWith("not tested: no reads were aimed");
+        .startsWith("not tested: no scene was played");
   }
 
   private long firstReadMillis(String lock) throws IOException {
