@@ -964,6 +964,7 @@
                     <include>io/holdfast/chaos/driver/LockDriver.java</include>
                     <include>io/holdfast/chaos/driver/LockRequest.java</include>
                     <include>io/holdfast/chaos/driver/OutcomeException.java</include>
+                    <include>io/holdfast/chaos/driver/PortableSession.java</include>
                     <include>io/holdfast/chaos/history/package-info.java</include>
                     <include>io/holdfast/chaos/history/OpenOperation.java</include>
                     <include>io/holdfast/chaos/history/Outcomes.java</include>
