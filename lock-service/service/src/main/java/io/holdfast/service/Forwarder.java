@@ -327,9 +327,13 @@ final class Forwarder {
     }
   }
 
-  /** Whether an older leader would answer so to a field that it does not know. */
-  private static boolean mayRefuseAField(Reply reply) {
+  /**
+   * Whether an older leader would answer so to a field that it does not know. Every leader knows
+   * request ids, and one that refuses an id has understood the request.
+   */
+  static boolean mayRefuseAField(Reply reply) {
     return reply instanceof Reply.Failed failed
+        && !"requestId".equals(failed.field())
         && (failed.error() == ErrorCode.UNKNOWN_FIELD
             || failed.error() == ErrorCode.INVALID_REQUEST);
   }

@@ -90,6 +90,20 @@ class HoldsOfClientsTest {
     assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
     assertThat(refused.field()).isEqualTo("holdMillis");
     assertThat(refused.message()).contains("older version");
+    assertThat(Forwarder.mayRefuseAField(refused)).isTrue();
+  }
+
+  @Test
+  void aReusedIdIsNoReasonForALaggingPeerToResendARequestWithoutItsWaiter() {
+    ServiceCluster cluster = new ServiceCluster(1);
+    ServiceCluster.Client client = cluster.client(cluster.follower());
+    long session = client.openSession("a", 60_000);
+    client.call(Reply.Granted.class, acquire(session, 1, "x", 0));
+
+    Reply.Failed refused = client.call(Reply.Failed.class, acquire(session, 1, "y", 0));
+
+    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+    assertThat(Forwarder.mayRefuseAField(refused)).isFalse();
   }
 
   @Test
