@@ -11,7 +11,6 @@ import io.holdfast.client.spi.ClientRuntime.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +64,8 @@ public final class LeaseCore implements Holding {
   private long keepMillis;
   private volatile @Nullable Attempt attempt;
 
-  /** With a period: whether its work has yet to be started, or given back by a close. */
-  private volatile @Nullable AtomicBoolean unstarted;
+  /** With a period: whether its work has yet to be started, or given back. Guarded by this. */
+  private boolean unstarted;
 
   /** What the release will report of the run; null counts as a failure. */
   private @Nullable RunOutcome outcome;
@@ -120,7 +119,7 @@ public final class LeaseCore implements Holding {
   void setAttempt(@Nullable Attempt granted) {
     if (granted != null) {
       attempt = granted;
-      unstarted = new AtomicBoolean(true);
+      unclaimRun();
     }
   }
 
@@ -129,17 +128,15 @@ public final class LeaseCore implements Holding {
    *
    * @return false if it has none, or if the closing session gives it back
    */
-  public boolean claimRun() {
-    AtomicBoolean flag = unstarted;
-    return flag != null && flag.getAndSet(false);
+  public synchronized boolean claimRun() {
+    boolean wasUnstarted = unstarted;
+    unstarted = false;
+    return wasUnstarted;
   }
 
   /** The work will not begin after all. Any thread. */
-  public void unclaimRun() {
-    AtomicBoolean flag = unstarted;
-    if (flag != null) {
-      flag.set(true);
-    }
+  public synchronized void unclaimRun() {
+    unstarted = attempt != null;
   }
 
   /** The session is closing. A period whose work nobody has claimed is given back. */

@@ -111,7 +111,7 @@ public final class ProgressCheck implements ClientNetwork.Tap {
     // A tenth covers fast clocks.
     boolean isOver = world.now() - beganNanos >= waitMillis * MILLI * 9 / 10;
     boolean metFault =
-        waitMillis > 0 && isOver
+        (waitMillis > 0 && isOver)
             ? causes.explainDelay(host, sinceNanos)
             : causes.explain(host, sinceNanos);
     if (metFault
