@@ -328,14 +328,13 @@ final class Forwarder {
   }
 
   /**
-   * Whether an older leader would answer so to a field that it does not know. Every leader knows
-   * request ids, and one that refuses an id has understood the request.
+   * Whether an older leader would answer so to a field that it does not know. One of level 8 blames
+   * {@code at} before it gets to {@code cron}. Any other refusal shows that it has understood.
    */
   static boolean mayRefuseAField(Reply reply) {
     return reply instanceof Reply.Failed failed
-        && !"requestId".equals(failed.field())
         && (failed.error() == ErrorCode.UNKNOWN_FIELD
-            || failed.error() == ErrorCode.INVALID_REQUEST);
+            || (failed.error() == ErrorCode.INVALID_REQUEST && "at".equals(failed.field())));
   }
 
   /**

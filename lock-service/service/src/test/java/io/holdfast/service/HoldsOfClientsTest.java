@@ -90,7 +90,7 @@ class HoldsOfClientsTest {
     assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
     assertThat(refused.field()).isEqualTo("holdMillis");
     assertThat(refused.message()).contains("older version");
-    assertThat(Forwarder.mayRefuseAField(refused)).isTrue();
+    assertThat(Forwarder.mayRefuseAField(refused)).isFalse();
   }
 
   @Test
