@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockDriver;
-import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.hold.Contender.Answer;
 import io.holdfast.chaos.workload.Caller.Held;
 import io.holdfast.chaos.workload.Claim;
@@ -400,8 +399,7 @@ final class ContendedHold {
     var unused =
         work.exceptionally(
             thrown -> {
-              Outcomes.Failure failure = Outcomes.failure(thrown);
-              loops.problem("a round ended with " + failure.error() + ": " + failure.message());
+              loops.reportDefect("a round", thrown);
               return null;
             });
   }

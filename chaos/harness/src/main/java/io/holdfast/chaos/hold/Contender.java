@@ -114,7 +114,7 @@ final class Contender {
    * @return whether the service answered
    */
   CompletableFuture<Boolean> look(String lock) {
-    return context.has(Capability.READS) && context.has(Capability.TOKENS)
+    return context.canRead()
         ? read(lock).thenApply(done -> hasRead)
         : contend(lock).thenApply(it -> it != Answer.NONE);
   }

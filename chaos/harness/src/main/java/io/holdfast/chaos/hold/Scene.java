@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.chaos.driver.Capability;
 import io.holdfast.chaos.driver.LockDriver;
 import io.holdfast.chaos.driver.PortableSession;
-import io.holdfast.chaos.history.Outcomes;
 import io.holdfast.chaos.hold.Contender.Answer;
 import io.holdfast.chaos.workload.Caller.Held;
 import io.holdfast.chaos.workload.Loops;
@@ -338,10 +337,8 @@ public final class Scene {
     return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new));
   }
 
-  /** Errors that faults cause are recorded where they happen, so this one is a defect. */
   private @Nullable Void broken(Throwable thrown) {
-    Outcomes.Failure failure = Outcomes.failure(thrown);
-    loops.problem("a scene ended with " + failure.error() + ": " + failure.message());
+    loops.reportDefect("a scene", thrown);
     return null;
   }
 }

@@ -114,6 +114,7 @@ final class DryRun {
           "# A pause or partition may hit all hosts at once, unless --shapes leaves out all-peers.\n");
       text.append(
           "# A kill does so only with the fault kill-all, or if --shapes names all-peers.\n");
+      text.append("# Only --scenes adds a series of short partitions and pauses at the end.\n");
     }
     steps.forEach(
         (purpose, scripts) ->

@@ -43,12 +43,16 @@ final class SceneDirector {
     this.quiet = new QuietScenes(cluster, scenes, recovery, clock);
   }
 
+  private boolean mayPlay() {
+    return isPinned && clock.recorder().usesLocks();
+  }
+
   /**
    * Prepares a scene without a fault. That loads the driver's code, and shows whether each peer
    * serves its clients.
    */
   synchronized void rehearse() {
-    if (isPinned && clock.recorder().usesLocks() && rehearsal.isDone()) {
+    if (mayPlay() && rehearsal.isDone()) {
       Scene scene = scenes.open(1);
       scene.faultEnded();
       rehearsal = scene.closed();
@@ -74,7 +78,7 @@ final class SceneDirector {
   /** Plays the scenes without traffic. Call it when the workloads have ended. */
   void finish(List<Planned> planned, List<Nemesis> nemeses) throws InterruptedException {
     boolean unused = clock.await(scenes::finish, FINISH_MILLIS_MAX);
-    for (Planned time : isPinned && clock.recorder().usesLocks() ? planned : List.<Planned>of()) {
+    for (Planned time : mayPlay() ? planned : List.<Planned>of()) {
       Nemesis nemesis =
           nemeses.stream().filter(it -> it.name().equals(time.nemesis())).findFirst().orElseThrow();
       quiet.run(time, nemesis).ifPresent(made::add);

@@ -55,7 +55,7 @@ public class Loops {
             .handle(
                 (done, failure) -> {
                   if (failure != null) {
-                    broken(failure);
+                    reportDefect("a round", failure);
                   }
                   double jitter = 0.5 + context.environment().random().nextDouble();
                   long spent = context.environment().nowNanos() - began;
@@ -73,10 +73,10 @@ public class Loops {
     }
   }
 
-  /** Errors that faults cause are caught where they happen, so this is a defect. */
-  private void broken(Throwable failure) {
+  /** Tells of an error that has ended some work. Those of faults are caught where they happen. */
+  public final void reportDefect(String work, Throwable failure) {
     Outcomes.Failure told = Outcomes.failure(failure);
-    problem("a round ended with " + told.error() + ": " + told.message());
+    problem(work + " ended with " + told.error() + ": " + told.message());
   }
 
   /** Tells of an error that is no operation. */

@@ -69,8 +69,8 @@ public record WorkloadContext(
     return environment.capabilities().contains(capability);
   }
 
-  /** A read identifies the holder by its token. */
-  boolean canRead() {
+  /** Whether the service has reads that identify the holder, which takes a token. */
+  public boolean canRead() {
     return has(Capability.READS) && has(Capability.TOKENS);
   }
 
