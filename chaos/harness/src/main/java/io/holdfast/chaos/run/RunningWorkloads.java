@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The workloads of a run, from their start to their final reads. For one thread, except {@link
@@ -83,17 +83,9 @@ final class RunningWorkloads {
   void finish() throws InterruptedException, IOException {
     recorder.mark("harness", "phase", "drain");
     long began = environment.nowNanos();
-    // All at once, because a round may last for several leases.
-    awaitWorkloads(
-        () ->
-            CompletableFuture.allOf(
-                running.stream().map(Workload.Running::drain).toArray(CompletableFuture[]::new)),
-        DRAIN_MILLIS_MAX,
-        "clients did not finish");
+    awaitWorkloads(Workload.Running::drain, DRAIN_MILLIS_MAX, "clients did not finish");
     recorder.mark("harness", "phase", "final reads");
-    for (Workload.Running each : running) {
-      awaitWorkloads(each::finish, FINISH_MILLIS_MAX, "final reads did not end");
-    }
+    awaitWorkloads(Workload.Running::finish, FINISH_MILLIS_MAX, "final reads did not end");
     clock
         .progress()
         .say(
@@ -104,11 +96,16 @@ final class RunningWorkloads {
     recorder.flush();
   }
 
+  /** All at once, because a round or a stuck lock may keep each of them for several leases. */
   private void awaitWorkloads(
-      Supplier<CompletableFuture<Void>> phase, long baseMillis, String failure)
+      Function<Workload.Running, CompletableFuture<Void>> phase, long baseMillis, String failure)
       throws InterruptedException {
     long began = clock.nowMillis();
-    CompletableFuture<Void> end = environment.inside(phase);
+    CompletableFuture<Void> end =
+        environment.inside(
+            () ->
+                CompletableFuture.allOf(
+                    running.stream().map(phase).toArray(CompletableFuture[]::new)));
     // The first grant may come only now, and extend the time.
     for (long waited = 0;
         waited < baseMillis + PHASE_DEADLINES_MAX * leaseDeadline().toMillis();

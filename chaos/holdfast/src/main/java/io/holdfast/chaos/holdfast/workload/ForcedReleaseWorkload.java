@@ -1,6 +1,7 @@
 package io.holdfast.chaos.holdfast.workload;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.driver.LockRequest;
 import io.holdfast.chaos.history.OpenOperation;
 import io.holdfast.chaos.history.Value;
@@ -13,12 +14,13 @@ import io.holdfast.chaos.workload.WorkloadContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** An administrator takes each lock from its holder, over HTTP. */
 public record ForcedReleaseWorkload() implements Workload {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final double OPERATIONS_PER_ROUND = 4;
+  private static final double OPERATIONS_PER_ROUND = 6;
   private static final long LOOK_NANOS = 20_000_000;
 
   @Override
@@ -81,11 +83,8 @@ public record ForcedReleaseWorkload() implements Workload {
           context
               .recorder()
               .invoke(held.process(), "release", lock, Value.token(held.hold().token()));
-      return administrator
-          .call(
-              "POST", "/v1/locks/" + lock + "/force-release", JsonNodeFactory.instance.objectNode())
-          .handle(
-              (answer, failure) -> failure == null && answer.body().path("released").asInt() == 1)
+      String requestId = UUID.randomUUID().toString();
+      return force(lock, requestId)
           .thenCompose(
               taken -> {
                 if (!taken) {
@@ -99,8 +98,25 @@ public record ForcedReleaseWorkload() implements Workload {
                     .thenCompose(
                         lost ->
                             caller.acquire(LockRequest.exclusive(lock, caller.owner(), TIMEOUT)))
-                    .thenCompose(again -> ifPresent(again, caller::release));
+                    .thenCompose(again -> ifPresent(again, own -> outlast(caller, own, requestId)));
               });
+    }
+
+    /** A late retry of the forced release must not end the next hold. */
+    private CompletableFuture<Void> outlast(Caller caller, Held next, String requestId) {
+      String lock = next.hold().lock();
+      return force(lock, requestId)
+          .thenCompose(repeated -> caller.read(lock))
+          .thenCompose(read -> caller.release(next));
+    }
+
+    /** Returns whether the response says that a hold was ended. */
+    private CompletableFuture<Boolean> force(String lock, String requestId) {
+      ObjectNode body = JsonNodeFactory.instance.objectNode().put("requestId", requestId);
+      return administrator
+          .call("POST", "/v1/locks/" + lock + "/force-release", body)
+          .handle(
+              (answer, failure) -> failure == null && answer.body().path("released").asInt() == 1);
     }
 
     /**

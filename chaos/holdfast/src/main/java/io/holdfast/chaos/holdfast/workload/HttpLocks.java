@@ -60,6 +60,11 @@ final class HttpLocks implements LockDriver {
     long randomLong();
 
     HttpCaller callerOf(String endpoint);
+
+    /** Whether to believe that a refused request had no effect. A retry would hide one. */
+    default boolean givesUp() {
+      return false;
+    }
   }
 
   /** Those of a workload, whose requests go to any peer. */
@@ -82,6 +87,11 @@ final class HttpLocks implements LockDriver {
     @Override
     public HttpCaller callerOf(String endpoint) {
       throw new UnsupportedOperationException("only a pinned client names a peer");
+    }
+
+    @Override
+    public boolean givesUp() {
+      return environment.random().nextBoolean();
     }
   }
 
@@ -345,7 +355,14 @@ final class HttpLocks implements LockDriver {
       mayHaveBeenDone |= !told.definite();
       why = told.message();
     }
-    if (environment.nowNanos() > asked.deadlineNanos || ended) {
+    boolean isRefusedAcquire =
+        answer != null
+            && answer.body().path("definite").asBoolean()
+            && !mayHaveBeenDone
+            && asked.path.endsWith("/acquire");
+    if (environment.nowNanos() > asked.deadlineNanos
+        || ended
+        || (isRefusedAcquire && environment.givesUp())) {
       asked.result.completeExceptionally(new OutcomeException(!mayHaveBeenDone, "NoAnswer", why));
       return;
     }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.holdfast.workload;
 import io.holdfast.chaos.report.RunRecord.Finding;
 import io.holdfast.chaos.workload.Observed;
 import io.holdfast.checker.history.History;
+import io.holdfast.checker.history.Mark;
 import io.holdfast.checker.history.Operation;
 import io.holdfast.checker.history.Outcome;
 import java.util.ArrayList;
@@ -40,8 +41,18 @@ final class Watched {
         watched.look(history.operation(id));
       }
     }
-    watched.compare();
+    watched.compare(isCutShort(history));
     return watched.wrong;
+  }
+
+  /** Whether the run stopped before its final phase, in which the watchers catch up. */
+  private static boolean isCutShort(History history) {
+    List<String> phases =
+        history.marks().stream()
+            .filter(it -> it.function().equals("phase"))
+            .map(Mark::detail)
+            .toList();
+    return !phases.isEmpty() && !phases.contains("final reads");
   }
 
   private void look(Operation operation) {
@@ -102,8 +113,12 @@ final class Watched {
     watcher.seen.add(lock + " " + token);
   }
 
-  /** The watcher must have been told of every grant after its first event. */
-  private void compare() {
+  /**
+   * The watcher must have been told of every grant after its first event.
+   *
+   * @param isCutShort whether only a later grant of the lock shows that one was left out
+   */
+  private void compare(boolean isCutShort) {
     for (Map.Entry<String, Watcher> entry : watchers.entrySet()) {
       Watcher watcher = entry.getValue();
       if (watcher.hasGap) {
@@ -111,7 +126,8 @@ final class Watched {
       }
       for (Map.Entry<String, Map<Long, Long>> lock : granted.entrySet()) {
         for (Map.Entry<Long, Long> grant : lock.getValue().entrySet()) {
-          boolean due = grant.getValue() > watcher.firstNanos;
+          boolean isPassed = grant.getKey() < watcher.lastToken.getOrDefault(lock.getKey(), 0L);
+          boolean due = grant.getValue() > watcher.firstNanos && (isPassed || !isCutShort);
           if (due && !watcher.seen.contains(lock.getKey() + " " + grant.getKey())) {
             wrong.add(
                 Finding.at(

@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WatchedTest {
   @TempDir Path folder;
@@ -49,6 +51,23 @@ class WatchedTest {
             });
 
     assertThat(Watched.findings(history)).map(Finding::text).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"heal, 1", "final reads, 2"})
+  void lastGrantIsDueOnlyIfTheWatcherHadTimeToCatchUp(String lastPhase, int missed)
+      throws Exception {
+    History history =
+        history(
+            recorder -> {
+              told(recorder, 1, 3, "granted");
+              recorder.invoke(1, "acquire", "lock-0", null).ok(Value.token(4));
+              told(recorder, 9, 5, "granted");
+              recorder.mark("harness", "phase", lastPhase);
+              recorder.invoke(1, "acquire", "lock-0", null).ok(Value.token(6));
+            });
+
+    assertThat(Watched.findings(history)).hasSize(missed);
   }
 
   private static void told(Recorder recorder, long index, long token, String change) {
