@@ -42,6 +42,9 @@ final class FailoverRun {
   /** Longer than the request timeout. */
   private static final long LAST_CALLS_MILLIS_MAX = 30_000;
 
+  /** Nothing can lose a request any more, so there is no time for the peers' timeout of 5 s. */
+  private static final long SERVICE_MILLIS_MAX = 4_000;
+
   private final SimWorld world;
   private final SimOptions options;
   private final Failover failover;
@@ -92,7 +95,7 @@ final class FailoverRun {
           LAST_CALLS_MILLIS_MAX,
           () -> check.pending().isEmpty(),
           () -> "still pending: " + check.pending())) {
-        Liveness.everyPeerServes(world, time, cluster::peers);
+        Liveness.everyPeerServes(world, time, cluster::peers, SERVICE_MILLIS_MAX);
       }
     }
   }

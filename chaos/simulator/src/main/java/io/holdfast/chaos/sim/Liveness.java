@@ -121,10 +121,15 @@ final class Liveness {
   /** Each of these peers reports that it is ready, and serves a client that uses no other. */
   static boolean everyPeerServes(
       SimWorld world, Stepper time, Supplier<Collection<ServicePeer>> peers) {
+    return everyPeerServes(world, time, peers, SERVICE_MILLIS_MAX);
+  }
+
+  static boolean everyPeerServes(
+      SimWorld world, Stepper time, Supplier<Collection<ServicePeer>> peers, long millisMax) {
     ServiceProbe probe = new ServiceProbe(world);
     return time.await(
         "liveness",
-        SERVICE_MILLIS_MAX,
+        millisMax,
         () -> probe.obstacles(peers.get()).isEmpty(),
         () -> String.join("; ", probe.obstacles(peers.get())));
   }
