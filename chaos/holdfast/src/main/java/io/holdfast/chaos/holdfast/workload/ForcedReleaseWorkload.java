@@ -84,6 +84,7 @@ public record ForcedReleaseWorkload() implements Workload {
               .recorder()
               .invoke(held.process(), "release", lock, Value.token(held.hold().token()));
       String requestId = UUID.randomUUID().toString();
+      long sentNanos = context.environment().nowNanos();
       return force(lock, requestId)
           .thenCompose(
               taken -> {
@@ -98,12 +99,24 @@ public record ForcedReleaseWorkload() implements Workload {
                     .thenCompose(
                         lost ->
                             caller.acquire(LockRequest.exclusive(lock, caller.owner(), TIMEOUT)))
-                    .thenCompose(again -> ifPresent(again, own -> outlast(caller, own, requestId)));
+                    .thenCompose(
+                        again ->
+                            ifPresent(
+                                again,
+                                own -> outlast(caller, own, requestId, sentNanos + ttlNanos)));
               });
     }
 
-    /** A late retry of the forced release must not end the next hold. */
-    private CompletableFuture<Void> outlast(Caller caller, Held next, String requestId) {
+    /**
+     * A late retry of the forced release must not end the next hold.
+     *
+     * @param untilNanos a later grant may come from a restored cluster, which forgets request ids
+     */
+    private CompletableFuture<Void> outlast(
+        Caller caller, Held next, String requestId, long untilNanos) {
+      if (context.environment().nowNanos() > untilNanos) {
+        return caller.release(next);
+      }
       String lock = next.hold().lock();
       return force(lock, requestId)
           .thenCompose(repeated -> caller.read(lock))

@@ -50,7 +50,7 @@ final class WatchRecorder {
 
   private Watch watchFrom(long index) {
     TestClient client = clients.get(moves % clients.size());
-    return client.api().watch(context.prefix() + "lock-", index, new Stay(moves));
+    return client.api().watch(context.prefix() + "lock-", index, new Stay(moves, index));
   }
 
   /** An index may have several events, so it moves only before the first one. */
@@ -76,20 +76,25 @@ final class WatchRecorder {
   /** The listener of one watch. Its events may still arrive after the move. */
   private final class Stay implements WatchListener {
     private final int number;
+    private final long fromIndex;
+    private boolean isReset;
 
-    Stay(int number) {
+    Stay(int number, long fromIndex) {
       this.number = number;
+      this.fromIndex = fromIndex;
     }
 
     @Override
     public void changed(LockChange change) {
-      if (number == moves) {
+      // A client that meets a restored cluster starts anew, wherever its peer is.
+      if (number == moves && !(isReset && change.index() < fromIndex)) {
         moveOrRecord(change);
       }
     }
 
     @Override
     public void reset(long index) {
+      isReset = true;
       if (number == moves) {
         context.recorder().invoke(process, "reset", key, null).ok(index);
       }
