@@ -263,7 +263,8 @@ public final class Lease implements AutoCloseable {
    * @throws LeaseLostException if the lease was lost or released before: the success is not
    *     recorded, and the period may run again
    * @throws OutcomeUnknownException if the success may be unrecorded: the session was lost before
-   *     the answer came, or other leases still {@linkplain #share share} the hold
+   *     the answer came, the service no longer has its answer for a retry, or other leases still
+   *     {@linkplain #share share} the hold
    */
   public void succeed() {
     endRun(RunOutcome.SUCCEEDED);

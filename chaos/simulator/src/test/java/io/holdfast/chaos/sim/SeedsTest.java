@@ -46,6 +46,16 @@ class SeedsTest {
     assertClean(SimRun.run(9_200_103, SimOptions.DRAWN));
   }
 
+  /** Its sessions retain four responses, and a client resends six requests. */
+  @Test
+  @Tag("slow")
+  void aSuccessIsUnknownOnceItsResponseIsDropped() {
+    SimOutcome outcome = SimRun.run(148_613_740_963L, SimOptions.DRAWN);
+
+    assertClean(outcome);
+    assertThat(outcome.coverage().marks()).containsKey("period: success reported as unknown");
+  }
+
   @Test
   @Tag("slow")
   void theNextSeedsFindNothingAndSomeHaveQuietPeriods() {

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.sim.checks;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.RunOutcome;
 import io.holdfast.api.Skip;
@@ -246,10 +245,14 @@ public final class PeriodCheck {
    */
   private boolean mayBeUnknown(JobStart start, Stake hold, Throwable failure) {
     return start.host.isClosed()
-        || (failure instanceof HoldfastException it
-            && it.code().equals(ErrorCode.REQUEST_TOO_OLD.wireName())
-            && cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS))
+        || lostItsResponse(failure)
         || (mayGiveUp(start, hold) && losses.hasCause(start, hold));
+  }
+
+  /** The exception has its own code, and keeps only the message of {@code request-too-old}. */
+  private boolean lostItsResponse(Throwable failure) {
+    return cluster.tenancy().limits().containsKey(Limit.CACHED_ANSWERS)
+        && String.valueOf(failure.getMessage()).contains("responses were acknowledged or dropped");
   }
 
   /** Only the end of the session or a refusal ends the retries of a success. */
