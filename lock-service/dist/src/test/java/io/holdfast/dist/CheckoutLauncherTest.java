@@ -75,6 +75,16 @@ class CheckoutLauncherTest {
   }
 
   @Test
+  void theOtherSystemsAreBuiltAlsoIfMavenHasPackagedTheBenchmark() throws IOException {
+    script("bin/java", "echo 'java.specification.version = 17'");
+    run("git init -q; " + COMMIT + "; mvn package; mkdir -p lock-service/bench/target");
+    run("touch lock-service/bench/target/holdfast-bench.jar; JAVA_HOME=$PWD sh holdfast compare");
+
+    assertThat(checkout.resolve("target/rivals.built")).exists();
+    assertThat(Files.readAllLines(checkout.resolve("builds"))).hasSize(2);
+  }
+
+  @Test
   void aBuildThatPackagesNothingDoesNotHideAnotherCommit() throws IOException {
     run("git init -q; " + COMMIT + "; sh holdfast --version; " + COMMIT + "; mvn test");
     assertShowsHeadAfter(2);
