@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What happens to requests when connections, peers and leaders fail. */
 class RetryTest {
@@ -486,6 +488,53 @@ class RetryTest {
             new Reply.LockState("x", 0, 4, List.of(nobodysHold), List.of(), 0, null, 9));
     assertThat(((Request.Release) script.line().last(Request.Release.class).request()).token())
         .isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, '', 6", "48, '', 48", "60, '', 48", "47, \uD83D\uDD12, 47"})
+  void forgottenGrantIsFoundUnderTheNameThatALeaderGivesItAtLevelZero(
+      int letters, String end, int kept) {
+    CompletableFuture<Lease> acquiring =
+        client.lock("x").owner("a".repeat(letters) + end).acquireAsync();
+    RequestMessage sent = script.line().last(Request.Acquire.class);
+    script.line().answer(sent, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "forgotten"));
+    String name = "a".repeat(kept) + " #" + sent.request().requestId();
+    List<Holder> holders = List.of(holder(name + "0", 3), holder(name, 4));
+    script
+        .line()
+        .answer(
+            Request.GetLock.class, new Reply.LockState("x", 0, 4, holders, List.of(), 0, null, 9));
+
+    Request.Release release = (Request.Release) script.line().last(Request.Release.class).request();
+    assertThat(release.token()).isEqualTo(4);
+    assertThat(release.owner()).isEqualTo(name);
+    script.line().answer(Request.Release.class, new Reply.Released("x"));
+    script.line().answer(Request.Acquire.class, granted("x", 5));
+    assertThat(acquiring.join().token()).isEqualTo(5);
+  }
+
+  /** A leader of the first release would give both acquires one hold. */
+  @Test
+  void acquireThatAsksAnewAfterAForgottenGrantSharesItsNameWithNoOther() {
+    CompletableFuture<Lease> first = client.lock("x").owner("me").acquireAsync();
+    script.line().answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "old"));
+    List<Holder> holders = List.of(holder("me", 4));
+    script
+        .line()
+        .answer(
+            Request.GetLock.class, new Reply.LockState("x", 0, 4, holders, List.of(), 0, null, 9));
+    script.line().answer(Request.Release.class, new Reply.Released("x"));
+    script.line().answer(Request.Acquire.class, granted("x", 5));
+    assertThat(first.join().token()).isEqualTo(5);
+
+    assertThat(client.lock("x").owner("me").acquireAsync()).isNotDone();
+    assertThat(((Request.Acquire) script.line().last(Request.Acquire.class).request()).owner())
+        .isEqualTo("me #n1");
+  }
+
+  private static Holder holder(String owner, long token) {
+    return new Holder(
+        Script.SESSION, owner, new FencingToken(token), AcquireMode.exclusive(), 1, false);
   }
 
   @Test

@@ -56,6 +56,13 @@ class SeedsTest {
     assertThat(outcome.coverage().marks()).containsKey("period: success reported as unknown");
   }
 
+  /** At feature level 0, the service forgets the grants of two holds that it has renamed. */
+  @Test
+  @Tag("slow")
+  void aForgottenGrantIsReleasedUnderItsLongerName() {
+    assertClean(SimRun.run(930, SimOptions.DRAWN));
+  }
+
   @Test
   @Tag("slow")
   void theNextSeedsFindNothingAndSomeHaveQuietPeriods() {

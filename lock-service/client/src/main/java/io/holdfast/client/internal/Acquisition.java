@@ -337,7 +337,7 @@ public final class Acquisition implements PendingAcquire {
     if (retained) {
       searched(true);
     } else {
-      session.holds().releaseHoldsOf(owner, wish.locks(), this::searched);
+      session.holds().releaseHoldsOf(owner, sequence, wish.locks(), this::searched);
     }
   }
 
@@ -604,7 +604,7 @@ public final class Acquisition implements PendingAcquire {
     if (failure.kind() == CallFailure.Kind.REFUSED) {
       freeNames();
     } else if (failure.kind() == CallFailure.Kind.UNKNOWN) {
-      session.holds().releaseHoldsOf(owner, wish.locks(), cleared -> {});
+      session.holds().releaseHoldsOf(owner, sequence, wish.locks(), cleared -> {});
     }
     finish(failure);
   }

@@ -158,7 +158,7 @@ final class Reconciler {
   /** Until it is gone, the service would give the same hold to a new acquire of its owner. */
   private void releaseLeftover(Grant hold, String owner, Runnable ended) {
     release(
-        new Release(session, hold, owner, null, Release.Terms.PLAIN, Ignored.INSTANCE),
+        Release.ofListed(session, hold, owner),
         () -> {
           session.waits().revoked(hold);
           ended.run();
@@ -167,19 +167,19 @@ final class Reconciler {
 
   /**
    * Releases the holds of an acquire whose outcome the service may have forgotten, as it does
-   * without {@link Feature#RETENTION}. They are known by their owner, which no other acquire of
-   * this client shares. They are never used, because the start of their maximum hold time is
-   * unknown.
+   * without {@link Feature#RETENTION}. They are known by their {@linkplain HoldNames#isNameOf
+   * name}, which no other acquire of this client shares. They are never used, because the start of
+   * their maximum hold time is unknown.
    *
    * @param done gets true if the owner holds none of the locks any more
    */
-  void releaseHoldsOf(String owner, List<String> locks, Consumer<Boolean> done) {
+  void releaseHoldsOf(String owner, long request, List<String> locks, Consumer<Boolean> done) {
     if (locks.isEmpty() || session.hasEnded()) {
       done.accept(locks.isEmpty());
       return;
     }
     String lock = locks.get(0);
-    Runnable next = () -> releaseHoldsOf(owner, locks.subList(1, locks.size()), done);
+    Runnable next = () -> releaseHoldsOf(owner, request, locks.subList(1, locks.size()), done);
     session
         .sequence()
         .send(
@@ -191,8 +191,9 @@ final class Reconciler {
               public void succeeded(Reply reply) {
                 for (Holder holder : session.holdersIn(reply)) {
                   Grant hold = new Grant(lock, holder.token().value());
-                  if (holder.owner().equals(owner) && !session.leases().has(hold)) {
-                    releaseLeftover(hold, owner, next);
+                  if (HoldNames.isNameOf(holder.owner(), owner, request)
+                      && !session.leases().has(hold)) {
+                    releaseLeftover(hold, holder.owner(), next);
                     return;
                   }
                 }

@@ -45,6 +45,8 @@ final class Release implements Completion<Reply> {
   /** The owner at the service; null until a {@code not-holder} response casts doubt on it. */
   private @Nullable String confirmedOwner;
 
+  private boolean freesName = true;
+
   /** Null once the caller has a result. */
   private @Nullable Completion<Reply> caller;
 
@@ -77,8 +79,14 @@ final class Release implements Completion<Reply> {
 
   /** Acknowledges a loss, so that keep-alives stop listing it. */
   static Release ofLost(SessionCore session, Grant grant) {
-    Release release = new Release(session, grant, ANY_OWNER, null, Terms.PLAIN, Ignored.INSTANCE);
-    release.confirmedOwner = ANY_OWNER;
+    return ofListed(session, grant, ANY_OWNER);
+  }
+
+  /** Of a hold that only the service has told of. Whoever reserved its name keeps it. */
+  static Release ofListed(SessionCore session, Grant grant, String owner) {
+    Release release = new Release(session, grant, owner, null, Terms.PLAIN, Ignored.INSTANCE);
+    release.confirmedOwner = owner;
+    release.freesName = false;
     return release;
   }
 
@@ -221,7 +229,9 @@ final class Release implements Completion<Reply> {
   }
 
   private void gone() {
-    session.leases().names().free(grant.lock(), owner);
+    if (freesName) {
+      session.leases().names().free(grant.lock(), owner);
+    }
     end();
   }
 
