@@ -15,7 +15,6 @@ final class Programs {
   private static final String BUILD_GO_DRIVER =
       """
       source .ci/tools
-      PATH=$PATH:$tools/bin
       command -v go >/dev/null || PATH=$(environment python=3.15 go-nocgo=1.26):$PATH
       CGO_ENABLED=0 GOTOOLCHAIN=local GOPROXY=off \\
         go -C lock-service/clients/go build -buildvcs=false -o "$1" ./internal/driver
