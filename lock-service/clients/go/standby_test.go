@@ -146,6 +146,7 @@ func TestCloseGivesBackAStartThatIsBeingConfirmed(t *testing.T) {
 
 func TestCloseWithAGrantInFlightEndsWithoutAnAnswer(t *testing.T) {
 	s := newScriptWith(t, longTTL, 1500*time.Millisecond)
+	s.takeOver("closeSession")
 	done := s.runHourly(background, StandBy())
 	s.expect("acquire")
 	equal(t, isCurable(await(t, inBackground(s.client.Close))), true)
