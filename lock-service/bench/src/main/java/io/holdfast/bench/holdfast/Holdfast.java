@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ public final class Holdfast implements LockSystem {
   private final Optional<ServerCertificate> tls;
   private final DelayProxy proxy = new DelayProxy();
   private final HeldLocks heldLocks = new HeldLocks();
+  private boolean isInZones;
 
   private Holdfast(Path directory, int peers, List<String> settings, List<String> jvmOptions)
       throws IOException {
@@ -74,11 +76,12 @@ public final class Holdfast implements LockSystem {
       return new Holdfast(directory, MEMBERS, List.of(), List.of()).started();
     }
 
-    /** Holdfast's clients move to the leader by themselves. */
     @Override
     public LockSystem startInZones(Path directory, int members)
         throws IOException, InterruptedException {
-      return behindProxy(directory, members, Duration.ZERO, List.of());
+      Holdfast system = behindProxy(directory, members, Duration.ZERO, List.of());
+      system.isInZones = true;
+      return system;
     }
   }
 
@@ -173,6 +176,10 @@ public final class Holdfast implements LockSystem {
     return this;
   }
 
+  List<String> clientAddresses() {
+    return cluster.plan().clientAddresses();
+  }
+
   private AdminClient admin(List<String> addresses, Duration timeout) {
     if (tls.isEmpty()) {
       return AdminClient.plain(addresses, timeout);
@@ -199,16 +206,29 @@ public final class Holdfast implements LockSystem {
     return cluster.alive().stream().map(PeerProcess::pid).toList();
   }
 
+  /** A client would move to the leader by itself, but a slow load can end before it does. */
   @Override
-  public Clients open(int count) {
-    return new HoldfastClients(cluster.plan(), Math.min(count, CONNECTIONS_MAX));
+  public Clients open(int count) throws InterruptedException {
+    List<String> used = isInZones ? List.of(leaderAddress()) : clientAddresses();
+    return new HoldfastClients(used, Math.min(count, CONNECTIONS_MAX));
+  }
+
+  private String leaderAddress() throws InterruptedException {
+    AtomicInteger member = new AtomicInteger();
+    Members.await(
+        "a leader",
+        () -> {
+          member.set(leader());
+          return member.get() >= 0;
+        });
+    return clientAddresses().get(member.get());
   }
 
   @Override
   public void runOnNewClient(String lock, Duration wait, Job job) throws InterruptedException {
     ClientBuilder builder =
         HoldfastClient.builder()
-            .endpoints(cluster.plan().clientAddresses().toArray(new String[0]))
+            .endpoints(clientAddresses().toArray(new String[0]))
             .listener(new ClientListener() {});
     tls.ifPresent(it -> builder.tlsFiles(it.certificate()));
     try (HoldfastClient client = builder.build()) {
@@ -218,14 +238,14 @@ public final class Holdfast implements LockSystem {
 
   @Override
   public long term() throws InterruptedException {
-    AdminClient admin = admin(cluster.plan().clientAddresses(), PATIENCE);
+    AdminClient admin = admin(clientAddresses(), PATIENCE);
     Members.await("a leader", () -> admin.cluster().reply().leader() != null);
     return admin.cluster().reply().term();
   }
 
   @Override
   public int leader() throws InterruptedException {
-    List<String> addresses = cluster.plan().clientAddresses();
+    List<String> addresses = clientAddresses();
     LeaderHint leader = admin(addresses, PATIENCE).cluster().reply().leader();
     return leader == null ? -1 : addresses.indexOf(leader.clientAddress());
   }
@@ -257,7 +277,7 @@ public final class Holdfast implements LockSystem {
 
   @Override
   public void hold(int total) throws IOException, InterruptedException {
-    heldLocks.fillTo(total, cluster.plan().clientAddresses().get(leader()));
+    heldLocks.fillTo(total, leaderAddress());
   }
 
   @Override
@@ -274,8 +294,7 @@ public final class Holdfast implements LockSystem {
   private static final class HoldfastClients implements Clients {
     private final List<HoldfastClient> connections = new ArrayList<>();
 
-    HoldfastClients(ClusterPlan plan, int count) {
-      List<String> addresses = plan.clientAddresses();
+    HoldfastClients(List<String> addresses, int count) {
       for (int i = 0; i < count; i++) {
         List<String> turned = new ArrayList<>(addresses);
         Collections.rotate(turned, i);

@@ -3,10 +3,9 @@ package io.holdfast.bench.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.bench.holdfast.ClassPathLauncher;
 import io.holdfast.bench.holdfast.Holdfast;
-import io.holdfast.cli.cluster.RunningJava;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,13 +92,7 @@ class BurstLoadTest {
   @Test
   @Tag("slow")
   void realPeersRunASmallBurstOverTls(@TempDir Path directory) throws Exception {
-    Path launcher = directory.resolve("holdfast");
-    Files.writeString(
-        launcher,
-        "#!/bin/sh\nexec '%s' -XX:TieredStopAtLevel=1 -cp '%s' io.holdfast.cli.Main \"$@\"\n"
-            .formatted(RunningJava.program(), System.getProperty("java.class.path")));
-    assertThat(launcher.toFile().setExecutable(true)).isTrue();
-    System.setProperty("holdfast.launcher", launcher.toString());
+    ClassPathLauncher.install(directory);
 
     try (LockSystem system = new Holdfast.BurstsWithTls().start(directory)) {
       Burst burst = measure(system, 3);
@@ -108,7 +101,7 @@ class BurstLoadTest {
       assertThat(burst.connections()).isGreaterThanOrEqualTo(3);
       assertThat(system.term()).isPositive();
     } finally {
-      System.clearProperty("holdfast.launcher");
+      ClassPathLauncher.remove();
     }
   }
 
