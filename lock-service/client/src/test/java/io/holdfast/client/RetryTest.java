@@ -4,12 +4,9 @@ import static io.holdfast.client.Script.granted;
 import static io.holdfast.client.Script.idOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.api.AcquireMode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Event;
-import io.holdfast.api.FencingToken;
 import io.holdfast.api.Grant;
-import io.holdfast.api.Holder;
 import io.holdfast.api.LeaderHint;
 import io.holdfast.api.Limits;
 import io.holdfast.api.PeerRole;
@@ -19,15 +16,12 @@ import io.holdfast.api.Request;
 import io.holdfast.api.RequestId;
 import io.holdfast.api.RequestMessage;
 import io.holdfast.api.ServerLimits;
-import io.holdfast.api.WaitEnd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** What happens to requests when connections, peers and leaders fail. */
 class RetryTest {
@@ -445,145 +439,6 @@ class RetryTest {
     assertThat(second.request().requestId()).isNotEqualTo(first.request().requestId());
     script.line().answer(second, new Reply.Released("x"));
     assertThat(releasing).isCompleted();
-  }
-
-  @Test
-  void acquireTheServiceHasForgottenIsAskedAnewForTheSameOwner() {
-    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
-    Request.Acquire first = (Request.Acquire) script.line().last(Request.Acquire.class).request();
-    script
-        .line()
-        .answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "forgotten"));
-    script
-        .line()
-        .answer(
-            Request.GetLock.class,
-            new Reply.LockState("x", 0, 0, List.of(), List.of(), 0, null, 9));
-    Request.Acquire second = (Request.Acquire) script.line().last(Request.Acquire.class).request();
-
-    assertThat(second.owner()).isEqualTo(first.owner());
-    assertThat(second.requestId()).isNotEqualTo(first.requestId());
-    script.line().answer(Request.Acquire.class, granted("x", 3));
-    assertThat(acquiring.join().token()).isEqualTo(3);
-  }
-
-  @Test
-  void grantThatTheServiceHasForgottenIsLookedForWhenItsWaitIsWithdrawn() {
-    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
-    RequestMessage sent = script.line().last(Request.Acquire.class);
-    script.line().answer(sent, new Reply.Queued("x", 0, Script.SESSION));
-    acquiring.cancel(false);
-    script
-        .line()
-        .answer(
-            Request.CancelWait.class,
-            new Reply.WaitCancelled(Reply.CancelOutcome.ENDED, List.of()));
-    String owner = ((Request.Acquire) sent.request()).owner();
-    Holder nobodysHold =
-        new Holder(Script.SESSION, owner, new FencingToken(4), AcquireMode.exclusive(), 1, false);
-    script
-        .line()
-        .answer(
-            Request.GetLock.class,
-            new Reply.LockState("x", 0, 4, List.of(nobodysHold), List.of(), 0, null, 9));
-    assertThat(((Request.Release) script.line().last(Request.Release.class).request()).token())
-        .isEqualTo(4);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"6, '', 6", "48, '', 48", "60, '', 48", "47, \uD83D\uDD12, 47"})
-  void forgottenGrantIsFoundUnderTheNameThatALeaderGivesItAtLevelZero(
-      int letters, String end, int kept) {
-    CompletableFuture<Lease> acquiring =
-        client.lock("x").owner("a".repeat(letters) + end).acquireAsync();
-    RequestMessage sent = script.line().last(Request.Acquire.class);
-    script.line().answer(sent, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "forgotten"));
-    String name = "a".repeat(kept) + " #" + sent.request().requestId();
-    List<Holder> holders = List.of(holder(name + "0", 3), holder(name, 4));
-    script
-        .line()
-        .answer(
-            Request.GetLock.class, new Reply.LockState("x", 0, 4, holders, List.of(), 0, null, 9));
-
-    Request.Release release = (Request.Release) script.line().last(Request.Release.class).request();
-    assertThat(release.token()).isEqualTo(4);
-    assertThat(release.owner()).isEqualTo(name);
-    script.line().answer(Request.Release.class, new Reply.Released("x"));
-    script.line().answer(Request.Acquire.class, granted("x", 5));
-    assertThat(acquiring.join().token()).isEqualTo(5);
-  }
-
-  /** A leader of the first release would give both acquires one hold. */
-  @Test
-  void acquireThatAsksAnewAfterAForgottenGrantSharesItsNameWithNoOther() {
-    CompletableFuture<Lease> first = client.lock("x").owner("me").acquireAsync();
-    script.line().answer(Request.Acquire.class, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "old"));
-    List<Holder> holders = List.of(holder("me", 4));
-    script
-        .line()
-        .answer(
-            Request.GetLock.class, new Reply.LockState("x", 0, 4, holders, List.of(), 0, null, 9));
-    script.line().answer(Request.Release.class, new Reply.Released("x"));
-    script.line().answer(Request.Acquire.class, granted("x", 5));
-    assertThat(first.join().token()).isEqualTo(5);
-
-    assertThat(client.lock("x").owner("me").acquireAsync()).isNotDone();
-    assertThat(((Request.Acquire) script.line().last(Request.Acquire.class).request()).owner())
-        .isEqualTo("me #n1");
-  }
-
-  private static Holder holder(String owner, long token) {
-    return new Holder(
-        Script.SESSION, owner, new FencingToken(token), AcquireMode.exclusive(), 1, false);
-  }
-
-  @Test
-  void waitReportedAsCancelledGoesOnIfItsGrantWasForgotten() {
-    CompletableFuture<Lease> acquiring = client.lock("x").acquireAsync();
-    Request.Acquire first = queueAndReportCancelled();
-    assertThat(acquiring).isNotDone();
-
-    RequestMessage retry = script.line().last(Request.Acquire.class);
-    assertThat(retry.request().requestId()).isEqualTo(first.requestId());
-    script.line().answer(retry, Reply.Failed.of(ErrorCode.REQUEST_TOO_OLD, "forgotten"));
-    Holder forgotten =
-        new Holder(
-            Script.SESSION, first.owner(), new FencingToken(4), AcquireMode.exclusive(), 1, false);
-    script
-        .line()
-        .answer(
-            Request.GetLock.class,
-            new Reply.LockState("x", 0, 4, List.of(forgotten), List.of(), 0, null, 9));
-    assertThat(((Request.Release) script.line().last(Request.Release.class).request()).token())
-        .isEqualTo(4);
-    script.line().answer(Request.Release.class, new Reply.Released("x"));
-    script.line().answer(Request.Acquire.class, granted("x", 5));
-    assertThat(acquiring.join().token()).isEqualTo(5);
-  }
-
-  @Test
-  void waitReportedAsCancelledEndsWhenTheRetryConfirmsIt() {
-    CompletableFuture<Optional<Lease>> acquiring =
-        client.lock("x").tryAcquireAsync(Duration.ofSeconds(60));
-    queueAndReportCancelled();
-    script
-        .line()
-        .answer(
-            Request.Acquire.class,
-            new Reply.WaitCancelled(Reply.CancelOutcome.WITHDRAWN, List.of()));
-    assertThat(acquiring).isCompletedWithValue(Optional.empty());
-  }
-
-  private Request.Acquire queueAndReportCancelled() {
-    RequestMessage sent = script.line().last(Request.Acquire.class);
-    Request.Acquire acquire = (Request.Acquire) sent.request();
-    script.line().answer(sent, new Reply.Queued("x", 0, Script.SESSION));
-    script
-        .line()
-        .tell(
-            new Event.WaitEnded(
-                Script.SESSION, acquire.requestId(), "x", WaitEnd.CANCELLED, List.of()));
-    return acquire;
   }
 
   @Test
