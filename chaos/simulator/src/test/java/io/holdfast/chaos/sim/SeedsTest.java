@@ -63,6 +63,13 @@ class SeedsTest {
     assertClean(SimRun.run(930, SimOptions.DRAWN));
   }
 
+  /** All disks hang at a grant, and a wait of 211 ms cannot end in the log. */
+  @Test
+  @Tag("slow")
+  void aDiskThatHasJustBegunToHangExplainsAnUnknownOutcome() {
+    assertClean(SimRun.run(53_008_460_023L, SimOptions.DRAWN));
+  }
+
   @Test
   @Tag("slow")
   void theNextSeedsFindNothingAndSomeHaveQuietPeriods() {

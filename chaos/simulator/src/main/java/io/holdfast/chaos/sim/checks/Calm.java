@@ -176,6 +176,7 @@ public final class Calm implements ClientNetwork.Tap, Causes {
           && !peer.isStopping()
           && !peer.needsRestart()
           && !peer.isDiskFull()
+          && peer.health().isWorking(world.now())
           && members.members().containsKey(peer.id())
           && peer.core().currentTerm() == leader.core().currentTerm()
           && peer.core().appliedIndex() >= dueIndex
