@@ -28,6 +28,9 @@ final class Beliefs {
   private static final long LOOK_NANOS = 20_000_000;
   private static final long STOOD_STILL_NANOS_MIN = 500_000_000;
 
+  /** Only a late timer shows that this thread did not run, so a call gets many. */
+  private static final long STEP_NANOS_MAX = 100_000_000;
+
   private final WorkloadContext context;
   private final long graceNanos;
   private final Map<Lease, Belief> beliefs = new LinkedHashMap<>();
@@ -185,14 +188,21 @@ final class Beliefs {
       return;
     }
     if (restNanos > 0) {
-      long dueNanos = now() + restNanos;
+      long stepNanos = Math.min(restNanos, STEP_NANOS_MAX);
+      long dueNanos = now() + stepNanos;
       context
           .environment()
-          .after(
-              restNanos,
-              () -> lookForEnd(caller, what, untilNanos + 2 * stoodStillNanos(dueNanos), call));
+          .after(stepNanos, () -> lookForEnd(caller, what, postponed(untilNanos, dueNanos), call));
     } else if (caller.isAlive()) {
       violated(caller + ": " + what + " did not complete in time");
     }
+  }
+
+  /**
+   * Adds the time that a timer has lost, to the deadline or, if that has passed, to the present.
+   */
+  private long postponed(long untilNanos, long dueNanos) {
+    long lostNanos = stoodStillNanos(dueNanos);
+    return lostNanos == 0 ? untilNanos : Math.max(untilNanos, now()) + lostNanos;
   }
 }

@@ -12,6 +12,8 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BeliefsTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -48,6 +50,47 @@ class BeliefsTest {
     beliefs.relies(first, leaseFrom(environment));
     beliefs.relies(second, leaseFrom(new MemoryEnvironment(2)));
     assertThat(problems.all()).isEmpty();
+  }
+
+  /**
+   * The call has 1 s and a grace of 2 s, and the process stands still for 2 s of them or at their
+   * end.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100, 400, 900, 1_500, 2_800})
+  void timeInWhichTheProcessStoodStillDoesNotCountAgainstACall(int afterMillis) {
+    var unused = beliefs.ends(first, "a wait", SECOND, new CompletableFuture<>());
+    environment.run(Duration.ofMillis(afterMillis));
+    environment.standStill(Duration.ofSeconds(2));
+    environment.run(Duration.ofMillis(2_850 - afterMillis));
+    assertThat(problems.all()).isEmpty();
+
+    environment.run(Duration.ofMillis(2_200));
+    assertThat(problems.all()).hasSize(1);
+  }
+
+  @Test
+  void callMustEndEvenIfTheProcessStandsStillAgainAndAgain() {
+    var unused = beliefs.ends(first, "a wait", SECOND, new CompletableFuture<>());
+    for (int stall = 0; stall < 20; stall++) {
+      environment.run(Duration.ofMillis(800));
+      environment.standStill(Duration.ofMillis(700));
+    }
+    assertThat(problems.all()).hasSize(1);
+  }
+
+  @Test
+  void callThatOutlastsItsTimeAndTheGraceIsAViolation() {
+    var unused = beliefs.ends(first, "a wait", SECOND, new CompletableFuture<>());
+    environment.run(Duration.ofMillis(2_990));
+    assertThat(problems.all()).isEmpty();
+
+    environment.run(Duration.ofMillis(20));
+    assertThat(problems.all())
+        .singleElement()
+        .extracting(Problems.Problem::sentence)
+        .asString()
+        .contains("a wait did not complete in time");
   }
 
   /** Each environment has a service of its own, which knows nothing of the other's holders. */

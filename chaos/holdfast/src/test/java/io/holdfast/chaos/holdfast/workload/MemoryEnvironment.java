@@ -90,6 +90,11 @@ final class MemoryEnvironment implements HoldfastEnvironment {
     return Optional.empty();
   }
 
+  /** Time passes in which no task runs, as on an overloaded machine. */
+  void standStill(Duration time) {
+    service.advance(time);
+  }
+
   /** Lets time pass. */
   void run(Duration time) {
     long end = nowNanos() + time.toNanos();
