@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -33,12 +34,14 @@ class HoldfastTest {
       double forwarded;
       do {
         term = system.term();
+        long beganNanos = System.nanoTime();
         double before = forwarded(system);
         runNewClients(system);
         forwarded = forwarded(system) - before;
+        // Each of the two followers forwards one read a second for its own readiness.
+        forwarded -= 2 * TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
       } while (system.term() != term);
 
-      // A follower also forwards a few requests of its own.
       assertThat(forwarded).as("fewer than one client has sent").isLessThan(2 * PAIRS);
     } finally {
       ClassPathLauncher.remove();

@@ -70,13 +70,22 @@ class BeliefsTest {
   }
 
   @Test
-  void callMustEndEvenIfTheProcessStandsStillAgainAndAgain() {
+  void callMustEndDespiteRepeatedStallsIfTheProcessRunsMostOfTheTime() {
     var unused = beliefs.ends(first, "a wait", SECOND, new CompletableFuture<>());
     for (int stall = 0; stall < 20; stall++) {
       environment.run(Duration.ofMillis(800));
       environment.standStill(Duration.ofMillis(700));
     }
     assertThat(problems.all()).hasSize(1);
+  }
+
+  @Test
+  void callGetsAsLongAgainAfterAStallThatCoversItsDeadline() {
+    var unused = beliefs.ends(first, "a wait", SECOND, new CompletableFuture<>());
+    environment.run(Duration.ofMillis(2_800));
+    environment.standStill(Duration.ofSeconds(2));
+    environment.run(Duration.ofMillis(1_850));
+    assertThat(problems.all()).isEmpty();
   }
 
   @Test
