@@ -13,6 +13,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -192,6 +193,25 @@ func TestASlowCallAtAPeerThatServesOpensNoConnection(t *testing.T) {
 		s.start(background, "a")
 		s.await(func() bool { return len(s.probes) >= 3 })
 		equal(t, time.Since(began) >= 3*probeTimeoutMin, true)
+		s.set(func() { equal(t, len(s.sent("hello")), 1) })
+	})
+}
+
+func TestTheFirstRefusalOfTheTokenEndsEveryCallThatWaits(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newSimulatedScript(t, longTTL)
+		s.takeOver("hello")
+		_, lead := worker()
+		leading := inBackground(func() error { return s.client.Lead(background, "b", "", lead) })
+		acquiring := s.start(background, "a")
+		hello := s.expect("hello")
+		synctest.Wait()
+		refused := time.Now()
+		hello.refuse("unauthorized")
+		assertRefused(t, await(t, acquiring).err, "unauthorized")
+		assertRefused(t, await(t, leading), "unauthorized")
+		equal(t, time.Since(refused), 0)
+		time.Sleep(time.Minute)
 		s.set(func() { equal(t, len(s.sent("hello")), 1) })
 	})
 }

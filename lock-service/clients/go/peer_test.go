@@ -70,6 +70,9 @@ const (
 	hung       fault = "hung"       // It answers nothing.
 	cutOff     fault = "cut off"    // It answers only what needs no quorum.
 	leaderless fault = "leaderless" // It refuses what needs a quorum.
+	// It refuses the token on every connection, as a real peer does. One scripted refusal is not
+	// enough in real time: a call that starts to wait just after it gets that of the next connection.
+	refusesToken fault = "refuses the token"
 )
 
 func listen(t *testing.T, address string) net.Listener {
@@ -163,6 +166,8 @@ func (p *scriptedPeer) handle(request received) {
 	case p.fault == hung || p.fault == cutOff && !isLocal:
 	case p.fault == leaderless && !isLocal:
 		request.refuse("unavailable")
+	case p.fault == refusesToken && request.Op == "hello":
+		request.refuse("unauthorized")
 	case isProbe:
 		request.refuse("session-expired")
 	case p.grants && request.Op == "acquire":

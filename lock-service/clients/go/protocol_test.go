@@ -357,10 +357,8 @@ func TestClosingEndsLeasesAndWaits(t *testing.T) {
 
 func TestARefusedTokenFailsAtOnce(t *testing.T) {
 	s := newScript(t)
-	s.takeOver("hello")
-	acquiring := s.start(background, "a")
-	s.expect("hello").refuse("unauthorized")
-	assertRefused(t, await(t, acquiring).err, "unauthorized")
+	s.fail(refusesToken)
+	assertRefused(t, await(t, s.start(background, "a")).err, "unauthorized")
 }
 
 // A lateContext delays the caller that derives a timeout from it.
@@ -376,11 +374,10 @@ func (c lateContext) Deadline() (time.Time, bool) {
 
 func TestARefusalCountsEvenIfItComesBeforeTheCallerWaits(t *testing.T) {
 	s := newScript(t)
-	s.takeOver("hello")
+	s.fail(refusesToken)
 	late := lateContext{background, sync.OnceFunc(func() {
-		s.expect("hello").refuse("unauthorized")
 		await(t, s.client.opening.done)
-		s.takeOver()
+		s.fail("")
 	})}
 	_, err := s.client.liveSession(late, false)
 	assertRefused(t, err, "unauthorized")

@@ -172,10 +172,9 @@ func TestALeaderCampaignsAgainAfterALossAndResignsOnShutdown(t *testing.T) {
 
 func TestALeaderLoopEndsAtALastingRefusal(t *testing.T) {
 	s := newScript(t)
-	s.takeOver("hello")
+	s.fail(refusesToken)
 	_, lead := worker()
 	done := inBackground(func() error { return s.client.Lead(background, "a", "", lead) })
-	s.expect("hello").refuse("unauthorized")
 	assertRefused(t, await(t, done), "unauthorized")
 	must(t, s.client.Close())
 	is(t, s.client.Lead(background, "a", "", lead), ErrClosed)
