@@ -34,6 +34,14 @@ record Network(Kind kind, long delayMicros, long nearMicros) {
     return kind == Kind.UNEVEN && peers / 2 == 1;
   }
 
+  /** Whether a round leaves the cluster as it found it, so that another one can follow. */
+  boolean isRepeatable() {
+    return switch (kind) {
+      case EVEN, UNEVEN, NEAR_FAILED -> true;
+      case NEAR_FAILING -> false;
+    };
+  }
+
   /** What a worker does to have this network. */
   Line order() {
     Line even = Line.of("network").with("delay", delayMicros);

@@ -181,7 +181,7 @@ record Schedule(Plan plan, List<Contender> contenders, Turns turns, Results resu
       List<Contender> systems = variants(Contender.inZones(peers));
       runOnly(systems);
       for (Network network : plan.zones().networks()) {
-        int rounds = network.kind() == Network.Kind.EVEN ? plan.timing().rounds() : 1;
+        int rounds = network.isRepeatable() ? plan.timing().rounds() : 1;
         for (int round = 1; round <= rounds; round++) {
           double fsyncMicros = turns.fsyncMicros();
           for (Load load : plan.zones().loads(network)) {

@@ -66,6 +66,14 @@ class PlanTest {
   }
 
   @Test
+  void onlyTheFailureOfTheNearFollowerIsLimitedToOneRound() {
+    assertThat(plan("--delays", "1,10").zones().networks())
+        .filteredOn(it -> !it.isRepeatable())
+        .map(Network::title)
+        .containsExactly("10 ms, while the near follower fails");
+  }
+
+  @Test
   void wrongZonesAreRefusedByName() {
     assertThatThrownBy(() -> plan("--peers", "2")).hasMessageContaining("--peers must be from 3");
     assertThatThrownBy(() -> plan("--delays", "NaN")).hasMessageContaining("--delays must be");
