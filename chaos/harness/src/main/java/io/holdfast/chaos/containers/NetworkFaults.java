@@ -132,11 +132,12 @@ final class NetworkFaults {
   private static Made slow(ContainerCluster cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     int kilobits = 16 << choices.nextInt(4);
+    Targets targets = some(cluster, choices);
     return shape(
         cluster,
-        some(cluster, choices),
+        targets,
         "tbf rate " + kilobits + "kbit burst 1600 latency 400ms",
-        "limits the bandwidth of %s to " + kilobits + " kbit/s");
+        "limits the bandwidth of " + targets.describe() + " to " + kilobits + " kbit/s");
   }
 
   private static Nemesis netem(
@@ -148,11 +149,12 @@ final class NetworkFaults {
         cluster -> cluster.capabilities().delay(),
         (cluster, choices) -> {
           String how = parameters.apply(choices);
+          Targets targets = some(cluster, choices);
           return shape(
               cluster,
-              some(cluster, choices),
+              targets,
               "netem " + how,
-              "shapes the outgoing traffic of %s: " + how);
+              "shapes the outgoing traffic of " + targets.describe() + ": " + how);
         });
   }
 
@@ -168,7 +170,7 @@ final class NetworkFaults {
       cluster.containers(peer).inNetwork("tc qdisc replace dev " + DEVICE + " root " + qdisc);
     }
     return new Made(
-        String.format(Locale.ROOT, sentence, targets.describe()),
+        sentence,
         () -> seenShaped(cluster, targets, qdisc.substring(0, qdisc.indexOf(' '))),
         () -> {
           for (int peer : targets.peers()) {
