@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.CandidateWaiter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -106,11 +107,17 @@ final class LockRanking {
         break;
       }
       Hold first = lock.firstHold;
-      if (first != null && first.value == null) {
+      if (first != null && !expectsStandbys(first)) {
         oldest = Math.min(oldest, first.grantedAt);
       }
     }
     return oldest == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(oldest);
+  }
+
+  private static boolean expectsStandbys(Hold hold) {
+    return hold.value != null
+        || CandidateWaiter.isCandidate(hold.actor)
+        || Job.attemptOf(hold) != null;
   }
 
   private static long heldSince(LockRecord lock) {

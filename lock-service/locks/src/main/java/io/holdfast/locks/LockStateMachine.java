@@ -150,8 +150,8 @@ public final class LockStateMachine implements StateMachine<CommandResult> {
   }
 
   /**
-   * The log index of the oldest grant that has waiters behind it. Holds with a published value are
-   * left out: the leader of an election is meant to keep its lock while candidates wait.
+   * The log index of the oldest grant that has waiters behind it. Leaders of elections and runs of
+   * periods are left out: they are meant to keep their locks while standbys wait.
    */
   public OptionalLong oldestContendedGrant() {
     return new LockRanking(state).oldestContendedGrant();

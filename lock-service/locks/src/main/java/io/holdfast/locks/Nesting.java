@@ -1,5 +1,6 @@
 package io.holdfast.locks;
 
+import io.holdfast.api.CandidateWaiter;
 import io.holdfast.api.JobWaiter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Searches one state for the multi-locks that wait for the sender of a request. */
 final class Nesting {
@@ -53,7 +55,7 @@ final class Nesting {
 
   private List<Hold> enclosingHolds(Wait wait, BiPredicate<LockName, LockName> assumed) {
     List<Hold> enclosing = new ArrayList<>();
-    String waiter = wait.requester.actor();
+    String waiter = threadOf(wait.requester.actor());
     long outer = JobWaiter.enclosingSession(waiter);
     for (SessionRecord session = wait.requester.session(); session != null; ) {
       for (Hold hold : relevantHolds.computeIfAbsent(session, this::awaitedOrOfJob)) {
@@ -63,7 +65,7 @@ final class Nesting {
           enclosing.add(hold);
         } else if (session != wait.requester.session()
             || wait.using.contains(hold.ref())
-            || ((waiter == null || hold.actor == null)
+            || ((waiter == null || threadOf(hold.actor) == null)
                 ? assumed.test(wait.entries[0].lock.name, hold.lock.name)
                 : waiter.equals(hold.actor))) {
           enclosing.add(hold);
@@ -72,6 +74,10 @@ final class Nesting {
       session = outer < session.id ? machine.sessionRecord(outer) : null;
     }
     return enclosing;
+  }
+
+  private static @Nullable String threadOf(@Nullable String actor) {
+    return CandidateWaiter.isCandidate(actor) ? null : actor;
   }
 
   private List<Hold> awaitedOrOfJob(SessionRecord session) {

@@ -33,7 +33,7 @@ public enum PeerGauge {
   STALLED_UNSCALED("stalled.millis", "Deprecated: holdfast_peer_stalled_seconds in milliseconds"),
   CONTENDED_HOLD_MILLIS(
       "contended.hold.seconds",
-      "Age of the oldest hold that has waiters and no published value (a lower bound)"),
+      "Age of the oldest hold that has waiters, except leaders and periods (a lower bound)"),
   JOBS_CAPACITY_PERCENT(
       "jobs.capacity.used.percent",
       "How much of their capacity the records of jobs use; new jobs are refused from 100");
