@@ -2,7 +2,6 @@ package example;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Leadership;
-import java.util.concurrent.CountDownLatch;
 
 /** Start it on several machines: one works, the others wait to take over. */
 public final class Worker {
@@ -11,27 +10,21 @@ public final class Worker {
   public static void main(String[] args) throws InterruptedException {
     HoldfastClient holdfast = HoldfastClient.connect(args.length > 0 ? args[0] : DEV_CLUSTER);
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(holdfast::close)); // the next one takes over at once
-    holdfast.election("example/worker").stand(Worker::lead);
+        .addShutdownHook(new Thread(holdfast::close)); // stops the work, then hands over
     System.out.println("waiting to lead");
-    new CountDownLatch(1).await();
+    holdfast.election("example/worker").lead(Worker::lead).awaitClosed();
   }
 
-  /** Called each time this process is elected. After it was lost, the client stands again. */
-  private static void lead(Leadership leadership) {
+  /** Runs in each term, and is interrupted at its end. If it throws, another process takes over. */
+  private static void lead(Leadership leadership) throws InterruptedException {
     System.out.println("leading under token " + leadership.token());
-    leadership.onLost(why -> System.out.println("no longer leading: " + why));
-    for (int task = 1; leadership.isLeader(); task++) {
-      work(task);
-    }
-  }
-
-  private static void work(int task) {
-    System.out.println("task " + task);
     try {
-      Thread.sleep(1000);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      for (int task = 1; leadership.isLeader(); task++) {
+        System.out.println("task " + task);
+        Thread.sleep(1000);
+      }
+    } finally {
+      System.out.println("no longer leading");
     }
   }
 

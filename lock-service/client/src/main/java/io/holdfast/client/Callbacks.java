@@ -130,7 +130,7 @@ final class Callbacks {
     };
   }
 
-  private static void offer(Executor executor, Runnable callback) {
+  static void offer(Executor executor, Runnable callback) {
     AtomicBoolean begun = new AtomicBoolean();
     try {
       executor.execute(
@@ -155,7 +155,7 @@ final class Callbacks {
     warnings.execute(() -> run(listener));
   }
 
-  /** Runs a listener for a lease or session that is lost. */
+  /** Runs a listener for a lease or session that is lost, or starts or stops a leader's work. */
   void alarm(Runnable listener) {
     losses.execute(() -> run(listener));
   }

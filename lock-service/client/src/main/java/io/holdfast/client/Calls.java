@@ -5,6 +5,7 @@ import io.holdfast.api.Reply;
 import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientCore;
 import io.holdfast.client.internal.Completion;
+import io.holdfast.client.internal.CoreSettings;
 import io.holdfast.client.internal.LockCache;
 import io.holdfast.client.internal.net.NioRuntime;
 import io.holdfast.client.spi.ClientRuntime;
@@ -30,6 +31,8 @@ final class Calls {
   private final Callbacks callbacks;
   private final Function<Calls, ClientCore> makeCore;
   private final long brieflyNanos;
+  private final long requestTimeoutNanos;
+  private final Candidates candidates = new Candidates();
   private final LockCache.Settings cacheSettings;
   private final Shutdown shutdown;
   private volatile ClientCore core;
@@ -38,18 +41,16 @@ final class Calls {
   /** Only inside the core. */
   private boolean closing;
 
-  /**
-   * @param brieflyNanos how long to wait for the service if the caller set no time
-   */
   Calls(
       ClientRuntime runtime,
       Callbacks callbacks,
-      long brieflyNanos,
+      CoreSettings settings,
       LockCache.Settings cacheSettings,
       Function<Calls, ClientCore> makeCore) {
     this.runtime = runtime;
     this.callbacks = callbacks;
-    this.brieflyNanos = brieflyNanos;
+    this.brieflyNanos = settings.patienceNanos(0);
+    this.requestTimeoutNanos = settings.requestTimeoutNanos();
     this.makeCore = makeCore;
     this.cacheSettings = cacheSettings;
     this.shutdown = new Shutdown(runtime instanceof NioRuntime ? this::stopStandbys : null);
@@ -79,6 +80,8 @@ final class Calls {
     }
     cache = new LockCache(runtime, next, cacheSettings, new ConcurrentHashMap<>());
     core = next;
+    // The timers that would have ended their pauses are gone.
+    later(CampaignPauses.FIRST_NANOS, () -> candidates.all().forEach(Candidate::endPause));
   }
 
   /** The core that serves calls. Use it inside tasks only. */
@@ -94,6 +97,19 @@ final class Calls {
   /** The wall clock, in milliseconds since the epoch. Any thread. */
   long wallMillis() {
     return runtime.wallClockMillis();
+  }
+
+  /** Monotonic time. Any thread. */
+  long nanoTime() {
+    return runtime.nanoTime();
+  }
+
+  long requestTimeoutNanos() {
+    return requestTimeoutNanos;
+  }
+
+  Candidates candidates() {
+    return candidates;
   }
 
   /** Runs a task inside the core. */
@@ -121,7 +137,6 @@ final class Calls {
 
   /** Ends all sessions and the connection. */
   void close(Completion<Boolean> closed) {
-    shutdown.clientCloses();
     start(
         closed,
         completion -> {

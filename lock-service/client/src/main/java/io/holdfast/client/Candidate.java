@@ -6,14 +6,16 @@ import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.ClientLog;
 import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.HoldTerms;
-import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.LeaseCore;
 import io.holdfast.client.internal.PendingAcquire;
 import io.holdfast.client.internal.SessionCore;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,55 +23,102 @@ import org.jspecify.annotations.Nullable;
  * behind the waiting candidates. Safe for use by many threads.
  */
 public final class Candidate implements AutoCloseable {
-  private static final long PAUSE_NANOS = 1_000_000_000L;
-
   private final DistributedLock.Context context;
   private final Wish wish;
-  private final Consumer<Leadership> elected;
-  private final Executor lane;
+  private final Function<LeaseCore, Term> terms;
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private volatile @Nullable Term term;
+  private volatile boolean closed;
 
-  /** The other fields belong to the core; any thread may read the lease. */
+  /** The other fields belong to the core. */
+  private final CampaignPauses pauses;
+
   private @Nullable PendingAcquire campaign;
+  private boolean pausing;
 
-  private volatile @Nullable LeaseCore lease;
-  private boolean closed;
-
-  Candidate(DistributedLock.Context context, String name, Consumer<Leadership> elected) {
+  Candidate(DistributedLock.Context context, String name, Function<LeaseCore, Term> terms) {
     this.context = context;
-    this.wish = new Wish(List.of(name), false, HoldTerms.EXCLUSIVE, Limits.WAIT_FOR_EVER);
-    this.elected = elected;
-    this.lane = context.calls().callbacks().newLane();
+    this.wish = new Wish(List.of(name), false, HoldTerms.CANDIDATE, Limits.WAIT_FOR_EVER);
+    this.terms = terms;
+    this.pauses = new CampaignPauses(context.calls().nanoTime());
+  }
+
+  Candidate begin() {
+    if (!context.calls().candidates().add(this)) {
+      closed = true;
+    }
     context.calls().inside(this::campaign);
+    return this;
   }
 
   /** Whether this is certainly the leader now. Never waits. */
   public boolean isLeader() {
-    LeaseCore held = lease;
-    return held != null && held.isValid();
+    Term current = term;
+    return current != null && current.isLeader();
   }
 
-  /** Withdraws, and resigns if it leads. Does not wait for the service. */
+  /**
+   * Withdraws, and resigns if it leads. A candidate of {@link Election#stand} releases at once and
+   * does not wait. Any other releases when its work has stopped, and waits for that until one
+   * request timeout after the end of the term. It does not wait if the work itself calls.
+   */
   @Override
   public void close() {
-    context.calls().inside(this::withdraw);
+    withdraw()
+        .ifPresent(
+            last -> {
+              last.end(context.calls().callbacks()::alarm);
+              last.awaitRelease();
+            });
   }
 
-  private void withdraw() {
+  /**
+   * As {@link #close}, without waiting.
+   *
+   * @param stopper stops work that has been started; if it refuses, the calling thread does
+   */
+  public void closeOn(Executor stopper) {
+    Objects.requireNonNull(stopper, "stopper");
+    withdraw().ifPresent(last -> last.end(task -> Callbacks.offer(stopper, task)));
+  }
+
+  /**
+   * Waits until this candidate has left the election and its last term is over. With {@link
+   * Election#lead(LeaderWork) lead}, its work has then stopped.
+   */
+  public void awaitClosed() throws InterruptedException {
+    context.calls().get(ended);
+  }
+
+  /** Campaigns no more. Returns the term that the caller has to end. */
+  Optional<Term> withdraw() {
+    closed = true;
+    Optional<Term> last = Optional.ofNullable(term);
+    context.calls().inside(this::leave);
+    return last;
+  }
+
+  boolean isIn(SessionCore session) {
+    return session.equals(context.session());
+  }
+
+  private void leave() {
     closed = true;
     if (campaign != null) {
       campaign.withdraw();
     }
-    LeaseCore held = lease;
-    if (held != null) {
-      held.release(0, Ignored.INSTANCE);
+    if (term == null) {
+      context.calls().candidates().remove(this);
+      ended.complete(true);
     }
   }
 
   private void campaign() {
     SessionCore own = context.session();
-    closed |= own != null && own.hasEnded();
-    if (!closed) {
-      campaign = context.calls().core().acquire(context.session(), wish, null, new Outcome());
+    if (closed || (own != null && own.hasEnded())) {
+      leave();
+    } else {
+      campaign = context.calls().core().acquire(own, wish, null, new Outcome());
     }
   }
 
@@ -77,41 +126,57 @@ public final class Candidate implements AutoCloseable {
     @Override
     public void succeeded(List<LeaseCore> leases) {
       if (leases.isEmpty()) {
-        campaignLater();
+        campaignAfter(CampaignPauses.FIRST_NANOS);
         return;
       }
-      LeaseCore won = leases.get(0);
-      lease = won;
-      lane.execute(() -> elected.accept(new Leadership(new Lease(context.calls(), won))));
-      won.onEnd(
-          () -> {
-            lease = null;
-            if (won.loss() != null) {
-              // A deposed leader need not resign. It gets a TTL to stop.
-              context.calls().later(won.session().ttlNanos(), won::leaveLost);
-            }
-            context.calls().inside(Candidate.this::campaign);
-          });
+      long wonAtNanos = context.calls().nanoTime();
+      Term won = terms.apply(leases.get(0));
+      term = won;
+      if (closed) { // The closing thread may have missed this term.
+        won.end(context.calls().callbacks()::alarm);
+      }
+      won.begin(next -> termIsOver(next, wonAtNanos));
     }
 
     @Override
     public void failed(CallFailure failure) {
       switch (failure.kind()) {
-        case CLOSED -> closed = true;
-        case UNAVAILABLE, UNKNOWN, SESSION_LOST -> campaignLater();
+        case CLOSED -> context.calls().inside(Candidate.this::leave);
+        case UNAVAILABLE, UNKNOWN, SESSION_LOST -> campaignAfter(CampaignPauses.FIRST_NANOS);
         case REFUSED -> {
           ClientLog.log(
               Level.WARNING,
               "cannot join election " + wish.locks().get(0) + ": " + failure.detail().message(),
               null);
-          campaignLater();
+          campaignAfter(CampaignPauses.FIRST_NANOS);
         }
       }
     }
   }
 
-  private void campaignLater() {
-    context.calls().later(PAUSE_NANOS, this::campaign);
+  private void termIsOver(Term.Next next, long wonAtNanos) {
+    term = null;
+    if (next == Term.Next.CLOSE) {
+      closed = true;
+    }
+    campaignAfter(pauses.nanosAfter(next, wonAtNanos, context.calls().nanoTime()));
+  }
+
+  private void campaignAfter(long pauseNanos) {
+    pausing = true;
+    if (pauseNanos == 0 || closed) {
+      context.calls().inside(this::endPause);
+    } else {
+      context.calls().later(pauseNanos, this::endPause);
+    }
+  }
+
+  /** Inside the core. */
+  void endPause() {
+    if (pausing) {
+      pausing = false;
+      campaign();
+    }
   }
 
   @Override

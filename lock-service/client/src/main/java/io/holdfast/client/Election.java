@@ -9,10 +9,14 @@ import io.holdfast.client.internal.CallFailure;
 import io.holdfast.client.internal.Completion;
 import io.holdfast.client.internal.WatchCore;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,13 +66,77 @@ public final class Election {
   }
 
   /**
+   * Runs work on a daemon thread of its own whenever this client leads, until the candidate, its
+   * session or the client is closed. Returns at once.
+   *
+   * <p>When the term ends, {@link Leadership#isLeader} turns false and the thread is interrupted.
+   * The candidate neither releases the lock nor campaigns again before the work has ended.
+   *
+   * <p>If the work throws, the candidate resigns and campaigns again after a pause, which doubles
+   * from 1 s to 30 s until a term lasts 30 s. If the work returns while it still leads, it is
+   * complete, and the candidate closes.
+   */
+  public Candidate lead(LeaderWork work) {
+    Objects.requireNonNull(work, "work");
+    return tiedTo((leadership, term) -> new BlockingWork(work, leadership, term));
+  }
+
+  /**
+   * As {@link #lead(LeaderWork)}, for work that runs on other threads, such as a consumer. If that
+   * work fails, it should call {@link Leadership#resign}.
+   *
+   * @param start called after each win, and interrupted if the term ends meanwhile. The term
+   *     continues when it returns, and ends when it throws
+   * @param stop called once at the end of each term, after {@code start} has returned or thrown. It
+   *     must wait until the work has stopped, because the lock is released when it returns or
+   *     throws
+   */
+  public Candidate lead(LeaderWork start, LeaderWork stop) {
+    Objects.requireNonNull(start, "start");
+    Objects.requireNonNull(stop, "stop");
+    return leadWith(
+        leadership ->
+            new TermWork() {
+              @Override
+              public void start() throws Exception {
+                start.run(leadership);
+              }
+
+              @Override
+              public CompletionStage<?> stop(LossReason reason) throws Exception {
+                stop.run(leadership);
+                return CompletableFuture.allOf();
+              }
+            });
+  }
+
+  /**
+   * The general form of {@link #lead(LeaderWork, LeaderWork)}, for frameworks.
+   *
+   * @param work called after each win; it must not start the work itself
+   */
+  public Candidate leadWith(Function<Leadership, TermWork> work) {
+    Objects.requireNonNull(work, "work");
+    return tiedTo((leadership, term) -> work.apply(leadership));
+  }
+
+  private Candidate tiedTo(BiFunction<Leadership, WorkTerm, TermWork> work) {
+    return new Candidate(context, lock.name(), won -> new WorkTerm(context.calls(), won, work))
+        .begin();
+  }
+
+  /**
    * Stands for the election until the candidate is closed: campaigns, and after a loss or a
    * resignation campaigns again by itself. In a {@link Session} it ends with that session.
+   *
+   * <p>The leadership continues however the callback ends, and a resignation or {@link
+   * Candidate#close} releases without notifying the work. Prefer {@link #lead(LeaderWork)}.
    *
    * @param elected called each time it leads, with a new leadership; see {@link Leadership#onLost}
    */
   public Candidate stand(Consumer<Leadership> elected) {
-    return new Candidate(context, lock.name(), elected);
+    return new Candidate(context, lock.name(), new StandCallback(context.calls(), elected)::termOf)
+        .begin();
   }
 
   /** Who leads now. */

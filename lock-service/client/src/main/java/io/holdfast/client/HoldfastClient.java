@@ -63,7 +63,7 @@ public final class HoldfastClient implements AutoCloseable {
         new Calls(
             runtime,
             callbacks,
-            settings.patienceNanos(0),
+            settings,
             cache,
             it -> new ClientCore(runtime, connector, settings, telling));
     this.context = new DistributedLock.Context(calls, new ThreadHolds(), null, observer);
@@ -307,10 +307,18 @@ public final class HoldfastClient implements AutoCloseable {
    * ended. It waits for running callbacks for a second at most. A pending {@link
    * Lease#release(Duration)} takes effect before its session is closed, and a period whose work has
    * not begun is given back.
+   *
+   * <p>First it stops the work of {@link Election#lead(LeaderWork) lead}, and waits for it as
+   * {@link Candidate#close} does. If the work takes longer, this method returns, and the client
+   * closes when the work has stopped or lost its lock. Work that itself closes the client or exits
+   * the JVM counts as stopped.
    */
   @Override
   public void close() {
-    beginToClose();
+    Candidates.Stopping work = stopLeadersThenClose();
+    if (!calls.isDoneWithin(work.nanosLeft(), work.done())) {
+      return;
+    }
     if (!calls.isDoneWithin(closeNanosMax, closed)) {
       end();
     }
@@ -339,8 +347,15 @@ public final class HoldfastClient implements AutoCloseable {
     CompletableFuture<Boolean> unused =
         closed.whenComplete(
             (done, failure) -> calls.callbacks().complete(() -> told.complete(null)));
-    beginToClose();
+    stopLeadersThenClose();
     return told;
+  }
+
+  private Candidates.Stopping stopLeadersThenClose() {
+    calls.shutdown().clientCloses();
+    Candidates.Stopping work = calls.candidates().close(null);
+    CompletableFuture<Void> unused = work.done().thenRun(this::beginToClose);
+    return work;
   }
 
   private void beginToClose() {

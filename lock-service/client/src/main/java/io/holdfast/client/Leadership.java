@@ -1,16 +1,28 @@
 package io.holdfast.client;
 
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** An election that was won, until it is resigned or lost. Safe for use by many threads. */
 public final class Leadership implements AutoCloseable {
   private final Lease lease;
 
+  /** Null unless the leadership is tied to its work. */
+  private final @Nullable WorkTerm term;
+
   Leadership(Lease lease) {
+    this(lease, null);
+  }
+
+  Leadership(Lease lease, @Nullable WorkTerm term) {
+    this.term = term;
     this.lease = lease;
   }
 
-  /** The lease that makes the leader. */
+  /**
+   * The lease that makes the leader. With {@link Election#lead(LeaderWork) lead}, it stays valid
+   * while the work stops after a voluntary end.
+   */
   public Lease lease() {
     return lease;
   }
@@ -20,9 +32,9 @@ public final class Leadership implements AutoCloseable {
     return lease.token();
   }
 
-  /** Whether this is certainly the leader now. Never waits. */
+  /** Whether this is certainly the leader now, and its term has not ended. Never waits. */
   public boolean isLeader() {
-    return lease.isValid();
+    return (term == null || term.isLeader()) && lease.isValid();
   }
 
   /** Publishes a value for observers, for instance an address; see {@link Lease#publish}. */
@@ -40,14 +52,32 @@ public final class Leadership implements AutoCloseable {
     return this;
   }
 
-  /** Resigns and waits until the service knows; see {@link Lease#release}. */
+  /**
+   * Resigns and waits until the service knows; see {@link Lease#release}.
+   *
+   * <p>With {@link Election#lead(LeaderWork) lead}, this ends the term, and the lock is released
+   * when the work has stopped. It waits for that for a third of the request timeout at most, and
+   * not at all if the work itself calls.
+   *
+   * @throws LeaseLostException if the leadership was lost
+   */
   public void resign() {
-    lease.release();
+    if (term == null) {
+      lease.release();
+    } else if (term.isLost()) {
+      throw lease.lost();
+    } else {
+      term.resign();
+    }
   }
 
   /** Resigns if this still leads; see {@link Lease#close}. */
   @Override
   public void close() {
-    lease.close();
+    if (term == null) {
+      lease.close();
+    } else {
+      term.resign();
+    }
   }
 }

@@ -47,7 +47,15 @@ public final class Lease implements AutoCloseable {
   /** Whether it was released after its loss. Inside the core. */
   private boolean leftLost;
 
+  /** If the hold belongs to a term, a release of this lease only asks that term to end. */
+  private final @Nullable Runnable endTerm;
+
   Lease(Calls calls, Holding core) {
+    this(calls, core, null);
+  }
+
+  Lease(Calls calls, Holding core, @Nullable Runnable endTerm) {
+    this.endTerm = endTerm;
     this.calls = calls;
     this.core = core;
   }
@@ -398,7 +406,11 @@ public final class Lease implements AutoCloseable {
     }
     core.session().checkClock();
     released = core.loss() == null;
-    if (!released && !leftLost) {
+    if (endTerm != null) {
+      // Adds the user that is removed below.
+      core.share(Calls.completing(new CompletableFuture<>(), this::exception));
+      endTerm.run();
+    } else if (!released && !leftLost) {
       leftLost = true;
       core.leaveLost();
     }

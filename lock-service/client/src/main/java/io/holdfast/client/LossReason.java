@@ -12,7 +12,7 @@ public enum LossReason {
   REVOKED,
   /** Its longest hold was over. */
   HOLD_EXPIRED,
-  /** The application closed the session or the client. */
+  /** The application closed the session or the client, or ended a leader's term voluntarily. */
   CLOSED,
   /** The client hit an error, out of memory for instance, and started anew without its leases. */
   CLIENT_FAILED;

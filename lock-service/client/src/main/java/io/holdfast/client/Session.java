@@ -1,9 +1,11 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Reply;
+import io.holdfast.client.internal.Ignored;
 import io.holdfast.client.internal.SessionCore;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -75,12 +77,20 @@ public final class Session implements AutoCloseable {
 
   /**
    * Ends the session, frees its locks and withdraws its waits. Waits for the service for the
-   * request timeout at most; if it does not answer, the session ends with its TTL.
+   * request timeout at most; if it does not answer, the session ends with its TTL. The work of its
+   * leaders is stopped first, as by {@link HoldfastClient#close}.
    */
   @Override
   public void close() {
+    Calls calls = context.calls();
+    Candidates.Stopping work = calls.candidates().close(core);
+    if (!calls.isDoneWithin(work.nanosLeft(), work.done())) {
+      CompletableFuture<Void> unused =
+          work.done().thenRun(() -> calls.inside(() -> core.close(Ignored.INSTANCE)));
+      return;
+    }
     try {
-      context.calls().<Reply>awaitUninterruptibly(core::close, Failures::exception);
+      calls.<Reply>awaitUninterruptibly(core::close, Failures::exception);
     } catch (HoldfastException unheard) {
       // Documented: it ends with its TTL.
     }

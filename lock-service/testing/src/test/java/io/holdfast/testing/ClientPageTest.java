@@ -49,13 +49,13 @@ class ClientPageTest {
       public class Snippet implements Callable<Void> {
         interface Orders { void update(int id, String state, long token); }
         interface Worker { void pause(); void stop(); }
-        interface Scheduler { void start(long token); void stop(); }
+        interface Scheduler { void start(long token, Runnable onFailure); void stop(); }
         interface Jdbc { int update(String sql, Object... values); }
         static class StaleLeaseException extends RuntimeException {}
 
         Orders orders = (id, state, token) -> {};
         Worker worker = new Worker() { public void pause() {} public void stop() {} };
-        Scheduler scheduler = new Scheduler() { public void start(long token) {} public void stop() {} };
+        Scheduler scheduler = new Scheduler() { public void start(long token, Runnable onFailure) {} public void stop() {} };
         Jdbc jdbc = (sql, values) -> 1;
         String newState = "paid";
         String token = "secret";
@@ -82,6 +82,7 @@ class ClientPageTest {
         }
 
         static void transfer(long one, long other) {}
+        static void poll(long token) {}
         static void show(Object what) {}
         static void log(Object what) {}
         static void report(Instant period) {}

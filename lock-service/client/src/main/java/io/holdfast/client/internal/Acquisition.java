@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.CandidateWaiter;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Feature;
 import io.holdfast.api.Grant;
@@ -254,7 +255,9 @@ public final class Acquisition implements PendingAcquire {
     long waitMillis = waitMillisLeft();
     // A peer of the first release refuses fields that it does not know.
     boolean former = !Feature.SEPARATE_HOLDS.isIn(session.level());
-    String named = former ? null : waiter;
+    String declared =
+        terms.releaser() == HoldTerms.Releaser.CANDIDATE ? CandidateWaiter.of(owner) : waiter;
+    String named = former ? null : declared;
     String trace = former ? null : wish.traceparent();
     boolean caches = Feature.CACHING.isIn(session.level());
     using = caches && waitMillis != 0 ? session.leases().cachedInUseBy(waiter) : List.of();

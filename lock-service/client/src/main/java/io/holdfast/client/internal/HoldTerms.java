@@ -28,12 +28,17 @@ public record HoldTerms(
     /** The one that waits for the grant. */
     SAME_THREAD,
     /** Not the one that waits for the grant. */
-    OTHER_THREAD
+    OTHER_THREAD,
+    /** None in particular: a candidate keeps the hold for its term. */
+    CANDIDATE
   }
 
   /** Exclusive, without further conditions. */
   public static final HoldTerms EXCLUSIVE =
       new HoldTerms(AcquireMode.exclusive(), null, null, 0, 0, Releaser.UNKNOWN, false);
+
+  /** Those of a candidate in an election. */
+  public static final HoldTerms CANDIDATE = EXCLUSIVE.releasedBy(Releaser.CANDIDATE);
 
   /** The same in another mode. */
   public HoldTerms in(AcquireMode other) {

@@ -1,0 +1,298 @@
+package io.holdfast.client;
+
+import io.holdfast.api.Reply;
+import io.holdfast.client.internal.ClientLog;
+import io.holdfast.client.internal.LeaseCore;
+import io.holdfast.client.internal.work.WorkThreads;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A term that is tied to its work: it ends when the work fails, the work is notified when it ends,
+ * and the hold is released only after the work has stopped.
+ *
+ * <p>The term itself and each call of the work count as one step in progress. The thread that ends
+ * the last step stops the work. Neither the work nor the core is called under the monitor.
+ */
+final class WorkTerm implements Term {
+  private interface Call {
+    void run() throws Exception;
+  }
+
+  private record End(LossReason reason, Next next, long atNanos) {}
+
+  private record Started(TermWork work, boolean interruptible) {}
+
+  private final Calls calls;
+  private final LeaseCore won;
+  private final BiFunction<Leadership, WorkTerm, TermWork> factory;
+  private final Executor background;
+
+  /** The threads that are in a call of the work. */
+  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+
+  private final CompletableFuture<Boolean> vacated = new CompletableFuture<>();
+  private final CompletableFuture<Next> stopped = new CompletableFuture<>();
+  private final CompletableFuture<Reply> released = new CompletableFuture<>();
+  private volatile @Nullable End end;
+
+  /** Whether {@link #isLeader} has been false, as it is for a moment after a system suspend. */
+  private volatile boolean doubted;
+
+  /** Guarded by this, as the next two. At first, the term and its preparation. */
+  private int steps = 2;
+
+  private @Nullable Started started;
+  private @Nullable Thread starting;
+
+  WorkTerm(Calls calls, LeaseCore won, BiFunction<Leadership, WorkTerm, TermWork> factory) {
+    this.calls = calls;
+    this.won = won;
+    this.factory = factory;
+    this.background = calls.callbacks()::alarm;
+  }
+
+  @Override
+  public void begin(Consumer<Next> over) {
+    won.onEnd(
+        () -> {
+          if (isLost()) {
+            background.execute(() -> end(Next.CAMPAIGN, Runnable::run, true));
+            vacated.complete(true);
+          }
+          CompletableFuture<Void> unused = stopped.thenAccept(over);
+        });
+    background.execute(this::prepare);
+  }
+
+  private void prepare() {
+    call(
+        () -> {
+          Lease lease = new Lease(calls, won, this::leaseReleased);
+          TermWork work = factory.apply(new Leadership(lease, this), this);
+          Started next = new Started(work, work.isInterruptible());
+          work.schedule(() -> start(next));
+        });
+    stepEnded(Runnable::run);
+  }
+
+  private void start(Started next) {
+    synchronized (this) {
+      if (end != null || isLost() || started != null) {
+        return;
+      }
+      steps++;
+      started = next;
+      starting = Thread.currentThread();
+    }
+    call(
+        () -> {
+          try {
+            next.work().start();
+          } finally {
+            startEnded();
+          }
+        });
+    stepEnded(Runnable::run);
+  }
+
+  private synchronized void startEnded() {
+    starting = null;
+    if (end != null) {
+      boolean unused = Thread.interrupted(); // It must not cut the stop short.
+    }
+  }
+
+  private void call(Call call) {
+    threads.add(Thread.currentThread());
+    try {
+      call.run();
+    } catch (Throwable thrown) {
+      failed(thrown);
+    } finally {
+      threads.remove(Thread.currentThread());
+    }
+  }
+
+  private void failed(Throwable thrown) {
+    if (!isLost() && end(Next.BACK_OFF, background, true)) {
+      log(Level.ERROR, "has failed; resigning, and campaigning again after a pause", thrown);
+    } else if (!(thrown instanceof InterruptedException
+        || thrown.getCause() instanceof InterruptedException)) {
+      log(Level.WARNING, "threw an exception after the end of its term", thrown);
+    }
+  }
+
+  /** Blocking work has returned. It is complete unless it had a reason to give up. */
+  void workReturned() {
+    if (!isLeader() || doubted) {
+      beginResignation();
+    } else if (end(Next.CLOSE, background, false)) {
+      log(Level.INFO, "has returned while it was leading; leaving the election", null);
+    }
+  }
+
+  @Override
+  public boolean isLeader() {
+    boolean leads = end == null && won.isValid();
+    if (!leads) {
+      doubted = true;
+    }
+    return leads;
+  }
+
+  /** Inside the core. */
+  private void leaseReleased() {
+    doubted = true;
+    background.execute(this::beginResignation);
+  }
+
+  /** The wait is brief, because the work's stop may be waiting for the caller. */
+  void resign() {
+    beginResignation();
+    if (canBeAwaited() && won.loss() == null) {
+      calls.awaitBriefly(released);
+    }
+  }
+
+  boolean isLost() {
+    return won.loss() != null;
+  }
+
+  private void beginResignation() {
+    boolean byWork = threads.contains(Thread.currentThread());
+    end(Next.CAMPAIGN_AT_LIMITED_RATE, background, !byWork);
+  }
+
+  @Override
+  public void end(Executor stopper) {
+    end(Next.CLOSE, stopper, true);
+  }
+
+  /**
+   * Returns whether this call has ended the term. An interrupt may block, so this runs outside the
+   * core once the work has started.
+   */
+  private boolean end(Next next, Executor stopper, boolean cancel) {
+    LeaseCore.Loss loss = won.loss();
+    LossReason reason = loss == null ? LossReason.CLOSED : LossReason.of(loss);
+    TermWork cancelled;
+    synchronized (this) {
+      if (end != null) {
+        return false;
+      }
+      end = new End(reason, next, calls.nanoTime());
+      if (starting != null && started != null && started.interruptible()) {
+        starting.interrupt();
+      }
+      cancelled = cancel && starting != null && started != null ? started.work() : null;
+    }
+    calls.inside(() -> calls.later(calls.requestTimeoutNanos(), this::reportIfRunning));
+    if (cancelled == null) {
+      stepEnded(stopper);
+    } else {
+      stopper.execute(
+          () -> {
+            call(() -> cancelled.cancel(reason));
+            stepEnded(Runnable::run);
+          });
+    }
+    calls.inside(() -> {}); // In virtual time, only a task runs the pending callbacks.
+    return true;
+  }
+
+  private void stepEnded(Executor stopper) {
+    Started last;
+    End how;
+    synchronized (this) {
+      how = end;
+      if (--steps > 0 || how == null) {
+        return;
+      }
+      last = started;
+    }
+    if (last == null) {
+      release(how.next());
+    } else {
+      stopper.execute(() -> stop(last.work(), how));
+    }
+  }
+
+  private void stop(TermWork work, End how) {
+    CompletionStage<?> stopping;
+    threads.add(Thread.currentThread());
+    try {
+      stopping = Objects.requireNonNull(work.stop(how.reason()), "stop returned null");
+    } catch (Throwable thrown) {
+      stopping = CompletableFuture.failedFuture(thrown);
+    } finally {
+      threads.remove(Thread.currentThread());
+    }
+    CompletionStage<?> unused =
+        stopping.whenComplete(
+            (done, thrown) -> {
+              if (thrown != null) {
+                log(Level.ERROR, "failed to stop, and may overlap with the next leader's", thrown);
+              }
+              release(thrown == null ? how.next() : Next.BACK_OFF);
+            });
+  }
+
+  private void release(Next next) {
+    calls.inside(
+        () -> {
+          new Lease(calls, won).release(0, Calls.completing(released, Failures::exception));
+          stopped.complete(next);
+          vacated.complete(true);
+        });
+  }
+
+  private void reportIfRunning() {
+    if (!stopped.isDone()) {
+      log(
+          Level.ERROR,
+          "has not stopped %d ms after the end of its term. Until it does, %s; restart this process if the work hangs"
+              .formatted(
+                  calls.requestTimeoutNanos() / 1_000_000,
+                  isLost() ? "this instance does not campaign" : "no other instance can lead"),
+          null);
+    }
+  }
+
+  @Override
+  public void awaitRelease() {
+    if (canBeAwaited()) {
+      calls.isDoneWithin(stopNanosLeft(), released);
+    }
+  }
+
+  @Override
+  public CompletableFuture<?> vacate() {
+    end(background);
+    return canBeAwaited() ? vacated : CompletableFuture.allOf();
+  }
+
+  @Override
+  public long stopNanosLeft() {
+    End how = end;
+    long spentNanos = how == null ? 0 : calls.nanoTime() - how.atNanos();
+    return Math.max(0, calls.requestTimeoutNanos() - spentNanos);
+  }
+
+  private boolean canBeAwaited() {
+    return CurrentLease.of(won.lock()).filter(it -> it.token() == won.token()).isEmpty()
+        && threads.stream().allMatch(WorkThreads::canBeAwaited);
+  }
+
+  private void log(Level level, String what, @Nullable Throwable thrown) {
+    ClientLog.log(level, "the work of election '" + won.lock() + "' " + what, thrown);
+  }
+}
