@@ -2,7 +2,8 @@ package io.holdfast.spring;
 
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
@@ -12,43 +13,38 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.AbstractApplicationContext;
 
-/**
- * Publishes events so that a listener that throws or blocks harms neither others nor the client.
- */
+/** Publishes events so that a listener that throws does not harm the others. */
 record Announcer(ApplicationEventPublisher publisher) {
   private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
 
   /**
    * @param current asked before each listener; false leaves it out
+   * @return whether no listener has thrown
    */
-  void publish(Object event, BooleanSupplier current) {
-    try {
-      // Lets the client's pool of callback threads replace this one meanwhile.
-      ForkJoinPool.managedBlock(
-          new ForkJoinPool.ManagedBlocker() {
-            @Override
-            public boolean block() {
-              deliver(publisher, event, current);
-              return true;
-            }
-
-            @Override
-            public boolean isReleasable() {
-              return false;
-            }
-          });
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      deliver(publisher, event, current);
-    }
+  boolean publish(Object event, BooleanSupplier current) {
+    AtomicBoolean succeeded = new AtomicBoolean(true);
+    deliver(
+        publisher,
+        event,
+        current,
+        listener -> {
+          try {
+            listener.run();
+          } catch (Throwable thrown) {
+            succeeded.set(false);
+            LOG.log(Level.WARNING, "a listener of " + event + " threw an exception", thrown);
+          }
+        });
+    return succeeded.get();
   }
 
   /** Spring's default multicaster stops at the first exception. One of the application is kept. */
-  private static void deliver(ApplicationEventPublisher to, Object event, BooleanSupplier current) {
+  private static void deliver(
+      ApplicationEventPublisher to, Object event, BooleanSupplier current, Executor logging) {
     if (!(to instanceof AbstractApplicationContext context)
         || context.containsBeanDefinition(
             AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME)) {
-      logging(event, () -> to.publishEvent(event));
+      logging.execute(() -> to.publishEvent(event));
       return;
     }
     SimpleApplicationEventMulticaster each =
@@ -56,12 +52,11 @@ record Announcer(ApplicationEventPublisher publisher) {
           @Override
           protected void invokeListener(ApplicationListener<?> listener, ApplicationEvent payload) {
             if (current.getAsBoolean()) {
-              logging(event, () -> super.invokeListener(listener, payload));
+              logging.execute(() -> super.invokeListener(listener, payload));
             }
           }
         };
-    logging(
-        event,
+    logging.execute(
         () -> {
           List.copyOf(context.getApplicationListeners()).forEach(each::addApplicationListener);
           for (String bean : context.getBeanNamesForType(ApplicationListener.class, true, false)) {
@@ -71,15 +66,7 @@ record Announcer(ApplicationEventPublisher publisher) {
         });
     ApplicationContext parent = context.getParent();
     if (parent != null) {
-      deliver(parent, event, current);
-    }
-  }
-
-  private static void logging(Object event, Runnable listener) {
-    try {
-      listener.run();
-    } catch (Throwable thrown) {
-      LOG.log(Level.WARNING, "a listener of " + event + " threw an exception", thrown);
+      deliver(parent, event, current, logging);
     }
   }
 }

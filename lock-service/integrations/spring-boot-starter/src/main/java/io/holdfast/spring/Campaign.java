@@ -4,12 +4,13 @@ import io.holdfast.client.Candidate;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Leadership;
 import io.holdfast.client.Lease;
+import io.holdfast.client.TermWork;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ final class Campaign {
 
   private final HoldfastClient client;
   private final String election;
-  private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
+  private volatile CompletableFuture<Boolean> decided = new CompletableFuture<>();
   private final AtomicBoolean asking = new AtomicBoolean();
   private volatile @Nullable Candidate candidate;
   private volatile @Nullable Throwable lastFailure;
@@ -36,17 +37,28 @@ final class Campaign {
   }
 
   /**
-   * @param elected gets each win, and runs its second argument once calls can use that win
+   * @param elected gets each win; calls can use that win when it has returned
    */
-  void stand(BiConsumer<Leadership, Runnable> elected) {
+  void lead(Function<Leadership, TermWork> elected) {
     candidate =
-        client.election(election).stand(won -> elected.accept(won, () -> decided.complete(true)));
+        client
+            .election(election)
+            .leadWith(
+                won -> {
+                  TermWork work = elected.apply(won);
+                  decided.complete(true);
+                  return work;
+                });
   }
 
-  /** After this time the campaign counts as decided, whatever the service says. */
-  void giveUpAfter(Duration time) {
-    CompletableFuture<Boolean> unused =
-        decided.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
+  /**
+   * A term has ended. After this time the next outcome counts as known, whatever the service says.
+   */
+  void reopenFor(Duration time) {
+    overdue = false;
+    decided =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /**
@@ -111,9 +123,10 @@ final class Campaign {
   void close() {
     Candidate own = candidate;
     if (own != null) {
-      own.close();
+      own.closeOn(Runnable::run);
     }
-    if (!decided.isDone()) { // Waiting calls go on elsewhere: the caller has a monitor.
+    if (!decided
+        .isDone()) { // Waiting calls go on elsewhere, so that they do not delay the shutdown.
       CompletableFuture<Boolean> unused = decided.completeAsync(() -> true);
     }
   }

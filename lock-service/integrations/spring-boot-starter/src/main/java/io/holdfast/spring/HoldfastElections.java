@@ -2,26 +2,21 @@ package io.holdfast.spring;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Leadership;
-import io.holdfast.client.Lease;
 import io.holdfast.client.LeaseLostException;
-import io.holdfast.client.LossReason;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
  * Stands for elections while the application runs, and tells its beans by {@link
- * LeadershipGrantedEvent} and {@link LeadershipLostEvent}. After a loss it stands again, as soon as
- * the listeners of both have returned. Safe for use by many threads.
+ * LeadershipGrantedEvent} and {@link LeadershipLostEvent}. After a loss or a resignation it stands
+ * again, as soon as the listeners of both have returned. Safe for use by many threads.
  */
 public final class HoldfastElections implements SmartLifecycle {
   /** How long a call waits for the outcome of this instance's first campaign. */
@@ -31,22 +26,25 @@ public final class HoldfastElections implements SmartLifecycle {
   private static final Duration NEXT_OUTCOME_TIMEOUT = Duration.ofSeconds(2);
 
   private final Supplier<HoldfastClient> client;
-  private final Announcer announcer;
-  private final RunningCalls calls;
+  private final AnnouncedTerm.Application application;
   private final Map<String, Standing> standings = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
   private volatile boolean running;
 
   /** Elections that are decided by a client's locks. */
   public HoldfastElections(Supplier<HoldfastClient> client, ApplicationEventPublisher publisher) {
-    this(client, publisher, new RunningCalls(Duration.ZERO));
+    this(client, publisher, new RunningCalls(Duration.ZERO), false);
   }
 
   HoldfastElections(
-      Supplier<HoldfastClient> client, ApplicationEventPublisher publisher, RunningCalls calls) {
+      Supplier<HoldfastClient> client,
+      ApplicationEventPublisher publisher,
+      RunningCalls calls,
+      boolean supervised) {
     this.client = client;
-    this.announcer = new Announcer(publisher);
-    this.calls = calls;
+    this.application =
+        new AnnouncedTerm.Application(
+            new Announcer(publisher), calls, started, () -> running, supervised);
   }
 
   /** Stands for an election, from now on or from the start of the application. */
@@ -59,18 +57,18 @@ public final class HoldfastElections implements SmartLifecycle {
 
   /** Whether this instance certainly leads now. Never waits. */
   public boolean isLeader(String election) {
-    return leadership(election).filter(Leadership::isLeader).isPresent();
+    return leadership(election).isPresent();
   }
 
   /** The leadership of this instance, if it leads. */
   public Optional<Leadership> leadership(String election) {
-    return term(election).map(term -> term.leadership);
+    return term(election).map(AnnouncedTerm::leadership);
   }
 
-  private Optional<Term> term(String election) {
+  private Optional<AnnouncedTerm> term(String election) {
     return Optional.ofNullable(standings.get(election))
         .map(standing -> standing.term)
-        .filter(term -> !term.over);
+        .filter(term -> term.leadership().isLeader());
   }
 
   /**
@@ -84,7 +82,7 @@ public final class HoldfastElections implements SmartLifecycle {
   /** A share in the hold that makes this instance the leader, if it leads. */
   Optional<Hold> share(String election) {
     try {
-      return term(election).map(Term::share);
+      return term(election).map(AnnouncedTerm::share);
     } catch (LeaseLostException lost) {
       return Optional.empty();
     }
@@ -113,194 +111,56 @@ public final class HoldfastElections implements SmartLifecycle {
     return running;
   }
 
-  /** One election. Listeners never run under its monitor. */
+  /** One election. */
   private final class Standing {
     private final String election;
     private @Nullable Campaign campaign;
-    private boolean open;
-
-    /** Whether the last term has ended while the application was running. */
-    private boolean lost;
-
-    /** Tells the grants of a closed candidate from those of the current one. */
-    private int round;
-
-    private volatile @Nullable Term term;
+    private volatile @Nullable AnnouncedTerm term;
 
     Standing(String election) {
       this.election = election;
     }
 
-    synchronized void begin() {
-      open = true;
-      if (campaign == null) {
-        int own = round;
-        campaign = new Campaign(client.get(), election);
-        if (lost) {
-          campaign.giveUpAfter(NEXT_OUTCOME_TIMEOUT);
-        }
-        campaign.stand((won, decided) -> granted(own, won, decided));
+    /** Returns the campaign, unless the application has stopped. */
+    synchronized Optional<Campaign> begin() {
+      if (campaign == null && (running || !started.isDone())) {
+        Campaign next = new Campaign(client.get(), election);
+        campaign = next;
+        next.lead(won -> granted(next, won));
       }
+      return Optional.ofNullable(campaign);
     }
 
     CompletableFuture<?> decision() {
-      Campaign undecided;
-      synchronized (this) {
-        if (!started.isDone() || running) {
-          begin();
-        }
-        undecided = term == null ? campaign : null;
-      }
-      return undecided == null
-          ? CompletableFuture.allOf()
-          : undecided.outcome(FIRST_OUTCOME_TIMEOUT);
+      return begin()
+          .<CompletableFuture<?>>map(it -> it.outcome(FIRST_OUTCOME_TIMEOUT))
+          .orElseGet(CompletableFuture::allOf);
     }
 
-    private void granted(int own, Leadership won, Runnable decided) {
-      Term former = term;
-      Term next = new Term(this, won);
-      boolean free = former == null || former.wasResigned();
-      synchronized (this) {
-        if (!open || own != round || !free || (term != null && term.over)) {
-          return;
-        }
+    private synchronized AnnouncedTerm granted(Campaign winner, Leadership won) {
+      AnnouncedTerm next =
+          new AnnouncedTerm(application, won, () -> winner.reopenFor(NEXT_OUTCOME_TIMEOUT));
+      if (winner.equals(campaign)) {
+        Optional.ofNullable(term).ifPresent(AnnouncedTerm::superseded);
         term = next;
       }
-      decided.run();
-      next.begin();
-    }
-
-    /** All listeners of a term have returned. A new candidate goes to the end of the queue. */
-    synchronized void ended(Term ended) {
-      if (term == ended) {
-        withdraw();
-        term = null;
-        lost = open;
-        if (open) {
-          begin();
-        }
-      }
-    }
-
-    private void withdraw() {
-      round++;
-      if (campaign != null) {
-        campaign.close();
-        campaign = null;
-      }
+      return next;
     }
 
     void end() {
-      Term last;
+      Campaign last;
       synchronized (this) {
-        open = false;
-        last = term;
-        if (last == null) {
-          withdraw();
-          return;
-        }
+        last = campaign;
+        campaign = null;
       }
-      last.end(LossReason.CLOSED);
-    }
-  }
-
-  /** The time from a grant until the listeners of the grant and of its end have returned. */
-  private final class Term {
-    private final Standing standing;
-    private final Leadership leadership;
-    private final Set<Hold> watching = ConcurrentHashMap.newKeySet();
-    private volatile boolean over;
-    private int announcements = 2;
-    private @Nullable LeadershipLostEvent loss;
-    private boolean overlapped;
-
-    Term(Standing standing, Leadership leadership) {
-      this.standing = standing;
-      this.leadership = leadership;
-    }
-
-    void begin() {
-      leadership.onLost(
-          why -> {
-            watching.forEach(Hold::lose);
-            end(why);
-          });
-      if (started.isDone()) {
-        announceGrant();
-      } else { // The listeners are not registered yet, and may block when they are.
-        CompletableFuture<Void> unused =
-            started.thenRunAsync(
-                this::announceGrant, new SimpleAsyncTaskExecutor("holdfast-election-"));
+      if (last != null) {
+        last.close();
       }
-    }
-
-    private void announceGrant() {
-      calls.add(this, Thread.currentThread());
-      announcer.publish(new LeadershipGrantedEvent(standing.election, leadership), () -> !over);
-      synchronized (this) {
-        overlapped = over;
+      AnnouncedTerm ending = term;
+      if (ending != null && application.supervised()) {
+        // The end follows an interrupted listener of the grant, and needs the beans.
+        application.calls().await(ending::equals);
       }
-      announced();
-      calls.remove(this);
-    }
-
-    void end(LossReason why) {
-      LeadershipLostEvent event =
-          new LeadershipLostEvent(standing.election, leadership.token(), why);
-      synchronized (this) {
-        if (over) {
-          return;
-        }
-        over = true;
-        loss = event;
-      }
-      announcer.publish(event, () -> true);
-      announced();
-    }
-
-    private void announced() {
-      LeadershipLostEvent again;
-      synchronized (this) {
-        if (--announcements > 0) {
-          return;
-        }
-        again = overlapped ? loss : null;
-      }
-      if (again != null) {
-        // A listener of the grant may have started work after the first announcement.
-        announcer.publish(again, () -> true);
-      }
-      standing.ended(this);
-    }
-
-    /** For a term whose hold has ended: a second release fails only if the lease was lost. */
-    boolean wasResigned() {
-      try {
-        leadership.resign();
-        return true;
-      } catch (LeaseLostException lost) {
-        return false;
-      }
-    }
-
-    /** One loss listener serves all calls, because a lease keeps its listeners until it ends. */
-    Hold share() {
-      Lease lease = leadership.lease().share();
-      return new Hold(
-          List.of(new Hold.Part(lease, Duration.ZERO)),
-          true,
-          hold -> {
-            watching.add(hold);
-            hold.onReleased(() -> watching.remove(hold));
-            if (!lease.isValid()) {
-              hold.lose();
-            }
-          });
-    }
-
-    @Override
-    public String toString() {
-      return "a listener of election '" + standing.election + "'";
     }
   }
 }

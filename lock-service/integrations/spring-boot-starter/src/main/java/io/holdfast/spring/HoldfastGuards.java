@@ -31,11 +31,16 @@ public class HoldfastGuards {
       ObjectProvider<HoldfastClient> client,
       ApplicationEventPublisher publisher,
       RunningCalls running,
-      ConfigurableListableBeanFactory beans) {
+      ConfigurableListableBeanFactory beans,
+      Environment environment) {
     for (String name : beans.getBeanNamesForType(HoldfastClient.class, true, false)) {
       beans.registerDependentBean(name, RunningCalls.BEAN);
     }
-    return new HoldfastElections(client::getObject, publisher, running);
+    return new HoldfastElections(
+        client::getObject,
+        publisher,
+        running,
+        environment.getProperty("holdfast.supervised-elections", Boolean.class, false));
   }
 
   @Bean(RunningCalls.BEAN)

@@ -1,12 +1,13 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.internal.work.WorkThreads;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 
@@ -51,28 +52,29 @@ final class RunningCalls implements DisposableBean {
 
   @Override
   public synchronized void destroy() {
+    if (!await(work -> true)) {
+      LOG.log(
+          Level.WARNING, "the client is closing while work is still running: " + running.keySet());
+    }
+    closed = true;
+  }
+
+  /** Waits for some of the work. Returns false after the timeout. */
+  synchronized boolean await(Predicate<Object> awaited) {
     long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      while (running.values().stream().anyMatch(it -> it.map(RunningCalls::canEnd).orElse(true))) {
+      while (running.entrySet().stream()
+          .filter(it -> awaited.test(it.getKey()))
+          .anyMatch(it -> it.getValue().map(WorkThreads::canBeAwaited).orElse(true))) {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
-          LOG.log(
-              Level.WARNING,
-              "the client is closing while work is still running: " + running.keySet());
-          break;
+          return false;
         }
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    closed = true;
-  }
-
-  /** A method that stops the application itself cannot end before the shutdown does. */
-  private static boolean canEnd(Thread thread) {
-    return !thread.equals(Thread.currentThread())
-        && Arrays.stream(thread.getStackTrace())
-            .noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+    return true;
   }
 }

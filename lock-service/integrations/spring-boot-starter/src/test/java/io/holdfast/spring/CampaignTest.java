@@ -20,7 +20,10 @@ class CampaignTest {
         Lease unused = rival.lock("election").acquire()) {
       holdfast.cutOff(client);
       Campaign campaign = new Campaign(client, "election");
-      campaign.stand((won, decided) -> decided.run());
+      campaign.lead(
+          won -> {
+            throw new AssertionError("the rival leads");
+          });
       for (Duration limit : new Duration[] {Duration.ofMillis(1), Duration.ofDays(1)}) {
         assertThatThrownBy(() -> campaign.outcome(limit).get(30, SECONDS))
             .hasMessageContaining("is undecided");

@@ -1,0 +1,162 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.Leadership;
+import io.holdfast.client.Lease;
+import io.holdfast.client.LossReason;
+import io.holdfast.client.TermWork;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+
+/** An application's work in one term: the listeners of both events, and its guarded calls. */
+final class AnnouncedTerm implements TermWork {
+  private static final System.Logger LOG = System.getLogger("io.holdfast.spring");
+
+  /**
+   * What the terms of an application share.
+   *
+   * @param started completes when the listeners are registered
+   * @param running false once the application stops
+   */
+  record Application(
+      Announcer announcer,
+      RunningCalls calls,
+      CompletableFuture<?> started,
+      BooleanSupplier running,
+      boolean supervised) {}
+
+  private final Application application;
+  private final String election;
+  private final Leadership leadership;
+  private final Runnable stopped;
+
+  /** The holds of running calls, each with its release. */
+  private final Map<Hold, CompletableFuture<Boolean>> holds = new ConcurrentHashMap<>();
+
+  private volatile boolean cancelled;
+
+  AnnouncedTerm(Application application, Leadership leadership, Runnable stopped) {
+    this.application = application;
+    this.election = leadership.lease().lock();
+    this.leadership = leadership;
+    this.stopped = stopped;
+    // One listener serves all calls, because a lease keeps its listeners until it ends.
+    leadership.onLost(why -> holds.keySet().forEach(Hold::lose));
+  }
+
+  Leadership leadership() {
+    return leadership;
+  }
+
+  @Override
+  public void schedule(Runnable start) {
+    if (application.started().isDone()) {
+      start.run();
+    } else { // The listeners are not registered yet, and may block when they are.
+      CompletableFuture<Void> unused =
+          application
+              .started()
+              .thenRunAsync(start, new SimpleAsyncTaskExecutor("holdfast-election-"));
+    }
+  }
+
+  @Override
+  public void start() {
+    application.calls().add(this, Thread.currentThread());
+    boolean succeeded =
+        application
+            .announcer()
+            .publish(new LeadershipGrantedEvent(election, leadership), () -> !cancelled);
+    if (leadership.isLeader() || !application.supervised()) {
+      application.calls().remove(this);
+    } // Otherwise a shutdown goes on waiting, for the listeners of the end.
+    if (succeeded || !leadership.isLeader()) {
+      return;
+    }
+    if (application.supervised()) {
+      throw new IllegalStateException(
+          "a listener of the LeadershipGrantedEvent threw an exception");
+    }
+    logRemedy("keeps leading election '%s' although a listener of the grant has failed");
+  }
+
+  /** This instance has been elected again. */
+  void superseded() {
+    if (!holds.isEmpty()) {
+      logRemedy("leads election '%s' again while a @LeaderOnly call of its last term still runs");
+    }
+  }
+
+  private void logRemedy(String state) {
+    LOG.log(
+        Level.ERROR,
+        "this instance "
+            + state.formatted(election)
+            + "; set holdfast.supervised-elections=true to leave the work to another instance");
+  }
+
+  @Override
+  public boolean isInterruptible() {
+    return application.supervised();
+  }
+
+  @Override
+  public void cancel(LossReason reason) {
+    cancelled = true;
+    if (!isInterruptible()) { // The listener of the grant may be waiting for this event.
+      announceEnd(reason);
+    }
+  }
+
+  @Override
+  public CompletionStage<?> stop(LossReason reason) {
+    application.calls().add(this, Thread.currentThread());
+    announceEnd(reason);
+    application.calls().remove(this);
+    // At a shutdown, RunningCalls waits for the calls instead, with Spring's timeout.
+    CompletableFuture<?> calls =
+        application.supervised() && application.running().getAsBoolean()
+            ? CompletableFuture.allOf(holds.values().toArray(CompletableFuture<?>[]::new))
+            : CompletableFuture.allOf();
+    return calls.thenRun(stopped);
+  }
+
+  private void announceEnd(LossReason reason) {
+    application
+        .announcer()
+        .publish(new LeadershipLostEvent(election, leadership.token(), reason), () -> true);
+  }
+
+  /** A share in the term's hold, for one call. */
+  Hold share() {
+    Lease lease = leadership.lease().share();
+    Hold hold =
+        new Hold(
+            List.of(new Hold.Part(lease, Duration.ZERO)),
+            true,
+            watched -> {
+              if (!lease.isValid()) {
+                watched.lose();
+              }
+            });
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    holds.put(hold, released);
+    hold.onReleased(
+        () -> {
+          holds.remove(hold);
+          released.complete(true);
+        });
+    return hold;
+  }
+
+  @Override
+  public String toString() {
+    return "a listener of election '" + election + "'";
+  }
+}
