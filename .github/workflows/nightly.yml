@@ -100,6 +100,7 @@ jobs:
           - nightly-plain-defects
           - nightly-no-defect
           - nightly-faults
+          - nightly-packets
           - nightly-scenes
           - nightly-failover
           - nightly-upgrade

@@ -10,7 +10,7 @@ import org.testcontainers.containers.ContainerState;
  * The faults that this machine allows, found out by trying. Each field says why it is not allowed,
  * or is empty.
  *
- * @param delay delaying, doubling and reordering of packets: the kernel's netem
+ * @param delay delaying, doubling and reordering of packets: the kernel's netem or NFQUEUE
  * @param rate slowing a link down: the kernel's token bucket filter
  * @param loss losing packets by chance: the packet filter's statistic module
  * @param reset breaking connections: the kernel's destruction of sockets, for {@code ss -K}
@@ -45,7 +45,7 @@ record Capabilities(
   static Capabilities probe(DockerEngine engine, PeerContainers peer, Optional<String> noDiskWhy)
       throws IOException, InterruptedException {
     return new Capabilities(
-        qdisc(engine, peer, "netem delay 1ms"),
+        noNetemWhy(peer::inNetwork),
         qdisc(engine, peer, "tbf rate 1gbit burst 1mb latency 1s"),
         whyNot(
             engine,
@@ -54,6 +54,20 @@ record Capabilities(
                 + " && iptables -w -F CHAOS-LOSS"),
         whyNot(engine, peer.holder(), RESET),
         noDiskWhy.isPresent() ? noDiskWhy : whyNot(engine, peer.disk(), "mount -o remount /data"));
+  }
+
+  static Optional<String> noNetemWhy(PacketFault.Network network)
+      throws IOException, InterruptedException {
+    try {
+      Netem.HARMLESS.inject(network);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          "this machine's kernel has neither netem nor NFQUEUE: "
+              + oneLine(String.valueOf(e.getMessage())));
+    } finally {
+      Netem.HARMLESS.heal(network);
+    }
   }
 
   private static Optional<String> qdisc(DockerEngine engine, PeerContainers peer, String what)

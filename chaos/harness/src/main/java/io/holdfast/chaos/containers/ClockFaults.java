@@ -25,6 +25,9 @@ public final class ClockFaults {
   /** A jump that is too large for an ordinary difference between two clocks. */
   private static final int JUMP_SECONDS_MIN = 30;
 
+  /** Renames the file, so that no process reads half a line. */
+  private static final String PUT = "put() { echo $1 >/skew/next && mv /skew/next /skew/clock; }; ";
+
   private ClockFaults() {}
 
   /** All of them. */
@@ -114,11 +117,13 @@ public final class ClockFaults {
     Targets targets = draw(cluster, choices);
     int magnitude = 1 << choices.nextInt(12);
     long seconds = (long) JUMP_SECONDS_MIN * magnitude * (choices.nextBoolean() ? 1 : -1);
-    set(cluster, targets, (seconds > 0 ? "+" : "") + seconds);
     return new Made(
         "moved the wall clock of " + targets.describe() + " by " + seconds + " s",
         () -> seenMoved(cluster, targets, seconds),
-        () -> set(cluster, targets, "+0"));
+        PeerAction.injectAll(
+            targets.peers(),
+            peer -> set(cluster.containers(peer), (seconds > 0 ? "+" : "") + seconds),
+            peer -> set(cluster.containers(peer), "+0")));
   }
 
   /**
@@ -167,27 +172,14 @@ public final class ClockFaults {
       String description,
       Made.Proof proof)
       throws IOException, InterruptedException {
-    for (int peer : targets.peers()) {
-      cluster
-          .containers(peer)
-          .launchInNetwork(
-              "put() { echo $1 >/skew/next && mv /skew/next /skew/clock; }; touch /skew/moving; "
-                  + before
-                  + "\nwhile [ -e /skew/moving ]; do "
-                  + again
-                  + "; done; put +0; touch /skew/still");
-    }
+    ShellLoop loop = new ShellLoop("/skew/moving");
     return new Made(
         description,
         proof,
-        () -> {
-          for (int peer : targets.peers()) {
-            cluster
-                .containers(peer)
-                .inNetwork(
-                    "rm -f /skew/moving; until rm /skew/still 2>/dev/null; do sleep 0.1; done");
-          }
-        });
+        PeerAction.injectAll(
+            targets.peers(),
+            peer -> cluster.containers(peer).inNetwork(PUT + before + "\n" + loop.start(again)),
+            peer -> cluster.containers(peer).inNetwork(PUT + loop.stop() + "; put +0")));
   }
 
   private static Targets draw(ContainerCluster cluster, RandomGenerator choices)
@@ -196,17 +188,9 @@ public final class ClockFaults {
         cluster, choices, List.of(Kind.ONE, Kind.LEADER, Kind.LEADER, Kind.MINORITY));
   }
 
-  private static void set(ContainerCluster cluster, Targets targets, String offset)
-      throws IOException, InterruptedException {
-    for (int peer : targets.peers()) {
-      set(cluster.containers(peer), offset);
-    }
-  }
-
-  /** Renames the file, so that no process reads half a line. */
   private static void set(PeerContainers peer, String offset)
       throws IOException, InterruptedException {
-    peer.inNetwork("echo " + offset + " >/skew/next && mv /skew/next /skew/clock");
+    peer.inNetwork(PUT + "put " + offset);
   }
 
   private static String seenMoved(ContainerCluster cluster, Targets targets, long seconds)

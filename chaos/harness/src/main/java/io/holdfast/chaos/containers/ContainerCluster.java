@@ -117,7 +117,7 @@ public class ContainerCluster implements ClusterUnderTest {
               peer, run, hosts.get(peer - 1), labels, device, rootCgroup, system.clientPort());
       PeerContainers made = PeerContainers.make(engine, plan, newNode(peer));
       containers.put(peer, made);
-      ContainerLinks.prepare(engine, made.holder(), hosts);
+      ContainerLinks.prepare(made::inNetwork, hosts);
     }
     exposesAddresses = Reachability.reaches(hosts.get(0), system.clientPort());
     if (!exposesAddresses && system.needsOtherPorts()) {

@@ -29,6 +29,9 @@ final class ContainerLinks implements Links {
   /** Chain that only counts the packets from each other peer. */
   private static final String SEEN = "CHAOS-SEEN";
 
+  /** Chain of the fallback for netem. It comes last, because a queued packet skips the rest. */
+  static final String SHAPE = "CHAOS-SHAPE";
+
   private final DockerEngine engine;
   private final Map<Integer, PeerContainers> containers;
 
@@ -38,16 +41,16 @@ final class ContainerLinks implements Links {
   }
 
   /** Makes the chains in a peer's network, given the addresses of all peers. */
-  static void prepare(DockerEngine engine, GenericContainer<?> holder, List<String> hosts)
+  static void prepare(PacketFault.Network network, List<String> hosts)
       throws IOException, InterruptedException {
     List<String> commands = new ArrayList<>();
-    for (String chain : List.of(CUTS, LOSS, POWER, SEEN)) {
+    for (String chain : List.of(CUTS, LOSS, POWER, SEEN, SHAPE)) {
       commands.add("iptables -w -N " + chain);
       commands.add("iptables -w -A INPUT ! -i lo -j " + chain);
     }
     hosts.forEach(host -> commands.add("iptables -w -A " + SEEN + " -s " + host + " -j RETURN"));
     commands.add("iptables -w -A OUTPUT ! -o lo -j " + POWER);
-    engine.must(holder, "sh", "-ec", String.join("\n", commands));
+    network.run(String.join("\n", commands));
   }
 
   @Override

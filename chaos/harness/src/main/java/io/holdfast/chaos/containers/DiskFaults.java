@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.testcontainers.containers.GenericContainer;
 
 /**
  * Faults of one peer's disk. After a failed write a peer takes no part until it restarts. So a
@@ -131,11 +130,13 @@ final class DiskFaults {
           Targets targets = draw(cluster, choices);
           PeerContainers peer = cluster.containers(targets.peers().get(0));
           Optional<String> idle = unusedWhy(cluster, targets);
-          cluster.engine().run(peer.disk(), "sh", "-c", command);
           return new Made(
                   String.format(sentence, targets.describe()),
                   () -> seenRefused(cluster.engine(), peer, refusal),
-                  () -> remount(cluster.engine(), peer))
+                  PeerAction.injectAll(
+                      targets.peers(),
+                      it -> cluster.engine().run(peer.disk(), "sh", "-c", command),
+                      it -> remount(cluster.engine(), peer)))
               .harmlessIf(idle);
         });
   }
@@ -172,11 +173,13 @@ final class DiskFaults {
     int target = targets.peers().get(0);
     PeerContainers peer = cluster.containers(target);
     Optional<String> idle = unusedWhy(cluster, targets);
-    cluster.engine().run(peer.disk(), "sh", "-c", FILL);
     return new Made(
             "filled the disk of " + targets.describe(),
             () -> seenRefused(cluster.engine(), peer, NO_SPACE),
-            () -> makeRoom(cluster, target))
+            PeerAction.injectAll(
+                targets.peers(),
+                it -> cluster.engine().run(peer.disk(), "sh", "-c", FILL),
+                it -> makeRoom(cluster, it)))
         .harmlessIf(idle);
   }
 
@@ -187,9 +190,15 @@ final class DiskFaults {
     int target = targets.peers().get(0);
     PeerContainers peer = cluster.containers(target);
     Optional<String> idle = unusedWhy(cluster, targets);
-    peer.kill();
-    cluster.engine().run(peer.disk(), "sh", "-c", USE_UP_INODES);
-    peer.start();
+    Made.Cure cure =
+        PeerAction.injectAll(
+            targets.peers(),
+            it -> {
+              peer.kill();
+              cluster.engine().run(peer.disk(), "sh", "-c", USE_UP_INODES);
+              peer.start();
+            },
+            it -> makeRoom(cluster, it));
     return new Made(
             "restarted " + targets.describe() + " on a disk without inodes",
             () -> {
@@ -197,7 +206,7 @@ final class DiskFaults {
               cluster.engine().run(peer.disk(), "sh", "-c", USE_UP_INODES);
               return seenRefused(cluster.engine(), peer, NO_SPACE);
             },
-            () -> makeRoom(cluster, target))
+            cure)
         .harmlessIf(idle);
   }
 
@@ -223,7 +232,6 @@ final class DiskFaults {
     PeerContainers peer = cluster.containers(targets.peers().get(0));
     DockerEngine engine = cluster.engine();
     Optional<String> idle = unusedWhy(cluster, targets);
-    peer.atDisk("rm -f /tmp/written; fsfreeze -f /data");
     return new Made(
             "hung the disk of " + targets.describe(),
             () -> {
@@ -237,7 +245,10 @@ final class DiskFaults {
               }
               return "a write blocks";
             },
-            peer::thawDisk)
+            PeerAction.injectAll(
+                targets.peers(),
+                it -> peer.atDisk("rm -f /tmp/written; fsfreeze -f /data"),
+                it -> peer.thawDisk()))
         .harmlessIf(idle);
   }
 
@@ -246,16 +257,11 @@ final class DiskFaults {
     Targets targets = Targets.draw(cluster, choices, List.of(Kind.ONE, Kind.LEADER, Kind.MINORITY));
     Optional<String> idle = unusedWhy(cluster, targets);
     double seconds = (1 + choices.nextInt(5)) / 10.0;
-    DockerEngine engine = cluster.engine();
-    for (int peer : targets.peers()) {
-      cluster.containers(peer).atDisk("touch /tmp/stutter; : >/tmp/stuttered");
-      engine.launch(
-          cluster.containers(peer).disk(),
-          "while [ -e /tmp/stutter ]; do fsfreeze -f /data && sleep "
-              + seconds
-              + "; fsfreeze -u /data && echo >>/tmp/stuttered; sleep 0.2; done; touch"
-              + " /tmp/stutter-ended");
-    }
+    ShellLoop loop = new ShellLoop("/tmp/stutter");
+    String round =
+        "fsfreeze -f /data && sleep "
+            + seconds
+            + "; fsfreeze -u /data && echo >>/tmp/stuttered; sleep 0.2";
     return new Made(
             "freezes the disk of " + targets.describe() + " for " + seconds + " s at a time",
             () -> {
@@ -267,15 +273,10 @@ final class DiskFaults {
               }
               return "each froze at least once";
             },
-            () -> {
-              for (int peer : targets.peers()) {
-                GenericContainer<?> disk = cluster.containers(peer).disk();
-                engine.must(disk, "rm", "-f", "/tmp/stutter");
-                while (!engine.run(disk, "rm", "/tmp/stutter-ended").succeeded()) {
-                  DockerEngine.rest();
-                }
-              }
-            })
+            PeerAction.injectAll(
+                targets.peers(),
+                peer -> cluster.containers(peer).atDisk(": >/tmp/stuttered; " + loop.start(round)),
+                peer -> cluster.containers(peer).atDisk(loop.stop())))
         .harmlessIf(idle);
   }
 }

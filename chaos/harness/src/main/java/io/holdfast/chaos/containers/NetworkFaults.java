@@ -1,5 +1,8 @@
 package io.holdfast.chaos.containers;
 
+import io.holdfast.chaos.cluster.PacketFilter;
+import io.holdfast.chaos.containers.PacketFault.Effect;
+import io.holdfast.chaos.containers.PacketFault.Network;
 import io.holdfast.chaos.nemesis.Made;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
@@ -11,13 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
-import org.testcontainers.containers.GenericContainer;
 
 /** Faults of the network beyond cut links: lost packets, broken connections, slow links. */
 final class NetworkFaults {
   private static final long SEEN_MILLIS_MAX = 15_000;
-  private static final String DEVICE = "eth0";
 
   private NetworkFaults() {}
 
@@ -29,26 +31,48 @@ final class NetworkFaults {
             "Drops 10 to 50 % of the packets to some or all peers, including those from "
                 + "clients.",
             cluster -> cluster.capabilities().loss(),
-            NetworkFaults::lose),
+            (cluster, choices) -> {
+              Targets targets = some(cluster, choices);
+              return inject(new Loss(0.1 + 0.4 * choices.nextDouble()), targets, networks(cluster));
+            }),
         new ContainerNemesis(
             "reset",
             Scope.INTERFACE,
             "Repeatedly resets every connection of one peer.",
             cluster -> cluster.capabilities().reset(),
-            NetworkFaults::reset),
+            (cluster, choices) ->
+                inject(
+                    new Reset(),
+                    Targets.draw(cluster, choices, List.of(Kind.LEADER, Kind.LEADER, Kind.ONE)),
+                    networks(cluster))),
         new ContainerNemesis(
             "slow-network",
             Scope.INTERFACE,
             "Limits the bandwidth of some or all peers to between 16 and 128 kbit/s.",
             cluster -> cluster.capabilities().rate(),
-            NetworkFaults::slow),
+            onSome(choices -> new Rate(16 << choices.nextInt(4)))),
         netem(
             "delay",
             "Delays some peers' packets by 20 to 300 ms, with jitter.",
-            NetworkFaults::late),
-        netem("reorder", "Reorders some peers' packets.", choices -> "delay 30ms reorder 25% 50%"),
-        netem("duplicate", "Duplicates some peers' packets.", choices -> "duplicate 20%"),
-        netem("corrupt", "Flips bits in some peers' packets.", choices -> "corrupt 2%"));
+            choices -> Netem.delay(20 + choices.nextInt(280))),
+        netem("reorder", "Reorders some peers' packets.", choices -> Netem.REORDER),
+        netem("duplicate", "Duplicates some peers' packets.", choices -> Netem.DUPLICATE),
+        netem("corrupt", "Flips bits in some peers' packets.", choices -> Netem.CORRUPT));
+  }
+
+  private static Nemesis netem(
+      String name, String description, Function<RandomGenerator, PacketFault> fault) {
+    return new ContainerNemesis(
+        name,
+        Scope.INTERFACE,
+        description,
+        cluster -> cluster.capabilities().delay(),
+        onSome(fault));
+  }
+
+  private static ContainerNemesis.Attack onSome(Function<RandomGenerator, PacketFault> fault) {
+    return (cluster, choices) ->
+        inject(fault.apply(choices), some(cluster, choices), networks(cluster));
   }
 
   private static Targets some(ContainerCluster cluster, RandomGenerator choices)
@@ -56,147 +80,119 @@ final class NetworkFaults {
     return Targets.draw(cluster, choices, List.of(Kind.LEADER, Kind.ONE, Kind.MINORITY, Kind.ALL));
   }
 
-  private static Made lose(ContainerCluster cluster, RandomGenerator choices)
-      throws IOException, InterruptedException {
-    Targets targets = some(cluster, choices);
-    double share = 0.1 + 0.4 * choices.nextDouble();
-    String probability = String.format(Locale.ROOT, "%.3f", share);
-    for (int peer : targets.peers()) {
-      cluster
-          .containers(peer)
-          .inNetwork(
-              "iptables -w -A %s -m statistic --mode random --probability %s -j DROP"
-                  .formatted(ContainerLinks.LOSS, probability));
-    }
-    return new Made(
-        "drops " + Math.round(share * 100) + " % of the packets to " + targets.describe(),
-        () -> seenDropped(cluster, targets),
-        () -> {
-          for (int peer : targets.peers()) {
-            GenericContainer<?> holder = cluster.containers(peer).holder();
-            cluster.engine().must(holder, "iptables", "-w", "-F", ContainerLinks.LOSS);
-          }
-        });
+  private static IntFunction<Network> networks(ContainerCluster cluster) {
+    return peer -> cluster.containers(peer)::inNetwork;
   }
 
-  private static String seenDropped(ContainerCluster cluster, Targets targets)
+  static Made inject(PacketFault fault, Targets targets, IntFunction<Network> networks)
+      throws IOException, InterruptedException {
+    return new Made(
+        fault.describe(targets.describe()),
+        () -> awaitEffect(fault, targets, networks),
+        PeerAction.injectAll(
+            targets.peers(),
+            peer -> fault.inject(networks.apply(peer)),
+            peer -> fault.heal(networks.apply(peer))));
+  }
+
+  /** One peer's traffic suffices, because a service may leave the others idle. */
+  private static String awaitEffect(
+      PacketFault fault, Targets targets, IntFunction<Network> networks)
       throws NemesisException, IOException, InterruptedException {
     long deadline = System.nanoTime() + SEEN_MILLIS_MAX * 1_000_000;
     while (true) {
-      long dropped = 0;
+      List<String> seen = new ArrayList<>();
+      long total = 0;
       for (int peer : targets.peers()) {
-        GenericContainer<?> holder = cluster.containers(peer).holder();
-        dropped += ContainerLinks.dropped(cluster.engine(), holder, ContainerLinks.LOSS);
+        Effect effect = fault.effect(networks.apply(peer));
+        total += effect.count();
+        seen.add(effect.what() + " at peer " + peer + ": " + effect.count());
       }
-      if (dropped > 0) {
-        return "the packet filter dropped " + dropped + " packets";
+      if (total > 0) {
+        return String.join("; ", seen);
       }
       if (System.nanoTime() - deadline > 0) {
-        throw new NemesisException("loss: no packet to " + targets.describe() + " was lost");
+        throw new NemesisException("it had no effect; " + String.join("; ", seen));
       }
       DockerEngine.rest();
     }
   }
 
+  record Loss(double share) implements PacketFault {
+    @Override
+    public String describe(String peers) {
+      return "drops " + Math.round(share * 100) + " % of the packets to " + peers;
+    }
+
+    @Override
+    public void inject(Network network) throws IOException, InterruptedException {
+      network.run(
+          String.format(
+              Locale.ROOT,
+              "iptables -w -A %s -m statistic --mode random --probability %.3f -j DROP",
+              ContainerLinks.LOSS,
+              share));
+    }
+
+    @Override
+    public Effect effect(Network network) throws IOException, InterruptedException {
+      String rules = network.run(new PacketFilter("iptables", ContainerLinks.LOSS).list());
+      return new Effect(PacketFilter.dropped(rules), "packets dropped");
+    }
+
+    @Override
+    public void heal(Network network) throws IOException, InterruptedException {
+      network.run("iptables -w -F " + ContainerLinks.LOSS);
+    }
+  }
+
   /** Kills all connections that reach the peer's network from outside, twice a second. */
-  private static Made reset(ContainerCluster cluster, RandomGenerator choices)
-      throws IOException, InterruptedException {
-    Targets targets = Targets.draw(cluster, choices, List.of(Kind.LEADER, Kind.LEADER, Kind.ONE));
-    PeerContainers peer = cluster.containers(targets.peers().get(0));
-    peer.inNetwork("touch /run/reset; : >/run/killed");
-    cluster
-        .engine()
-        .launch(
-            peer.holder(),
-            "while [ -e /run/reset ]; do ss -HtnK state established >>/run/killed; sleep 0.5;"
-                + " done");
-    return new Made(
-        "breaks all connections of " + targets.describe() + " twice a second",
-        () -> {
-          long deadline = System.nanoTime() + SEEN_MILLIS_MAX * 1_000_000;
-          String killed = "0";
-          while (killed.equals("0")) {
-            if (System.nanoTime() - deadline > 0) {
-              throw new NemesisException("reset: no connection was broken");
-            }
-            DockerEngine.rest();
-            killed = peer.inNetwork("wc -l </run/killed");
-          }
-          return killed
-              + (killed.equals("1") ? " connection was" : " connections were")
-              + " broken";
-        },
-        () -> peer.inNetwork("rm -f /run/reset"));
-  }
+  record Reset() implements PacketFault {
+    private static final ShellLoop LOOP = new ShellLoop("/run/reset");
 
-  private static Made slow(ContainerCluster cluster, RandomGenerator choices)
-      throws IOException, InterruptedException {
-    int kilobits = 16 << choices.nextInt(4);
-    Targets targets = some(cluster, choices);
-    return shape(
-        cluster,
-        targets,
-        "tbf rate " + kilobits + "kbit burst 1600 latency 400ms",
-        "limits the bandwidth of " + targets.describe() + " to " + kilobits + " kbit/s");
-  }
-
-  private static Nemesis netem(
-      String name, String description, Function<RandomGenerator, String> parameters) {
-    return new ContainerNemesis(
-        name,
-        Scope.INTERFACE,
-        description,
-        cluster -> cluster.capabilities().delay(),
-        (cluster, choices) -> {
-          String how = parameters.apply(choices);
-          Targets targets = some(cluster, choices);
-          return shape(
-              cluster,
-              targets,
-              "netem " + how,
-              "shapes the outgoing traffic of " + targets.describe() + ": " + how);
-        });
-  }
-
-  private static String late(RandomGenerator choices) {
-    int millis = 20 + choices.nextInt(280);
-    return "delay " + millis + "ms " + millis / 3 + "ms distribution normal";
-  }
-
-  private static Made shape(
-      ContainerCluster cluster, Targets targets, String qdisc, String sentence)
-      throws IOException, InterruptedException {
-    for (int peer : targets.peers()) {
-      cluster.containers(peer).inNetwork("tc qdisc replace dev " + DEVICE + " root " + qdisc);
+    @Override
+    public String describe(String peers) {
+      return "breaks all connections of " + peers + " twice a second";
     }
-    return new Made(
-        sentence,
-        () -> seenShaped(cluster, targets, qdisc.substring(0, qdisc.indexOf(' '))),
-        () -> {
-          for (int peer : targets.peers()) {
-            GenericContainer<?> holder = cluster.containers(peer).holder();
-            cluster.engine().run(holder, "tc", "qdisc", "del", "dev", DEVICE, "root");
-          }
-        });
+
+    @Override
+    public void inject(Network network) throws IOException, InterruptedException {
+      network.run(
+          ": >/run/killed; " + LOOP.start("ss -HtnK state established >>/run/killed; sleep 0.5"));
+    }
+
+    @Override
+    public Effect effect(Network network) throws IOException, InterruptedException {
+      return new Effect(Long.parseLong(network.run("wc -l </run/killed")), "connections broken");
+    }
+
+    @Override
+    public void heal(Network network) throws IOException, InterruptedException {
+      network.run(LOOP.stop());
+    }
   }
 
-  private static String seenShaped(ContainerCluster cluster, Targets targets, String kind)
-      throws NemesisException, IOException, InterruptedException {
-    List<String> seen = new ArrayList<>();
-    for (int peer : targets.peers()) {
-      String shown = cluster.containers(peer).inNetwork("tc -s qdisc show dev " + DEVICE + " root");
-      String sent =
-          shown
-              .lines()
-              .map(String::strip)
-              .filter(line -> line.startsWith("Sent "))
-              .findFirst()
-              .orElse("Sent 0 ");
-      if (!shown.contains("qdisc " + kind) || sent.startsWith("Sent 0 ")) {
-        throw new NemesisException("peer " + peer + "'s link is not shaped: " + shown);
-      }
-      seen.add("peer " + peer + " " + sent);
+  record Rate(int kilobits) implements PacketFault {
+    private static final Qdisc QDISC = new Qdisc("tbf");
+
+    @Override
+    public String describe(String peers) {
+      return "limits the bandwidth of " + peers + " to " + kilobits + " kbit/s";
     }
-    return String.join("; ", seen) + " through " + kind;
+
+    @Override
+    public void inject(Network network) throws IOException, InterruptedException {
+      QDISC.install(network, "rate " + kilobits + "kbit burst 1600 latency 400ms");
+    }
+
+    @Override
+    public Effect effect(Network network) throws IOException, InterruptedException {
+      return QDISC.effect(network).orElseThrow(() -> new IOException("the link is not shaped"));
+    }
+
+    @Override
+    public void heal(Network network) throws IOException, InterruptedException {
+      QDISC.remove(network);
+    }
   }
 }

@@ -105,7 +105,7 @@ public final class PeerContainers {
                   command
                       .getHostConfig()
                       .withInit(true)
-                      .withCapAdd(Capability.NET_ADMIN)
+                      .withCapAdd(Capability.NET_ADMIN, Capability.NET_RAW)
                       .withPortBindings(published)
                       .withMounts(List.of(plan.skew(false)));
                 });

@@ -55,29 +55,40 @@ final class PowerFaults {
                 + ": writes that were not fsynced are lost, but acknowledged changes must "
                 + "survive.",
             ContainerCluster::noLoopDisksWhy,
-            (cluster, choices) -> {
-              Targets targets = Targets.draw(cluster, choices, kinds);
-              for (int peer : targets.peers()) {
-                cluster.containers(peer).watch().expectEnd();
-                // Stopped, not frozen: it writes nothing more, and SIGKILL still ends it.
-                cluster.engine().signal(cluster.containers(peer).node(), "STOP");
-              }
-              Optional<String> idle = DiskFaults.unusedWhy(cluster, targets);
-              for (int peer : targets.peers()) {
-                lose(cluster.containers(peer));
-              }
-              return new Made(
-                      "cut the power of " + targets.describe(),
-                      targets.spareMajorityOf(cluster),
-                      () -> seenLost(cluster, targets),
-                      () -> {
-                        for (int peer : targets.peers()) {
-                          cluster.containers(peer).start();
-                        }
-                      })
-                  .harmlessIf(idle);
-            })
+            (cluster, choices) -> cut(cluster, Targets.draw(cluster, choices, kinds)))
         .takingShapes(kinds);
+  }
+
+  private static Made cut(ContainerCluster cluster, Targets targets)
+      throws IOException, InterruptedException {
+    Optional<String> idle;
+    try {
+      for (int peer : targets.peers()) {
+        cluster.containers(peer).watch().expectEnd();
+        // Stopped, not frozen: it writes nothing more, and SIGKILL still ends it.
+        cluster.engine().signal(cluster.containers(peer).node(), "STOP");
+      }
+      idle = DiskFaults.unusedWhy(cluster, targets);
+      for (int peer : targets.peers()) {
+        lose(cluster.containers(peer));
+      }
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      // To the engine, a stopped peer is running, so nothing else would restart it.
+      PeerAction.undoAfter(
+          failure,
+          targets.peers(),
+          peer -> {
+            cluster.containers(peer).unmount();
+            cluster.containers(peer).start();
+          });
+      throw failure;
+    }
+    return new Made(
+            "cut the power of " + targets.describe(),
+            targets.spareMajorityOf(cluster),
+            () -> seenLost(cluster, targets),
+            () -> PeerAction.undoAll(targets.peers(), peer -> cluster.containers(peer).start()))
+        .harmlessIf(idle);
   }
 
   /** Writes the mark that must survive every power cut. */
@@ -119,11 +130,19 @@ final class PowerFaults {
       throws IOException, InterruptedException {
     Targets targets = Targets.draw(cluster, choices, OFF_KINDS);
     DockerEngine engine = cluster.engine();
-    for (int peer : targets.peers()) {
-      PeerContainers containers = cluster.containers(peer);
-      engine.must(containers.holder(), "iptables", "-w", "-A", ContainerLinks.POWER, "-j", "DROP");
-      containers.kill();
-    }
+    Made.Cure cure =
+        PeerAction.injectAll(
+            targets.peers(),
+            peer -> {
+              cluster
+                  .containers(peer)
+                  .inNetwork("iptables -w -A " + ContainerLinks.POWER + " -j DROP");
+              cluster.containers(peer).kill();
+            },
+            peer -> {
+              cluster.containers(peer).inNetwork("iptables -w -F " + ContainerLinks.POWER);
+              cluster.containers(peer).start();
+            });
     return new Made(
         "disconnected and killed " + targets.describe(),
         targets.spareMajorityOf(cluster),
@@ -141,22 +160,13 @@ final class PowerFaults {
           }
           return "its process is gone, and packets to and from it were dropped";
         },
-        () -> {
-          for (int peer : targets.peers()) {
-            PeerContainers containers = cluster.containers(peer);
-            engine.must(containers.holder(), "iptables", "-w", "-F", ContainerLinks.POWER);
-            containers.start();
-          }
-        });
+        cure);
   }
 
   private static Made starve(ContainerCluster cluster, RandomGenerator choices)
       throws IOException, InterruptedException {
     Targets targets = Targets.draw(cluster, choices, List.of(Kind.LEADER, Kind.ONE, Kind.MINORITY));
     int percent = 2 + choices.nextInt(9);
-    for (int peer : targets.peers()) {
-      limit(cluster, peer, CPU_PERIOD_MICROS * percent / 100);
-    }
     return new Made(
         "limits " + targets.describe() + " to " + percent + " % of a CPU",
         () -> {
@@ -168,11 +178,10 @@ final class PowerFaults {
           }
           return "the kernel applied the limit";
         },
-        () -> {
-          for (int peer : targets.peers()) {
-            limit(cluster, peer, UNLIMITED);
-          }
-        });
+        PeerAction.injectAll(
+            targets.peers(),
+            peer -> limit(cluster, peer, CPU_PERIOD_MICROS * percent / 100),
+            peer -> limit(cluster, peer, UNLIMITED)));
   }
 
   private static void limit(ContainerCluster cluster, int peer, long quotaMicros)

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.github.dockerjava.api.DockerClient;
 import io.holdfast.chaos.cluster.ClusterUnderTest;
+import io.holdfast.chaos.containers.ContainerCluster;
+import io.holdfast.chaos.containers.PeerContainers;
 import io.holdfast.chaos.holdfast.Holdfast;
 import io.holdfast.chaos.nemesis.Nemesis;
 import io.holdfast.chaos.nemesis.NemesisException;
@@ -111,6 +113,16 @@ class ContainerFaultsIT {
     } finally {
       injection.heal();
     }
+  }
+
+  @Test
+  void launchedScriptGoesOnInTheBackground() throws Exception {
+    PeerContainers peer = ((ContainerCluster) cluster).containers(1);
+
+    peer.inNetwork("mkfifo /run/launched");
+    peer.launchInNetwork("echo running >/run/launched");
+
+    assertThat(peer.inNetwork("cat /run/launched")).isEqualTo("running");
   }
 
   @Test
