@@ -11,9 +11,11 @@ import io.holdfast.chaos.workload.Loops;
 import io.holdfast.chaos.workload.WorkloadContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       fault is in place, so that it follows an acknowledged write as closely as possible.
  *   <li>The other peers are asked about the newest write until they respond. The first that does is
  *       served by the successor.
- *   <li>That peer grants {@link #FIRST}, and every other peer is asked about it.
+ *   <li>That peer grants {@link #FIRST}, and every other peer is asked about it until it answers.
  *   <li>The session of {@link #KEPT} is ended at that peer, and then renewed at the old leader. If
  *       the driver cannot do that, its own renewals go on while a rival at that peer tries for the
  *       lock.
@@ -80,6 +82,10 @@ public final class Scene {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Boolean> played = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  /** The peers that have yet to answer about {@link #FIRST}. */
+  private final Set<Integer> silent = new HashSet<>();
+
   private boolean isOver;
 
   /**
@@ -247,12 +253,20 @@ public final class Scene {
                     first,
                     held -> {
                       CompletableFuture<Void> seen = askAboutFirst(serving, idle);
-                      context.recorder().mark("harness", Scenes.PLAYED_MARK, locks);
                       played.complete(true);
                       return withinHold(seen)
+                          .thenRun(() -> markEnd(held))
                           .thenCompose(over -> granted.release(held))
                           .thenCompose(released -> seen);
                     }));
+  }
+
+  /** Only an answer about a lock that is still held can show a stale peer. */
+  private void markEnd(Held first) {
+    boolean isAnswered = silent.isEmpty() && first.hold().remainingNanos() > 0;
+    context
+        .recorder()
+        .mark("harness", isAnswered ? Scenes.ANSWERED_MARK : Scenes.UNANSWERED_MARK, locks);
   }
 
   /** A peer that serves stale reads responds before it has a leader. */
@@ -268,10 +282,35 @@ public final class Scene {
 
   private CompletableFuture<Void> askAboutFirst(
       int serving, Map<Integer, CompletableFuture<Void>> idle) {
+    idle.keySet().stream().filter(peer -> peer != serving).forEach(silent::add);
     return all(
         idle.entrySet().stream()
             .filter(it -> it.getKey() != serving)
-            .map(it -> it.getValue().thenCompose(free -> asker(it.getKey()).look(locks + FIRST))));
+            .map(
+                it ->
+                    it.getValue()
+                        .thenCompose(free -> askAboutFirst(it.getKey(), RETRY_NANOS_MIN))));
+  }
+
+  /**
+   * The pause counts from the sending, so a request that has timed out is repeated at once. A
+   * paused peer then finds one waiting when it resumes, which may be the only one that it gets
+   * wrong.
+   */
+  private CompletableFuture<Void> askAboutFirst(int peer, long pauseNanos) {
+    CompletableFuture<Void> pause = loops.pause(pauseNanos);
+    return asker(peer)
+        .look(locks + FIRST)
+        .thenCompose(
+            isAnswered -> {
+              if (isAnswered) {
+                silent.remove(peer);
+              }
+              return isAnswered || isOver
+                  ? completedFuture(null)
+                  : pause.thenCompose(
+                      over -> askAboutFirst(peer, Math.min(2 * pauseNanos, CHALLENGE_NANOS)));
+            });
   }
 
   /** Without leases the driver says nothing of its TTL, so a hold stays well within it. */

@@ -10,17 +10,26 @@ import java.util.Optional;
 public final class SceneEvidence {
   private final History history;
 
-  /** The beginning of the lock names of each scene that got to its last step. */
+  /** The beginning of the lock names of each scene. */
   private final List<String> played;
 
-  /** Reads the marks of the history. */
-  public SceneEvidence(History history) {
+  private SceneEvidence(History history, String mark) {
     this.history = history;
     this.played =
         history.marks().stream()
-            .filter(it -> it.function().equals(Scenes.PLAYED_MARK))
+            .filter(it -> it.function().equals(mark))
             .map(Mark::detail)
             .toList();
+  }
+
+  /** Of the played scenes in which every peer answered. */
+  public SceneEvidence(History history) {
+    this(history, Scenes.ANSWERED_MARK);
+  }
+
+  /** Of the other played scenes. */
+  public static SceneEvidence ofUnanswered(History history) {
+    return new SceneEvidence(history, Scenes.UNANSWERED_MARK);
   }
 
   /** Whether a lock belongs to the script of a scene, and does not only connect a client. */

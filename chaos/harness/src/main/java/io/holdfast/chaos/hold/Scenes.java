@@ -18,8 +18,14 @@ public final class Scenes {
   /** The beginning of their locks' names. */
   public static final String PREFIX = NAME + "/";
 
-  /** The mark of a scene that got to its last step. It names the beginning of the scene's locks. */
-  static final String PLAYED_MARK = "scene";
+  /**
+   * The mark of a played scene in which every peer answered. It names the beginning of the scene's
+   * locks.
+   */
+  static final String ANSWERED_MARK = "scene";
+
+  /** The mark of any other played scene. */
+  static final String UNANSWERED_MARK = "scene-unanswered";
 
   /** Opens clients that stay at one peer. */
   @FunctionalInterface

@@ -25,11 +25,13 @@ final class SceneTrials {
   private static final long LATE_MILLIS_MAX = 250;
 
   private final RunRecord run;
-  private final SceneEvidence evidence;
+  private final SceneEvidence answered;
+  private final SceneEvidence unanswered;
 
   SceneTrials(History history, RunRecord run) {
     this.run = run;
-    this.evidence = new SceneEvidence(history);
+    this.answered = new SceneEvidence(history);
+    this.unanswered = SceneEvidence.ofUnanswered(history);
   }
 
   /** Whether reads under faults of this kind need a scene. An existing cluster gets no fault. */
@@ -48,6 +50,10 @@ final class SceneTrials {
    * over during any fault of its kind, the old leader must have been asked during this one.
    */
   Optional<List<String>> readLocks(Fault fault) {
+    return readLocks(answered, fault);
+  }
+
+  private Optional<List<String>> readLocks(SceneEvidence evidence, Fault fault) {
     long toNanos = (fault.stopMillis() + LATE_MILLIS_MAX) * NANOS_PER_MILLI;
     boolean hasSuccessors =
         ofKind(fault.nemesis()).anyMatch(it -> hasElection(it.startMillis(), it.stopMillis()));
@@ -60,7 +66,10 @@ final class SceneTrials {
   }
 
   /** Why there are no such locks. */
-  String whyNot() {
+  String whyNot(String nemesis) {
+    if (ofKind(nemesis).anyMatch(it -> readLocks(unanswered, it).isPresent())) {
+      return "the old leader or another peer did not answer while the successor's first lock was held";
+    }
     return "no scene was played during a change of leader"
         + run.fact(RunRecord.SCENES)
             .filter(it -> it.startsWith(NONE))

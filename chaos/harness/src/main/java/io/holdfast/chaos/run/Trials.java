@@ -195,7 +195,7 @@ final class Trials {
       return scenes
           .readLocks(fault)
           .map(it -> scene(it, fault))
-          .orElse(Trial.none(scenes.whyNot()));
+          .orElseGet(() -> Trial.none(scenes.whyNot(fault.nemesis())));
     }
     return first(
         keys,

@@ -104,6 +104,7 @@ class SceneTest extends WrittenRun {
     "DEPOSED_SERVES, TOKENS LEASES READS, true, first, 1500, 7",
     "DEPOSED_SERVES, TOKENS LEASES, false, first, 1500, 7",
     "DEPOSED_SERVES, '', false, first, 1500, 7",
+    "RESUMED_SERVES, TOKENS LEASES READS, true, first, 8000, 12",
     "DEPOSED_RENEWS, TOKENS LEASES READS, true, kept, 1500, 7",
     "DEPOSED_RENEWS, TOKENS LEASES, false, kept, 6000, 7"
   })
@@ -147,6 +148,22 @@ class SceneTest extends WrittenRun {
         .endsWith("judged/fault-scenes.html");
     assertThat(cell(run, "exclusion", "partition")).startsWith("not tested");
     assertThat(run.reasons()).anyMatch(it -> it.startsWith("no fault counts"));
+  }
+
+  /** Without leases, the successor's lock is released before a long fault ends. */
+  @ParameterizedTest
+  @CsvSource({
+    "NONE, TOKENS LEASES READS, held",
+    "NEVER_RETURNS, TOKENS LEASES READS, not tested: the old leader",
+    "NONE, TOKENS READS, not tested: the old leader"
+  })
+  void readsHoldOnlyIfTheOldLeaderAnswersAboutAHeldLock(Defect defect, String promises, String cell)
+      throws IOException {
+    play(new VirtualPeers(1, capabilities(promises), true, defect), 8_000);
+    recordScenes("1 played");
+    leaders = List.of(new LeaderChange(0, 1, 1), new LeaderChange(5_400, 2, 2));
+
+    assertThat(cell(judged(scenes("partition", 5, 13)), "reads", "partition")).startsWith(cell);
   }
 
   @Test

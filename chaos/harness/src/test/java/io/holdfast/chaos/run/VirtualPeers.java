@@ -33,7 +33,11 @@ final class VirtualPeers implements Environment {
     /** The old leader serves reads and tries from its own state. */
     DEPOSED_SERVES,
     /** The old leader confirms renewals. */
-    DEPOSED_RENEWS
+    DEPOSED_RENEWS,
+    /** The old leader is paused, and serves the reads that wait for it from its own state. */
+    RESUMED_SERVES,
+    /** The old leader never responds again. */
+    NEVER_RETURNS
   }
 
   final VirtualService time;
@@ -45,6 +49,7 @@ final class VirtualPeers implements Environment {
   private Map<String, Lease> ofOldLeader = Map.of();
   private long cutNanos = Long.MAX_VALUE;
   private long electedNanos = Long.MAX_VALUE;
+  private final CompletableFuture<Void> resumed = new CompletableFuture<>();
   private boolean isCutOff;
   private boolean successorHasServed;
   private long tokens;
@@ -65,7 +70,8 @@ final class VirtualPeers implements Environment {
   }
 
   void heal() {
-    isCutOff = false;
+    isCutOff = defect == Defect.NEVER_RETURNS;
+    resumed.complete(null);
   }
 
   private boolean serves(int peer) {
@@ -132,6 +138,15 @@ final class VirtualPeers implements Environment {
 
       @Override
       public CompletableFuture<Reading> read(String lock) {
+        if (defect == Defect.RESUMED_SERVES && peer == 1 && isCutOff) {
+          CompletableFuture<Reading> stale = resumed.thenApply(it -> new Reading(0, "", 0));
+          after(
+              1_000 * MILLI,
+              () ->
+                  stale.completeExceptionally(
+                      new OutcomeException(true, "unavailable", "timeout")));
+          return stale;
+        }
         return call(
             peer,
             defect == Defect.DEPOSED_SERVES,
