@@ -158,7 +158,8 @@ public final class Assessment {
     if (draft.fact(RunRecord.SCENES).isPresent() && SceneEvidence.isPresent(history)) {
       judged.add(judge.judgeScenes());
     }
-    Optional<Failovers> failovers = Failovers.of(folder, draft);
+    Suspensions suspensions = new Suspensions(history);
+    Optional<Failovers> failovers = Failovers.of(folder, draft, suspensions);
     failovers.flatMap(Failovers::verdict).ifPresent(judged::add);
     stuckLocks(history, draft, subject).ifPresent(judged::add);
     StoredEvidence stored = new StoredEvidence(folder, course, history);
@@ -171,7 +172,8 @@ public final class Assessment {
     }
     lacks.addAll(counting.lacks(draft.faults()));
     RunRecord record =
-        Verdicts.concluded(draft.with(draft.outcome(), draft.faults(), untested), judged, lacks);
+        Verdicts.concluded(
+            draft.with(draft.outcome(), draft.faults(), untested), judged, lacks, suspensions);
     record = record.withFailovers(failovers.map(Failovers::counts).orElse(List.of()));
     if (counting.hasRule()) {
       record =

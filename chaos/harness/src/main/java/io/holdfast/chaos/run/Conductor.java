@@ -204,7 +204,10 @@ public final class Conductor {
       FaultDriver driver =
           new FaultDriver(cluster, recorder, holds, recovery, environment::nowNanos, progress);
       SceneDirector scenes = new SceneDirector(settings, cluster, recovery, clock, problems);
-      try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos)) {
+      try (Sampler sampler = new Sampler(cluster, recorder, samples, environment::nowNanos);
+          SuspendWatch suspends =
+              new SuspendWatch(recorder, clock::nowMillis, System::currentTimeMillis)) {
+        suspends.start();
         workloads.start(driver::watch);
         long limit = settings.timeLimit().toMillis();
         long healed = Long.MAX_VALUE;

@@ -45,6 +45,7 @@ final class Failovers {
   private final RunRecord run;
   private final HealthyLog log;
   private final List<Sample> samples;
+  private final Suspensions suspensions;
   private final List<Failover> counts = new ArrayList<>();
   private final List<Finding> violations = new ArrayList<>();
   private int promisedLeases;
@@ -54,10 +55,11 @@ final class Failovers {
    */
   private record Sample(long atMillis, int peer, boolean responds, boolean votes) {}
 
-  private Failovers(RunRecord run, HealthyLog log, List<Sample> samples) {
+  private Failovers(RunRecord run, HealthyLog log, List<Sample> samples, Suspensions suspensions) {
     this.run = run;
     this.log = log;
     this.samples = samples;
+    this.suspensions = suspensions;
     for (Fault fault : run.faults()) {
       log.faults().stream()
           .filter(
@@ -68,11 +70,12 @@ final class Failovers {
   }
 
   /** Empty for a run without healthy clients, such as one of an earlier version. */
-  static Optional<Failovers> of(RunFolder folder, RunRecord run) throws IOException {
+  static Optional<Failovers> of(RunFolder folder, RunRecord run, Suspensions suspensions)
+      throws IOException {
     Optional<HealthyLog> log = HealthyLog.read(folder);
     return log.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Failovers(run, log.get(), samples(folder)));
+        : Optional.of(new Failovers(run, log.get(), samples(folder), suspensions));
   }
 
   private static List<Sample> samples(RunFolder folder) throws IOException {
@@ -220,8 +223,9 @@ final class Failovers {
       return tooShortWhy(lease);
     } else if (single.peer() != OnePeer.EACH_IN_TURN && failedPeers(single, unrenewed) > 1) {
       return Optional.of("a second peer did not respond within its TTL");
-    } else if (log.stalls().stream().mapToLong(it -> it.millisWithin(unrenewed)).sum()
-        >= STALLED_MILLIS_MAX) {
+    } else if (suspensions.isAnyDuring(unrenewed)
+        || log.stalls().stream().mapToLong(it -> it.millisWithin(unrenewed)).sum()
+            >= STALLED_MILLIS_MAX) {
       return Optional.of("the harness's own machine stalled within its TTL");
     }
     return Optional.empty();

@@ -18,7 +18,8 @@ final class Verdicts {
    *
    * @param lacks why the run proves too little to be valid
    */
-  static RunRecord concluded(RunRecord draft, List<Judged> judged, List<String> lacks) {
+  static RunRecord concluded(
+      RunRecord draft, List<Judged> judged, List<String> lacks, Suspensions suspensions) {
     Conclusion conclusion = draft.problems().isEmpty() ? Conclusion.VALID : Conclusion.INVALID;
     List<String> reasons = new ArrayList<>();
     // What a run lacks after an early stop follows from that stop.
@@ -33,6 +34,15 @@ final class Verdicts {
     reasons.addAll(stopped.map(List::of).orElse(lacks));
     conclusion =
         lacks.isEmpty() && stopped.isEmpty() ? conclusion : conclusion.and(Conclusion.UNKNOWN);
+    if (conclusion == Conclusion.INVALID) {
+      Optional<String> doubt =
+          suspensions.doubt(
+              draft, judged.stream().filter(it -> conclusion(it) == Conclusion.INVALID).toList());
+      if (doubt.isPresent()) {
+        conclusion = Conclusion.UNKNOWN;
+        reasons.add(0, doubt.get());
+      }
+    }
     return draft.concluded(conclusion.word(), reasons, judged);
   }
 

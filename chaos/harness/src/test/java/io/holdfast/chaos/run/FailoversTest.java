@@ -33,6 +33,7 @@ class FailoversTest {
   @TempDir Path root;
   private @Nullable Terms terms = new Terms(5_000, List.of("pause"), null);
   private int peers = 3;
+  private long suspendedSeconds = -1;
   private boolean allReady = true;
   private Lease lease = lostAt(14_000, 5_000);
   private final List<Fault> faults = new ArrayList<>(List.of(fault("pause", 10_000, 16_000)));
@@ -93,6 +94,15 @@ class FailoversTest {
   void systemWithoutThePromiseGetsACount() throws IOException {
     terms = null;
     assertOnlyCounted("does not promise");
+  }
+
+  @Test
+  void suspensionExcusesOnlyALossWithinItsTtl() throws IOException {
+    suspendedSeconds = 15;
+    assertThat(judged().conclusion()).isEqualTo("invalid");
+
+    suspendedSeconds = 14;
+    assertOnlyCounted("machine stalled");
   }
 
   @Test
@@ -220,6 +230,9 @@ class FailoversTest {
       while (seconds.incrementAndGet() < 30) {
         recorder.invoke(1, "acquire", "fenced-lock/a", null).ok(Value.lease(seconds.get(), 3_000));
         recorder.invoke(1, "release", "fenced-lock/a", Value.token(seconds.get())).ok(null);
+        if (seconds.get() == suspendedSeconds) {
+          recorder.mark("harness", Suspensions.CLOCK_STOPPED, suspendedSeconds * 1_000 - 100);
+        }
       }
     }
     Files.writeString(folder.samples(), samples);
